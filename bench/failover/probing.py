@@ -51,11 +51,11 @@ async def _measure(folder: Path, port: int) -> None:
 async def _listen(node: Node) -> tuple[list[float], float, float]:
     """The delay of each check, the CPU time and the elapsed time, in seconds."""
     lags: list[float] = []
-    node.checks.scheduler.late = lambda task, seconds: lags.append(seconds)
+    node.monitoring.checks.scheduler.late = lambda task, seconds: lags.append(seconds)
     began = time.perf_counter()
     worked = time.process_time()
     await asyncio.sleep(MEASURED_SECONDS)
-    node.checks.scheduler.late = lambda task, seconds: None
+    node.monitoring.checks.scheduler.late = lambda task, seconds: None
     return lags, time.process_time() - worked, time.perf_counter() - began
 
 
@@ -64,11 +64,10 @@ def _refuse_wrong(node: Node, checks: int, took: float) -> None:
     wanted = ADDRESSES * took / INTERVAL
     if checks < 0.98 * wanted:
         raise SystemExit(f"{checks:,} checks in {took:.1f} s, where {wanted:,.0f} were due: it fell behind")
-    down = [task for task, verdict in node.health.verdicts.items() if verdict.state is not TaskState.OK]
-    if down or len(node.health.verdicts) != ADDRESSES:
-        raise SystemExit(
-            f"{len(down)} of {len(node.health.verdicts):,} addresses were reported as down, such as {down[:1]}"
-        )
+    down = [task for task, verdict in node.monitoring.health.verdicts.items() if verdict.state is not TaskState.OK]
+    verdicts = node.monitoring.health.verdicts
+    if down or len(verdicts) != ADDRESSES:
+        raise SystemExit(f"{len(down)} of {len(verdicts):,} addresses were reported as down, such as {down[:1]}")
 
 
 def _print(lags: list[float], worked: float, took: float) -> None:

@@ -75,7 +75,7 @@ async def _live(folder: Path, port: list[int], started: threading.Event, ending:
     with socket.create_server(("127.0.0.1", 0)) as http:
         running = asyncio.create_task(node.run())
         serving = asyncio.create_task(server.serve([http]))
-        assert await node.revisions.wait_for(1)
+        assert await node.answers.revisions.wait_for(1)
         port.append(http.getsockname()[1])
         started.set()
         await ending.wait()

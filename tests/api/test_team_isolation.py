@@ -142,7 +142,7 @@ async def send_requests(folder: Path, seed: int, counts: Counter[tuple[str, bool
 
 
 async def settle(teams: TwoTeams) -> None:
-    assert await teams.node.revisions.wait_for(teams.node.stored.revision, within=TIMEOUT)
+    assert await teams.node.answers.revisions.wait_for(teams.node.stored.revision, within=TIMEOUT)
 
 
 @pytest.fixture(autouse=True)

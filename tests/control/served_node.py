@@ -27,7 +27,7 @@ class Served:
         self.port = port
         self.notified: list[str] = []
         node = harness.node
-        self.requests = DnsRequests(node.engine, node.documents, Dispatch(node, self.notified.append))
+        self.requests = DnsRequests(node.engine, node.storage.documents, Dispatch(node, self.notified.append))
 
     async def ask(self, query: dns.message.Message, transport: str, to: str = "127.0.0.1") -> Rcode:
         send = dns.asyncquery.udp if transport == "udp" else dns.asyncquery.tcp

@@ -56,7 +56,7 @@ async def node_with(folder: Path, documents: Iterable[Document]) -> AsyncIterato
 
 
 async def agree_on(harness: NodeHarness, demand: Demand) -> None:
-    harness.node.agreement.decide(demand)
+    harness.node.traffic.agreement.decide(demand)
     await wait_until(lambda: harness.node.published.compiled.demand is demand)
 
 

@@ -118,7 +118,7 @@ async def test_a_challenge_beside_a_steered_name_is_answered_until_it_is_deleted
     assert tool.answers(CHALLENGE) == {'"two"'}
     assert await tool.send(lambda update: update.delete(CHALLENGE, "TXT")) == "NOERROR"
     assert tool.answers(CHALLENGE) == set()
-    written = await history(tool.node.documents, reader=given.ANN, kind="zone")
+    written = await history(tool.node.storage.documents, reader=given.ANN, kind="zone")
     assert [(write.by, write.why) for write in written[:-1]] == [("certbot", "dynamic update from 192.0.2.7")] * 4
 
 
@@ -305,7 +305,7 @@ async def test_zones_without_keys_and_unknown_zones_take_no_updates(tool: Tool) 
 async def test_an_update_waits_for_one_update_of_a_busy_zone_at_most(tool: Tool) -> None:
     await tool.apply(given.zone("example.org", updates=UPDATES))
     before = tool.node.stored.revision
-    async with tool.node.writing:
+    async with tool.node.storage.writing:
         busy = [tool.send(lambda update, n=n: update.add(f"n{n}", 60, "A", "192.0.2.1"), ANY) for n in range(5)]
         sent = asyncio.gather(
             *busy, tool.send(lambda update: update.add("www", 60, "A", "192.0.2.1"), ANY, "example.org")

@@ -109,7 +109,7 @@ async def test_a_rollout_holds_a_new_host_until_it_resolves_but_not_one_that_fai
         know_hosts(member.resolver)
     async with cluster.running(*alias("shop"), failed_before) as (ns1, _, ns3):
         staged = await cluster.write(first("ns3"))
-        await wait_until(lambda: ns1.node.revisions.answers_by(staged))
+        await wait_until(lambda: ns1.node.answers.revisions.answers_by(staged))
 
         result = await apply(ns1.node, alias("typo"))
         assert effects_of(result) == {"no_answer": 1}

@@ -72,7 +72,7 @@ async def take(node: Node, step: Step, token: IdempotencyKey | None = None) -> A
 
 async def remember(node: Node, member: str) -> None:
     edit = edit_of(ActiveMember(name="pool a", member=member))
-    await node.revisions.wait_for(await node.store.write([edit], by="ann", why="a test", at=0.0))
+    await node.answers.revisions.wait_for(await node.store.write([edit], by="ann", why="a test", at=0.0))
 
 
 @asynccontextmanager
@@ -103,7 +103,7 @@ def test_every_revision_can_be_read_again(story: list[Step]) -> None:
     async def look() -> None:
         async with some_past(story) as (node, seen):
             for revision, config in seen.items():
-                assert await config_at(node.documents, revision) == config
+                assert await config_at(node.storage.documents, revision) == config
 
     asyncio.run(look())
 
@@ -121,7 +121,7 @@ def test_a_rollback_restores_declared_documents_and_keeps_the_others(story: list
                 assert node.stored is before  # an override stays that the address of then was not there for
                 return
             assert split(node.stored) == (split(seen[revision])[0], split(before)[1])
-            assert node.stored == await config_at(node.documents, done.revision)
+            assert node.stored == await config_at(node.storage.documents, done.revision)
             assert done.revision <= before.revision + 1
 
     asyncio.run(look())

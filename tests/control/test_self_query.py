@@ -61,18 +61,18 @@ async def listening(folder: Path, *zones: Zone, refused: Collection[str] = ()) -
 
 async def test_secondary_zone_before_its_first_transfer_does_not_count(tmp_path: Path) -> None:
     async with listening(tmp_path, WAITING, given.zone("b.example")) as harness:
-        assert await query_self(harness.node.network, harness.node.publisher) == "b.example SOA"
+        assert await query_self(harness.node.network, harness.node.answers.publisher) == "b.example SOA"
 
 
 @pytest.mark.parametrize("zones", [(), (WAITING,)])
 async def test_node_without_a_zone_to_serve_only_has_to_respond(tmp_path: Path, zones: tuple[Zone, ...]) -> None:
     async with listening(tmp_path, *zones) as harness:
-        assert await query_self(harness.node.network, harness.node.publisher) == ". SOA"
+        assert await query_self(harness.node.network, harness.node.answers.publisher) == ". SOA"
 
 
 async def test_zone_that_is_deleted_meanwhile_does_not_count(tmp_path: Path) -> None:
     async with listening(tmp_path, given.zone("a.example"), given.zone("b.example"), refused=["a.example."]) as harness:
-        assert await query_self(harness.node.network, harness.node.publisher) == "b.example SOA"
+        assert await query_self(harness.node.network, harness.node.answers.publisher) == "b.example SOA"
 
 
 async def test_node_fails_if_it_answers_no_zone(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -81,7 +81,7 @@ async def test_node_fails_if_it_answers_no_zone(tmp_path: Path, monkeypatch: pyt
     names = ["a.example", "b.example"]
     async with listening(tmp_path, *map(given.zone, names), refused=[f"{name}." for name in names]) as harness:
         with pytest.raises(NotReady, match="answers REFUSED for the zone"):
-            await query_self(harness.node.network, harness.node.publisher)
+            await query_self(harness.node.network, harness.node.answers.publisher)
 
 
 async def test_node_fails_if_its_port_is_silent(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -89,4 +89,4 @@ async def test_node_fails_if_its_port_is_silent(tmp_path: Path, monkeypatch: pyt
     async with listening(tmp_path, given.zone("a.example")) as harness:
         harness.engine.answer = lambda *_, **__: None  # type: ignore[method-assign]
         with pytest.raises(NotReady, match="does not answer"):
-            await query_self(harness.node.network, harness.node.publisher)
+            await query_self(harness.node.network, harness.node.answers.publisher)

@@ -151,7 +151,7 @@ async def test_surplus_and_expired_tokens_of_users_are_removed_without_history(t
     async with healthy(NodeHarness(tmp_path, node_type=NodeWithoutLoops)) as harness:
         node = harness.node
         await harness.put(SETTINGS, Token(name="program", hash="0" * 64, created=0, expires=1))
-        earlier_history = await history(node.documents, reader=ANN)
+        earlier_history = await history(node.storage.documents, reader=ANN)
         expires = 4e9
         tokens = [
             await issue_token(node, ALICE, Rights(Role.VIEWER), hash_of(str(number)), expires)
@@ -160,7 +160,7 @@ async def test_surplus_and_expired_tokens_of_users_are_removed_without_history(t
         remaining_names = {token.name for token in tokens[1:]}
         assert node.stored.tokens.keys() == {"program", *remaining_names}
 
-        loop = ExpiredSignIns(node.documents)
+        loop = ExpiredSignIns(node.storage.documents)
         early = (await loop.step(Now(expires + GRACE_PERIOD - 1, 0))).change
         due = (await loop.step(Now(expires + GRACE_PERIOD, 0))).change
         assert early
@@ -168,7 +168,7 @@ async def test_surplus_and_expired_tokens_of_users_are_removed_without_history(t
         assert not early.deleted
         assert {name for _, name in due.deleted} == remaining_names
         assert {write.by for write in await node.store.history(limit=len(tokens))} == {due.author}
-        assert await history(node.documents, reader=ANN) == earlier_history
+        assert await history(node.storage.documents, reader=ANN) == earlier_history
 
 
 async def sign_in(node: Node, user: User, secret: str) -> Token:
@@ -217,13 +217,13 @@ async def test_a_token_that_another_node_has_just_revoked_confirms_no_terminal(
         node = harness.node
         await harness.put(SETTINGS)
         token = await sign_in(node, ALICE, "console")
-        write = node.documents.write
+        write = node.storage.documents.write
 
         async def write_after_revocation(*arguments, **options):
             await node.store.write([Edit(Token.kind, token.name, body=None)], by="ann", why="", at=0)
             return await write(*arguments, **options)
 
-        monkeypatch.setattr(node.documents, "write", write_after_revocation)
+        monkeypatch.setattr(node.storage.documents, "write", write_after_revocation)
         with pytest.raises(Unauthorized):
             await issue_token(node, ALICE, Rights(Role.ADMIN), hash_of("terminal"), 4e9, confirmed_with=token)
         assert not node.stored.tokens
@@ -245,6 +245,6 @@ async def test_the_history_of_a_user_has_the_changes_under_former_names(tmp_path
         authors = ["alice#4c2e8f0c", "alice#00000000", "a.smith#4c2e8f0c"]
         for number, author in enumerate(authors):
             await submit(node, create_token(f"token-{number}", author), replace(ANN, name=author))
-        entries = await history(node.documents, reader=ANN, by="a.smith#4c2e8f0c")
+        entries = await history(node.storage.documents, reader=ANN, by="a.smith#4c2e8f0c")
         assert [entry.by for entry in entries] == ["a.smith#4c2e8f0c", "alice#4c2e8f0c"]
-        assert await history(node.documents, reader=ANN, by="4c2e8f0c") == ()
+        assert await history(node.storage.documents, reader=ANN, by="4c2e8f0c") == ()

@@ -98,7 +98,12 @@ def company(tmp_path, monkeypatch):
             await harness.put(*further)
         async with harness.running():
             await harness.first_checks()
-            await wait_until(lambda: not (node.health.pending or node.checks.changed) and node.publishing.idle.is_set())
+            await wait_until(
+                lambda: (
+                    not (node.monitoring.health.pending or node.monitoring.checks.changed)
+                    and node.answers.publishing.idle.is_set()
+                )
+            )
             yield node, servers
 
     return running

@@ -39,7 +39,7 @@ class Secondary:
 
     def __init__(self, harness: NodeHarness, client: str = SECONDARY, key: TsigKey | None = None) -> None:
         self._copies = Copies(harness.node)
-        self._keys = Keys(harness.node.documents)
+        self._keys = Keys(harness.node.storage.documents)
         self._harness = harness
         self._client = client
         self._key = key

@@ -22,7 +22,9 @@ def report(harness, address, places, state=TaskState.OK, latency=None, lasts=600
     now = time.time() + later
     task = Task(address, "web", 80)
     fields = {"checked": now if latency or later else 0.0, "latency": latency}
-    harness.node.checks.take(Report(task, place, state, text("seen"), now, now + lasts, **fields) for place in places)
+    harness.node.monitoring.checks.take(
+        Report(task, place, state, text("seen"), now, now + lasts, **fields) for place in places
+    )
 
 
 async def started(folder, *documents, by_line=True, dns=()):
@@ -43,7 +45,7 @@ async def all_up(harness):
 async def cut_mobile(harness):
     report(harness, "left", "m", TaskState.ALERT)
     await wait_until(
-        lambda: harness.query(ONE, MOBILE) == RIGHT and harness.node.publisher.current.addresses["left"].lines
+        lambda: harness.query(ONE, MOBILE) == RIGHT and harness.node.answers.publisher.current.addresses["left"].lines
     )
 
 

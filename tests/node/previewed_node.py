@@ -93,7 +93,7 @@ class PreviewedNode(NodeHarness):
         resolutions = published.current.resolutions
         tasks = [task for name in names for task in tasks_of(config.addresses[name], config, resolutions)]
         now = time.time()
-        self.node.checks.take(
+        self.node.monitoring.checks.take(
             Report(task, location, state, text("seen"), now, now + 3600) for task in tasks for location in locations
         )
         await self.settled()
@@ -101,7 +101,11 @@ class PreviewedNode(NodeHarness):
     async def settled(self) -> None:
         node = self.node
         await wait_until(
-            lambda: node.publishing.idle.is_set() and not node.checks.changed and node.answering is node.allowed
+            lambda: (
+                node.answers.publishing.idle.is_set()
+                and not node.monitoring.checks.changed
+                and node.answering is node.allowed
+            )
         )
 
     def settings_with(self, **fields) -> Settings:
@@ -115,7 +119,7 @@ class PreviewedNode(NodeHarness):
         await self.store_and_wait(self.settings_with(rollout={"first": ["first"]}))
         self.first_node.is_stuck = True
         await self.store_and_wait(given.address("new", NEW_SERVER), given.pool("unicom", ["unicom", "new"]))
-        assert self.node.staged.waits
+        assert self.node.storage.staged.waits
 
     async def store_and_wait(self, *documents: Document) -> None:
         await self.node.write([edit_of(document) for document in documents], "a test")
@@ -139,7 +143,7 @@ async def previewed(folder: Path, *features: str, per_cent: int = 1) -> AsyncIte
         if "spill_over" in features:
             rates = {"www.example.com/A": dict.fromkeys(CARRIERS, 100)}
             demand = Demand(Sites(node.answering, node.published.compiler).rates(rates))
-            node.agreement.decide(demand)
+            node.traffic.agreement.decide(demand)
             await wait_until(lambda: node.published.compiled.demand is demand)
         if "stalled_rollout" in features:
             await harness.hold_rollout()

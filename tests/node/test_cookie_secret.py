@@ -67,7 +67,7 @@ async def test_history_records_the_rotation_without_the_secret(tmp_path: Path) -
     async with healthy(NodeHarness(tmp_path)) as harness:
         await wait_until_stored(harness)
         await rotate_cookie_secret(harness.node, why="a backup was lost")
-        (last,) = await history(harness.node.documents, reader=given.ANN, limit=1)
+        (last,) = await history(harness.node.storage.documents, reader=given.ANN, limit=1)
         change = RecordedChange("cookie_secret", "cookies", {}, {})
         assert (last.by, last.why, last.changes) == ("ann", "a backup was lost", (change,))
 

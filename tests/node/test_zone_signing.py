@@ -35,7 +35,7 @@ def signed(**fields: object) -> Zone:
 
 def published_tags(harness: NodeHarness) -> list[int]:
     """The tags of the keys that the engine signs with."""
-    zone = harness.node.publisher.compiled.snapshot.zones.get(ORIGIN)
+    zone = harness.node.answers.publisher.compiled.snapshot.zones.get(ORIGIN)
     return [key.tag for key in zone.keys] if zone else []
 
 
@@ -85,7 +85,7 @@ async def test_the_history_has_no_keys_and_a_rollback_leaves_them(tmp_path: Path
     async with healthy(NodeHarness(tmp_path)) as harness:
         revision = harness.node.stored.revision
         keys = await sign(harness)
-        (last,) = await history(harness.node.documents, reader=given.ANN, limit=1)
+        (last,) = await history(harness.node.storage.documents, reader=given.ANN, limit=1)
         assert last.changes == (RecordedChange("zone_keys", NAME, None, {}),)
         await rollback(harness.node, revision, by=given.ANN, why="a test")
         assert harness.node.stored.zone_keys[NAME].keys == keys.keys

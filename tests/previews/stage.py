@@ -68,12 +68,12 @@ class Stage:
         """Gives the node a result of each check. Returns whether any was news to it."""
         now = time.time()
         reports = []
-        for task, endpoint in self._node.checks.scheduler.endpoints.items():
+        for task, endpoint in self._node.monitoring.checks.scheduler.endpoints.items():
             state, result = (TaskState.ALERT, DOWN) if endpoint in self.dead else (TaskState.OK, UP)
             fields = task, self._node.place, state, result.reason
             reports.append(Report(*fields, since=now, expires=now + 3600, checked=now, sequence=next(self._sequence)))
-        self._node.checks.take(reports)
-        return bool(self._node.checks.changed)
+        self._node.monitoring.checks.take(reports)
+        return bool(self._node.monitoring.checks.changed)
 
     async def settled_scene(self) -> Scene:
         await wait_until(self._is_settled)
@@ -97,7 +97,11 @@ class Stage:
         node = self._node
         if any(is_busy or loop.due.is_set() for loop, is_busy in self._is_busy.items() if loop.triggers):
             return False
-        return node.publishing.idle.is_set() and not node.checks.changed and node.answering is node.stored
+        return (
+            node.answers.publishing.idle.is_set()
+            and not node.monitoring.checks.changed
+            and node.answering is node.stored
+        )
 
 
 def weighted_ips(documents: Json) -> set[str]:

@@ -43,6 +43,13 @@ def test_nothing_outside_the_node_assigns_to_its_fields():
     assert {str(path): fields for path in modules if (fields := assigned_fields(path.read_text()))} == {}
 
 
+def test_no_part_is_completed_from_outside():
+    for path in [SOURCE / "node" / "node.py", *(SOURCE / "node" / "parts").glob("*.py")]:
+        attributes = [found for found in ast.walk(ast.parse(path.read_text())) if isinstance(found, ast.Attribute)]
+        owners = {ast.unparse(attribute.value) for attribute in attributes if isinstance(attribute.ctx, ast.Store)}
+        assert owners <= {"self"}, path
+
+
 def test_no_other_package_has_a_node():
     users = [path for path in SOURCE.rglob("*.py") if "trunkline.node.node" in path.read_text()]
     assert {path.relative_to(SOURCE).parts[0] for path in users} <= set(PACKAGES_WITH_A_NODE)

@@ -75,7 +75,7 @@ async def report(harness: NodeHarness, broken: Collection[tuple[str, str]]) -> N
         for server in SERVERS.values():
             state = TaskState.ALERT if (location, server) in broken else TaskState.OK
             reports.append(Report(Task(server, "web", 8080), location, state, text("seen"), now, now + 600, False, now))
-    harness.node.checks.take(reports)
+    harness.node.monitoring.checks.take(reports)
     await wait_until(lambda: harness.node.published is not before)
 
 
@@ -120,14 +120,14 @@ async def test_the_brake(row: list[str], steps: list[list[str]], harness: NodeHa
     async with harness.running():
         await harness.first_checks()
         for down in ([], *steps):
-            assert not harness.node.publisher.held
+            assert not harness.node.answers.publisher.held
             await report(harness, paths_to(*down))
-        held = harness.node.publisher.held
+        held = harness.node.answers.publisher.held
         assert ("held" if held else "made") == row[2]
         if held:
             assert row[1].startswith("{changing} of {count}".format_map(held.reason.as_json()))
             await report(harness, paths_to(*([], *steps)[-2]))
-            assert not harness.node.publisher.held, "it ends when the checks return to their former results"
+            assert not harness.node.answers.publisher.held, "it ends when the checks return to their former results"
 
 
 @pytest.mark.parametrize("row", table("steering", "`web-1`"))

@@ -14,6 +14,7 @@ from tests.support.waiting import wait_until
 from trunkline.documents.document import Document
 from trunkline.documents.node_documents import ClusterNode
 from trunkline.documents.settings import Settings
+from trunkline.node.cluster import Alone
 from trunkline.replication.cluster import KnownNodes
 from trunkline.replication.drain_watch import DrainWatch
 from trunkline.replication.exchange import read_shared_table, take_shared_table
@@ -37,7 +38,7 @@ class Member(NodeHarness):
         self.members = Members(self.node)
         self.members.role = NodeRole.EQUAL
         self.rollout = Rollout(self.node, self.members)
-        self.node.join(KnownNodes(self.members, self.rollout, DrainWatch(self.members)))
+        self.node.join(KnownNodes(self.members, self.rollout, DrainWatch(self.members), Alone().meet_others))
         self.is_silent = False
         for endpoint in SERVERS:
             self.prober.set_result(endpoint, UP)
@@ -90,7 +91,7 @@ class Cluster:
             stack.callback(talking.cancel)
             for node in self.nodes:
                 await stack.enter_async_context(node.taking_part())
-            await wait_until(lambda: all(node.node.revisions.answers_by(revision) for node in self.nodes))
+            await wait_until(lambda: all(node.node.answers.revisions.answers_by(revision) for node in self.nodes))
             yield self.nodes
 
     async def _talk(self) -> None:

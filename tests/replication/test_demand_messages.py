@@ -34,7 +34,7 @@ COUNTS = {("gtm.example.com/A", ("default", "mobile")): (60, 120)}
 
 
 async def fetch(receiver: Member, sender: Member) -> DemandNews:
-    news = await news_for(sender.node, known_demand(receiver.node), sender.node.queries.clock())
+    news = await news_for(sender.node, known_demand(receiver.node), sender.node.traffic.queries.clock())
     take_news(receiver.node, DEMAND_NEWS.validate_json(DEMAND_NEWS.dump_json(news)))
     return news
 
@@ -45,16 +45,16 @@ async def test_counts_and_demand_are_relayed_once_whatever_the_clocks_say(
     monkeypatch.setattr(QueryReadings, "step", AsyncMock(return_value=Outcome()))  # only this test takes readings
     async with Cluster(tmp_path).running() as (first, second, third):
         for member, now in ((first, 5e9), (second, 7.0), (third, 900.0)):
-            member.node.queries.clock = lambda now=now: now
-        first.node.queries.take([Reading("ns1", 1, 5e9 - 1, 2.0, Counted(60, COUNTS, 0))])
-        first.node.agreement.decide(Demand(COUNTS, {"a": 1 / 3}, {"a": 0.25}, frozenset("b"), {"a": 7}))
+            member.node.traffic.queries.clock = lambda now=now: now
+        first.node.traffic.queries.take([Reading("ns1", 1, 5e9 - 1, 2.0, Counted(60, COUNTS, 0))])
+        first.node.traffic.agreement.decide(Demand(COUNTS, {"a": 1 / 3}, {"a": 0.25}, frozenset("b"), {"a": 7}))
         await fetch(second, first)
         await fetch(third, second)
         assert await fetch(third, first) == await fetch(first, third) == DemandNews()
-        assert third.node.queries.silences()["ns1"] == 1
-        assert third.node.queries.read().counts == {key: list(counts) for key, counts in COUNTS.items()}
-        await wait_until(lambda: third.node.publisher.compiled.demand.capacities == {"a": 1 / 3})
-        relayed = third.node.agreement.newest.demand
+        assert third.node.traffic.queries.silences()["ns1"] == 1
+        assert third.node.traffic.queries.read().counts == {key: list(counts) for key, counts in COUNTS.items()}
+        await wait_until(lambda: third.node.answers.publisher.compiled.demand.capacities == {"a": 1 / 3})
+        relayed = third.node.traffic.agreement.newest.demand
         assert (relayed.ceilings, relayed.too_coarse, relayed.salts) == ({"a": 0.25}, {"b"}, {"a": 7})
 
 
@@ -65,13 +65,15 @@ async def test_answers_arrive_with_their_reading_which_is_also_valid_without_the
     given = Given({"a": 3.0}, began=88.0, seconds=12.0, is_current=True, is_restarted=True)
     answers = {"gtm.example.com/A": given}
     async with Cluster(tmp_path).running() as (first, second, third):
-        first.node.queries.clock = lambda: 100.0
-        second.node.queries.clock = lambda: 500.0
-        third.node.queries.clock = lambda: 900.0  # it may relay the reading first
-        first.node.queries.take([Reading("ns1", 1, 100.0, 2.0, Counted(60, COUNTS, 0, answers=answers))])
+        first.node.traffic.queries.clock = lambda: 100.0
+        second.node.traffic.queries.clock = lambda: 500.0
+        third.node.traffic.queries.clock = lambda: 900.0  # it may relay the reading first
+        first.node.traffic.queries.take([Reading("ns1", 1, 100.0, 2.0, Counted(60, COUNTS, 0, answers=answers))])
         news = await news_for(first.node, KnownDemand(), 100.0)
         take_news(second.node, DEMAND_NEWS.validate_json(DEMAND_NEWS.dump_json(news)))
-        assert second.node.queries.readings["ns1"].counted.answers == {"gtm.example.com/A": given._replace(began=488.0)}
+        assert second.node.traffic.queries.readings["ns1"].counted.answers == {
+            "gtm.example.com/A": given._replace(began=488.0)
+        }
     message = DEMAND_NEWS.dump_python(news, mode="json")
     (reading,) = message["readings"]
     reading["of_a_later_release"] = reading.pop("answers")

@@ -30,12 +30,12 @@ async def test_aws_2025_delayed_worker_replaces_nothing_newer_and_clean_up_empti
 
     async with harness.running():
         await wait_until(lambda: active() == ["P1"])
-        async with harness.node.writing:  # what the node decides now is written late
+        async with harness.node.storage.writing:  # what the node decides now is written late
             harness.prober.set_result(first, DOWN)
             await wait_until(lambda: harness.query("www.example.com") == {two})
-            await wait_until(lambda: harness.node.writing._waiters)
+            await wait_until(lambda: harness.node.storage.writing._waiters)
             await harness.put(given.active_member(domain, "P3"))
-        async with harness.node.writing:  # behind the late write
+        async with harness.node.storage.writing:  # behind the late write
             assert active() == ["P3"]
         assert harness.query("www.example.com") == {three}
 
@@ -57,10 +57,10 @@ async def test_cloudflare_2025_snapshot_that_one_node_cannot_load_never_reaches_
         revision = await cluster.write(large, moved)
         await wait_until(lambda: "exceeds a limit" in ns1.members.this().because)
         for node in nodes:
-            assert not node.node.revisions.answers_by(revision)
+            assert not node.node.answers.revisions.answers_by(revision)
             assert node.query("two.example.com") == {"192.0.2.2"}
         assert not ns1.query("large.example.com")
 
         corrected = await cluster.write(gone=[large])
-        await wait_until(lambda: all(node.node.revisions.answers_by(corrected) for node in nodes))
+        await wait_until(lambda: all(node.node.answers.revisions.answers_by(corrected) for node in nodes))
         assert {*map(frozenset, (node.query("two.example.com") for node in nodes))} == {frozenset({"192.0.2.1"})}

@@ -83,7 +83,9 @@ def failure(sequence: int, location: str = "agent") -> Reports:
 
 
 def has_failure(member: Member) -> bool:
-    return "agent" in member.node.health.reports.get(TASK, {}) and bool(member.node.hosts.lookups_of(HOST))
+    return "agent" in member.node.monitoring.health.reports.get(TASK, {}) and bool(
+        member.node.monitoring.hosts.lookups_of(HOST)
+    )
 
 
 @pytest.mark.parametrize(

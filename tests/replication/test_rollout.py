@@ -83,11 +83,11 @@ async def test_failover_overrides_and_restarts_change_nothing_else_while_a_revis
         held = await cluster.write(large, domain("two.example.com", "Left"))
         await wait_until(lambda: ns1.members.this().rollout is RolloutState.HELD)
         assert "repair that node" in ns1.members.this().because
-        assert not await ns1.node.revisions.wait_for(held)
+        assert not await ns1.node.answers.revisions.wait_for(held)
 
         override = await cluster.write(given.override("left", "down"))
         for node in (ns1, ns2):
-            assert await node.node.revisions.wait_for(override)
+            assert await node.node.answers.revisions.wait_for(override)
             assert node.query("one.example.com") == {"192.0.2.2"}
         ended = await cluster.write(gone=[given.override("left", "down")])
         assert await ns1.members.wait_for_revision(ended, within=60)
@@ -96,7 +96,7 @@ async def test_failover_overrides_and_restarts_change_nothing_else_while_a_revis
             node.prober.set_result("192.0.2.1", DOWN)
             await wait_until(lambda node=node: node.query("one.example.com") == {"192.0.2.2"})
 
-        assert not any(member.node.revisions.answers_by(held) for member in (ns1, ns2, ns3))
+        assert not any(member.node.answers.revisions.answers_by(held) for member in (ns1, ns2, ns3))
 
     restarted = cluster.new("ns1")
     newest = await cluster.store.revision()
@@ -117,9 +117,11 @@ async def test_first_node_that_was_gone_before_the_change_is_skipped(
         monkeypatch.setattr(members, "SILENT_AFTER", 1000.0)
         ns3.is_silent = True
         revision = await cluster.write(domain("two.example.com", "Left"))
-        assert not await ns1.node.revisions.wait_for(revision)
+        assert not await ns1.node.answers.revisions.wait_for(revision)
         monkeypatch.setattr(members, "SILENT_AFTER", 0.5)  # they notice only now
-        await wait_until(lambda: ns1.node.revisions.answers_by(revision) and ns2.node.revisions.answers_by(revision))
+        await wait_until(
+            lambda: ns1.node.answers.revisions.answers_by(revision) and ns2.node.answers.revisions.answers_by(revision)
+        )
 
 
 async def test_first_node_that_fails_with_the_change_holds_it_back(
@@ -138,9 +140,13 @@ async def test_first_node_that_fails_with_the_change_holds_it_back(
         monkeypatch.setattr(members, "SILENT_AFTER", 0.5)
         held = await cluster.write(domain("two.example.com", "Left"))
         await wait_until(lambda: "ns3 cannot be reached" in ns1.members.this().because)
-        assert not any(node.node.revisions.answers_by(held) for node in (ns1, ns2))
+        assert not any(node.node.answers.revisions.answers_by(held) for node in (ns1, ns2))
         corrected = await cluster.write(domain("two.example.com", "Left", "Right"))
-        await wait_until(lambda: ns1.node.revisions.answers_by(corrected) and ns2.node.revisions.answers_by(corrected))
+        await wait_until(
+            lambda: (
+                ns1.node.answers.revisions.answers_by(corrected) and ns2.node.answers.revisions.answers_by(corrected)
+            )
+        )
 
 
 async def test_new_node_answers_by_what_the_others_answer_by_and_by_nothing_that_is_held_back(tmp_path: Path) -> None:

@@ -22,7 +22,7 @@ async def test_every_node_signs_with_the_key_of_the_first_that_made_one(tmp_path
         await cluster.write(SIGNED)
 
         def tags() -> list[tuple[int, ...]]:
-            zones = [node.node.publisher.compiled.snapshot.zones.values() for node in nodes]
+            zones = [node.node.answers.publisher.compiled.snapshot.zones.values() for node in nodes]
             return [tuple(key.tag for zone in found for key in zone.keys) for found in zones]
 
         await wait_until(lambda: all(tags()))

@@ -236,7 +236,7 @@ async def test_write_ends_though_others_write_during_each_check(
         revision = await check_again(node, *asked)
         if node is writers.far:
             await put(writers.near, given.address("other", f"192.0.2.{next(numbers)}"), **ACCOUNT)
-            await node.revisions.wait_for(writers.near.stored.revision, published=False)
+            await node.answers.revisions.wait_for(writers.near.stored.revision, published=False)
         return revision
 
     monkeypatch.setattr(submit, "check_again", check)

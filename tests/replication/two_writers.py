@@ -46,7 +46,7 @@ class Writers:
         """Returns when both have the same documents."""
         revision = max(self.near.stored.revision, self.far.stored.revision)
         for node in (self.near, self.far):
-            assert await node.revisions.wait_for(revision, published=False)
+            assert await node.answers.revisions.wait_for(revision, published=False)
         assert self.near.stored.documents == self.far.stored.documents
 
 

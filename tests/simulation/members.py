@@ -40,7 +40,7 @@ class HealthNode(Node):
     """A node without the loops and samplers that have nothing to do with health."""
 
     def _all_loops(self):
-        self.recorder.run = self.recorder.run_meter = for_ever
+        self.traffic.recorder.run = self.traffic.recorder.run_meter = for_ever
         loops = [loop for loop in super()._all_loops() if isinstance(loop, BlindSpotWatch | CheckProblems)]
         for loop in loops:
             loop.interval = WATCH_INTERVAL
@@ -50,7 +50,8 @@ class HealthNode(Node):
 class Equals(Alone):
     """Nodes that share a store. One of them sends the alerts."""
 
-    def __init__(self, members):
+    def __init__(self, members, meet_others):
+        self.meet_others = meet_others
         self.is_responsible = members.is_alerting
 
 
@@ -85,15 +86,15 @@ async def run_node(location, store, engine, folder, network, addresses):
     members.role = NodeRole.EQUAL
     members.url = addresses.url_of(location.name)
     link_to = partial(LinkToNode, network, addresses)
-    node.join(Equals(members), lambda: meet(members, map(link_to, members.urls.values())))
+    node.join(Equals(members, lambda: meet(members, map(link_to, members.urls.values()))))
     exchanges = Exchanges(node, members, members.url, link_to)
     async with asyncio.TaskGroup() as group:
         group.create_task(node.run())
         group.create_task(exchanges.run())
-        while not node.documents.has_documents or len(node.stored.nodes) > 1:
+        while not node.storage.documents.has_documents or len(node.stored.nodes) > 1:
             await asyncio.sleep(WATCH_INTERVAL)
             if members.is_alerting():
-                node.alerts.release(members.last_alert())
+                node.alerting.event_log.alerts.release(members.last_alert())
 
 
 async def run_agent(location, nodes, network, addresses):

@@ -196,7 +196,7 @@ class _Stage:
     def _note_answers(self, node):
         if not self._is_recording:
             return
-        statuses = node.publisher.current.addresses
+        statuses = node.answers.publisher.current.addresses
         servers = {users: self._ask(node.engine, users) for users in self._lines}
         down = {
             users: frozenset(name for name in self._installation.servers if not statuses[name].on(lines).available)
@@ -219,7 +219,9 @@ class _Stage:
                 process = self._network.processes[name]
                 self._timeline.enter(process)
                 problems = frozenset(problem.code for problem in process.node.problems.present)
-                incidents = list_incidents(process.node.incidents, name=NAME, since=None, until=None, limit=100)
+                incidents = list_incidents(
+                    process.node.alerting.incidents, name=NAME, since=None, until=None, limit=100
+                )
                 periods = list(_periods(incidents, FIRST_DAY + process.clock_error))
                 self._record.displays[name, self._timeline.now] = Display(problems, periods, incidents)
 
@@ -287,9 +289,11 @@ class _Stage:
             "trunkline.agents.agent.in_daemon_thread": lambda call, *arguments, **options: call(*arguments, **options),
             "trunkline.alerts.delivery.begin": self._send,
             "trunkline.alerts.grouping.Grouping.add": note_alert,
-            "trunkline.node.node.Delivery": partial(Delivery, monotonic=clock),
+            "trunkline.node.parts.alerting.Delivery": partial(Delivery, monotonic=clock),
             "trunkline.node.node.write_query_log": for_ever,
-            "trunkline.node.node.last_written": lambda *paths: self._last_ran.get(self._timeline.current.machine),
+            "trunkline.node.parts.alerting.last_written": lambda *paths: self._last_ran.get(
+                self._timeline.current.machine
+            ),
             "trunkline.node.store_session.CHECK_INTERVAL": 3600.0,
             "trunkline.node.publish_loop.ignore_present_objects": lambda: None,
             "tests.simulation.members.HealthNode._engine_updated": note_update,

@@ -121,7 +121,7 @@ async def test_without_a_command_the_wait_begins_and_faults_are_reported(
             await wait_until(lambda: SHOP in node.stored.zone_keys and node.stored.zone_keys[SHOP].move)
             own_key = node.stored.zone_keys[SHOP].newest.public_key
             own_ds = ds_text(own_key.ds(b"\4shop\7example\0", 2) or b"")
-            moves = watch.MoveWatch(node.documents, DnsClient(node.network), lambda: True)
+            moves = watch.MoveWatch(node.storage.documents, DnsClient(node.network), lambda: True)
             clock = 0.0
 
             async def check(after: float = watch.INTERVAL) -> tuple[bool, list[str]]:

@@ -71,7 +71,7 @@ async def create_token(node, name, **fields):
 
 
 async def release_brake(node, **caller):
-    return (await request(node, internal_documents.release_brake(node.publisher), **caller)).revision
+    return (await request(node, internal_documents.release_brake(node.answers.publisher), **caller)).revision
 
 
 async def rotate_cookie_secret(node, **caller):

@@ -237,7 +237,7 @@ class NodeHarness:
     async def _write(self, edits: list[Edit]) -> None:
         revision = await self.store.write(edits, by="a test", why="", at=0.0)
         if self.node.ready and not self.node.stale:
-            assert await self.node.revisions.wait_for(revision, within=TIMEOUT)
+            assert await self.node.answers.revisions.wait_for(revision, within=TIMEOUT)
 
     def query(self, name: str, client: str = "192.0.2.53") -> set[str]:
         """The engine's answer, as a set of texts."""

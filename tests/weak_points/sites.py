@@ -62,12 +62,12 @@ async def running(
         for label, by_line in (rates or {}).items()
     }
     counted = Counted(60.0, counts, 0)
-    harness.node.recorder.meter.read = lambda: counted
+    harness.node.traffic.recorder.meter.read = lambda: counted
     async with harness.running():
         await harness.first_checks()
         config = harness.node.stored
         now = time.time()
-        harness.node.checks.take(
+        harness.node.monitoring.checks.take(
             Report(task, location, TaskState.OK, text("seen"), now, now + 600)
             for address in config.addresses.values()
             for task in tasks_of(address, config)

@@ -41,7 +41,7 @@ async def main_and_standby(folder: Path, rate: int, *, spill_over: bool = True) 
     async with running(folder, documents, {"www": {"default": rate}}) as harness:
         node = harness.node
         if spill_over:
-            node.agreement.decide(Demand({(KEY, ("default",)): (rate,)}))
+            node.traffic.agreement.decide(Demand({(KEY, ("default",)): (rate,)}))
             await wait_until(lambda: node.published.compiled.spill.spilling)
         yield node
 
@@ -64,7 +64,7 @@ async def test_an_overload_recommends_spill_over_only_where_it_is_off(
     tmp_path: Path, spill_over: bool, ending: str
 ) -> None:
     async with main_and_standby(tmp_path, 300, spill_over=spill_over) as node:
-        (finding,) = (await node.overload.step(Now(0.0, 0.0))).findings
+        (finding,) = (await node.watches.overload.step(Now(0.0, 0.0))).findings
     assert str(finding.reason).endswith(ending)
 
 
@@ -76,7 +76,7 @@ async def test_names_with_equal_settings_overload_a_server_together(tmp_path: Pa
     rates = {"www": {"default": 60}, "shop": {"default": 60}}
     async with running(tmp_path, [*servers, *pools, www, shop, *quiet], rates) as harness:
         node = harness.node
-        node.agreement.decide(Demand({(key, ("default",)): (60,) for key in (KEY, shop.key)}))
+        node.traffic.agreement.decide(Demand({(key, ("default",)): (60,) for key in (KEY, shop.key)}))
         await wait_until(lambda: node.published.compiled.spill.spilling)
         result = await find_weak_points(node, ["server"])
     loads = {point.failures[0].name: {load.name: round(load.rate) for load in point.loads} for point in result.points}

@@ -45,7 +45,7 @@ async def stating(folder: Path, utilisation: Mapping[str, float], *pools: str, *
     """A name with 80 queries per second. Each letter in `pools` is a server."""
     documents = [WEB, *map(server, "abc"), *name_with("www", *pools, **fields)]
     async with running(folder, documents, {"www": {"default": 80}}) as harness:
-        harness.node.stated_loads.utilisation = utilisation
+        harness.node.watches.stated_loads.utilisation = utilisation
         yield harness.node
 
 

@@ -38,7 +38,7 @@ async def authenticated_caller(
     if sending_process and sending_process == request.app.state.members.process:
         raise BadRequest(Reason(OWN_URL))
     principal = await authenticate(node, credentials.credentials if credentials else None)
-    node.token_uses.note(principal.token_name, client_address(request))
+    node.answers.restart_state.token_uses.note(principal.token_name, client_address(request))
     if entry := getattr(request.state, "audit_entry", None):
         principal.sign(entry)
     return principal

@@ -125,7 +125,7 @@ async def read_series(
     (30d). Queries are per second; latency is the mean in seconds; uptime is the share of the time in which checks found
     the address up. A value is null where nothing was counted, and a series without any data is left out. Of each kind,
     the node keeps the 1,000 series with the most queries. It keeps the checks of the first 1,000 addresses by name."""
-    return await asyncio.to_thread(node.recorder.tables[within].read, kind, key or (), limit)
+    return await asyncio.to_thread(node.traffic.recorder.tables[within].read, kind, key or (), limit)
 
 
 def _changed_rows(request: Request, node: Node) -> ChangedStatuses | None:

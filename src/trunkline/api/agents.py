@@ -97,7 +97,7 @@ async def take_reports(request: Request, response: Response, node: ThisNode, cal
     require_location(caller, reports.place)
     accepted = accept_reports(node, reports)
     members_of(request).note_agent(reports.place)
-    node.location_lines.note(reports.place, client_address(request))
+    node.watches.location_lines.note(reports.place, client_address(request))
     return accepted
 
 

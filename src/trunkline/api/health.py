@@ -33,7 +33,7 @@ async def read_life() -> Alive:
 async def read_answering(node: ThisNode) -> Answering:
     """For anycast: 503 if the node gets no answer, or a wrong one, when it queries its own DNS port. A failed store
     does not cause a 503."""
-    return Answering(await query_self(node.network, node.publisher))
+    return Answering(await query_self(node.network, node.answers.publisher))
 
 
 @router.get(

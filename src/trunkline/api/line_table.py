@@ -50,7 +50,9 @@ TableName = Literal["embedded", "current", "previous"]
 @router.add("GET /line_table", VIEWERS, "The layers of the line table")
 async def read_line_table(node: ThisNode) -> TableStatus:
     """The top layer comes first. Each has its source, its age and its fields."""
-    return await asyncio.to_thread(table_status, node.publisher.published, node.line_tables, datetime.now(UTC).date())
+    return await asyncio.to_thread(
+        table_status, node.answers.publisher.published, node.line_tables, datetime.now(UTC).date()
+    )
 
 
 @router.add("GET /line_table/at", VIEWERS, "The lines of a client, and how they came about")
@@ -58,7 +60,7 @@ async def read_client_lines(
     node: ThisNode, address: Annotated[str, Query(description="an IP address", examples=["202.96.128.86"])]
 ) -> ClientLines:
     """What each layer says about the address, the top layer first, and the lines that result."""
-    return await asyncio.to_thread(find_client_lines, node.publisher.published, node.line_tables, address)
+    return await asyncio.to_thread(find_client_lines, node.answers.publisher.published, node.line_tables, address)
 
 
 @router.add("GET /line_table/coverage", VIEWERS, "How much of the address space each line covers")
@@ -66,13 +68,13 @@ async def read_coverage(
     node: ThisNode, line: Annotated[str | None, Query(description="only this line, with those within it")] = None
 ) -> TableCoverage:
     """Addresses, IPv6 /48 networks and prefixes by line, and how much of the public address space is unknown."""
-    return await asyncio.to_thread(table_coverage, node.publisher.published, line)
+    return await asyncio.to_thread(table_coverage, node.answers.publisher.published, line)
 
 
 @router.add("GET /line_table/test", VIEWERS, "Test the line table with known resolvers")
 async def test_known_resolvers(node: ThisNode) -> tuple[TestedResolver, ...]:
     """Uses a built-in list of resolvers whose carriers are publicly known."""
-    return compare_resolvers(node.publisher.published, known_resolvers())
+    return compare_resolvers(node.answers.publisher.published, known_resolvers())
 
 
 @router.add("POST /line_table/test", VIEWERS, "Test the line table with your own resolvers", body=_CSV)
@@ -80,7 +82,9 @@ async def test_resolvers(request: Request, node: ThisNode) -> tuple[TestedResolv
     """The body is CSV with a header. The columns are address, line and optionally name. If the column line is empty,
     the resolver belongs to no carrier."""
     text = decode(await read_bytes(request))
-    return await asyncio.to_thread(lambda: compare_resolvers(node.publisher.published, read_resolvers(text, "body")))
+    return await asyncio.to_thread(
+        lambda: compare_resolvers(node.answers.publisher.published, read_resolvers(text, "body"))
+    )
 
 
 def _new_job(

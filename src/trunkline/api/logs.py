@@ -71,7 +71,7 @@ async def read_history(
     """The newest write comes first. With `kind` and `key`, only the changes of that object are listed. In a change,
     `before` and `after` are empty if the token may not read the object."""
     filters = {"kind": kind, "key": key, "by": by, "since": since, "until": until, "limit": limit, "before": before}
-    return await history(node.documents, reader=caller, changes=changes, contains=contains, **filters)
+    return await history(node.storage.documents, reader=caller, changes=changes, contains=contains, **filters)
 
 
 @router.add("GET /logs/moments", VIEWERS, "Changed answers, counted for each time at which some changed")
@@ -98,13 +98,15 @@ async def read_logged_incidents(
     """The incident with the newest failure comes first. Each node has its own record of the time in which it ran."""
     normal_name = read_parameter("name", normalize_name, name) if name else None
     steered = name_behind(normal_name, node.stored) if normal_name else None
-    return await asyncio.to_thread(list_incidents, node.incidents, name=steered, since=since, until=until, limit=limit)
+    return await asyncio.to_thread(
+        list_incidents, node.alerting.incidents, name=steered, since=since, until=until, limit=limit
+    )
 
 
 @router.add("GET /logs/incidents/{id}", VIEWERS, "One incident")
 async def read_logged_incident(node: ThisNode, id: str) -> LoggedIncident:
     """The ID may be that of another node's record. The response then has the ID of this node's record."""
-    return await asyncio.to_thread(find_incident, node.incidents, id)
+    return await asyncio.to_thread(find_incident, node.alerting.incidents, id)
 
 
 @router.add("GET /incident-record", VIEWERS, "Since when this node has recorded incidents")

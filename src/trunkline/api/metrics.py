@@ -60,7 +60,7 @@ class Metrics:
 
         With `all_domains`, every access domain has series, even if there are more than MAX_DOMAINS.
         """
-        published = self._node.publisher.published
+        published = self._node.answers.publisher.published
         statuses = published.availability
         config = published.compiled.config
         status_inputs = (  # the text of the status metrics is reused while these stay the same
@@ -173,7 +173,7 @@ class _CurrentMetrics(Collector):
 
     def _loads(self) -> Iterator[Metric]:
         """The query rates of addresses and pools. Above MAX_NAMES, only those with queries have a series."""
-        loads = present_loads(self.node.queries.meter, self.published, (), ())
+        loads = present_loads(self.node.traffic.queries.meter, self.published, (), ())
         config = self.published.compiled.config
         for kind, names, kind_loads in (
             ("address", config.addresses, loads.addresses),
@@ -184,9 +184,9 @@ class _CurrentMetrics(Collector):
             help_text = f"Queries per second of the last minute whose answer begins with the {kind}."
             yield gauge(f"{kind}_query_rate", help_text, rates, kind)
         help_text = "The utilisation that the server states in its health checks; 1 is full. Only while it is fresh."
-        yield gauge("address_utilisation_ratio", help_text, self.node.stated_loads.utilisation, "address")
+        yield gauge("address_utilisation_ratio", help_text, self.node.watches.stated_loads.utilisation, "address")
         help_text = "The share of the last checks of an address that failed at a location; only while some did."
-        failed_shares = self.node.health.failed_shares(time.time())
+        failed_shares = self.node.monitoring.health.failed_shares(time.time())
         yield gauge("address_failed_checks_ratio", help_text, failed_shares, "address", "location")
 
     def _spills(self) -> Iterator[Metric]:
@@ -221,7 +221,7 @@ class _CurrentMetrics(Collector):
         yield gauge("names_down", help_text, listed.names_down)
         yield gauge("revision", "The revision that the node answers from.", compiled.config.revision)
         yield gauge("store_revision", "The newest revision known.", node.stored.revision)
-        if space := node.disk_watch.space:
+        if space := node.watches.disk_watch.space:
             yield gauge("disk_free_bytes", "The free space on the disk of the state folder.", space.free)
             yield gauge("store_bytes", "The size of this node's store on the disk.", space.store)
 

@@ -42,7 +42,7 @@ async def read_brake(node: ThisNode) -> BrakeStatus:
 )
 async def release(request: Writing) -> Released:
     """Releases the changes on every node. The status is 404 if nothing is held on the node that gets the request."""
-    result = await request.submit(release_brake(request.node.publisher))
+    result = await request.submit(release_brake(request.node.answers.publisher))
     return Released(result.revision)
 
 
@@ -76,7 +76,7 @@ async def try_unsaved_contact_group(request: Request, node: ThisNode, caller: Ca
         if stored := node.stored.contact_groups.get(group.name):
             require_owned(caller, stored, node.stored)
         await asyncio.to_thread(prepare, node.cluster, apply([group], teams=caller.teams), caller, node.stored)
-    return await send_test(group, send=node.send_alert)
+    return await send_test(group, send=node.alerting.send_alert)
 
 
 @router.add("POST /contact_groups/{name}/test", OPERATORS, "Send a test message to a contact group", teams=True)
@@ -88,8 +88,8 @@ async def try_contact_group(node: ThisNode, caller: Caller, name: str) -> tuple[
         raise NotFound(Reason("not_found", kind="contact_group", name=name))
     if group.team:
         require_owned(caller, group, node.stored)
-    results = await send_test(group, send=node.send_alert)
+    results = await send_test(group, send=node.alerting.send_alert)
     for channel, result in zip(group.channels, results, strict=True):
-        node.alert_watch.note(channel, None if result.ok else result.detail)
+        node.watches.alert_watch.note(channel, None if result.ok else result.detail)
     no_alerts = await asyncio.to_thread(why_no_alerts, name, node.stored)
     return tuple(TestedChannel(**asdict(result), no_alerts=no_alerts) for result in results)

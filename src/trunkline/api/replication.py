@@ -107,7 +107,7 @@ async def read_writes(
     if not await is_known(store, after, digest):
         return respond(Writes((), forgotten=True))
     if await store.revision() <= after:
-        next_revision = node.revisions.wait_for(after + 1, published=False, within=wait)
+        next_revision = node.answers.revisions.wait_for(after + 1, published=False, within=wait)
         await until_shutdown(request, next_revision)
     writes = await next_writes(store, after, diffs=DIFFS_HEADER in request.headers)
     tokens = await used_tokens(store, after, writes)
@@ -178,7 +178,7 @@ async def exchange_promotion(request: Request, node: ThisNode) -> Promotion | No
     promotion = await _read(request, PROMOTION)
     roles = roles_of(node)
     if promotion and promotion.node != node.place and promotion.replaces(roles.promotion):
-        async with node.writing:
+        async with node.storage.writing:
             await roles.learn(promotion)
     if promotion and TAKE_OVER_HEADER in request.headers:
         roles.release(promotion)
@@ -264,7 +264,7 @@ async def read_demand_news(
 ) -> Response:
     """The body says what the other node has. The request changes nothing."""
     known = await _read(request, KNOWN_DEMAND)
-    known_at = node.queries.clock()
+    known_at = node.traffic.queries.clock()
     await until_shutdown(request, wait_for_news(node, known, known_at, wait))
     news = await news_for(node, known, known_at)
     return await asyncio.to_thread(respond, news)

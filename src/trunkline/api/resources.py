@@ -74,7 +74,7 @@ class Resource:
         """The body is the whole object."""
         name = self._name_in(request.http)
         if self.model is Zone and bodies.is_zone_file(request.http):
-            document, warnings = await bodies.zone_from_file(request.http, request.node.documents, name)
+            document, warnings = await bodies.zone_from_file(request.http, request.node.storage.documents, name)
         else:
             data = await bodies.read_json(request.http)
             document, warnings = await off_loop(lambda: self._parse(data, request.http), self._size_of(data))

@@ -43,7 +43,7 @@ async def read_servers(
 
     def read() -> tuple[ServerStatus, ...]:
         servers = [find_server(config, name, caller.teams)] if name else [*config.servers.grouped(config.addresses)]
-        return server_statuses(servers, published, present_loads(node.queries, published, (), ()))
+        return server_statuses(servers, published, present_loads(node.traffic.queries, published, (), ()))
 
     return await asyncio.to_thread(read)
 

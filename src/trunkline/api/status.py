@@ -55,7 +55,7 @@ async def read_summary(node: ThisNode) -> Summary:
 async def read_traffic(node: ThisNode) -> Traffic:
     """The number of queries since the process started: in total, by access domain and by line. The total also has its
     rate; for the others, subtract two responses."""
-    return node.recorder.present_traffic()
+    return node.traffic.recorder.present_traffic()
 
 
 @router.add("GET /traffic/loads", VIEWERS, "Queries per second by address and pool")
@@ -67,7 +67,7 @@ async def read_loads(
     """The queries of the last minute at this node and, in `total`, at all nodes. The queries are divided among
     addresses and pools according to the current answers. A query counts for the address that comes first in its
     answer. Without parameters, the response has all addresses and pools that get queries."""
-    return await asyncio.to_thread(present_loads, node.queries, node.published, address or (), pool or ())
+    return await asyncio.to_thread(present_loads, node.traffic.queries, node.published, address or (), pool or ())
 
 
 @router.add(
@@ -120,7 +120,7 @@ def _add_list(model: type[Document]) -> None:
         def row(key: str) -> bytes:
             dependencies = domain_dependencies(node.published, key) if model is AccessDomain else None
             if dependencies:
-                dependencies += (node.pace.older_agents,)  # they lengthen the time of a failover
+                dependencies += (node.watches.pace.older_agents,)  # they lengthen the time of a failover
             return rows.row(key, dependencies, lambda: encode(read_status(node, key), status_type))
 
         order: Order = "severity" if selection.order == "severity" else "key"
@@ -137,7 +137,7 @@ for _model in (Monitor, Address, Pool, AccessDomain):
 async def _page_with_rates(request: Request, node: Node, selection: DomainPage, keys: Sequence[str]) -> Response:
     """A page of access domains with their query rates. Rates change all the time, so nothing here is cached."""
     config = node.answering
-    reading = await asyncio.to_thread(node.queries.meter.read)
+    reading = await asyncio.to_thread(node.traffic.queries.meter.read)
     queries: defaultdict[str, float] = defaultdict(float)
 
     def count_and_order() -> Sequence[str]:

@@ -93,7 +93,7 @@ async def record_login(request: Request, caller: Caller) -> None:
 @router.add("GET /tokens", VIEWERS, "List tokens, without their secrets")
 async def read_tokens(node: ThisNode) -> tuple[TokenInfo, ...]:
     """In order of name."""
-    return list_tokens(node.stored, node.token_uses)
+    return list_tokens(node.stored, node.answers.restart_state.token_uses)
 
 
 @router.add("POST /tokens", ADMINS, "Create a token", status_code=201, body=_body)

@@ -24,22 +24,22 @@ from trunkline.results.checks import AcceptedReports, CheckedTask, LocationStatu
 def assignments_for(node: Node, location: str) -> Assignments:
     """The checks for the agent at that location. Raises NotFound, or DocumentError for the node's own location."""
     _require_agent(node, location)
-    assignments = assignments_of(node.allowed, location, resolutions=node.hosts.resolutions)
-    return encode_assignments(location, assignments, node.hosts.usage)
+    assignments = assignments_of(node.allowed, location, resolutions=node.monitoring.hosts.resolutions)
+    return encode_assignments(location, assignments, node.monitoring.hosts.usage)
 
 
 def assignments_watch(node: Node) -> Callable[[], bool]:
     """Returns a function that says whether the assignments of any agent may have changed since this call."""
     config = node.allowed
     authority = node.stored.authority
-    hosts = node.hosts.usage.keys()
-    resolutions = node.hosts.resolutions
+    hosts = node.monitoring.hosts.usage.keys()
+    resolutions = node.monitoring.hosts.resolutions
     has_checked_ips = any(address.monitors for address in config.flattened.values())
 
     def has_changed() -> bool:
-        ips_have_changed = has_checked_ips and node.hosts.resolutions is not resolutions
+        ips_have_changed = has_checked_ips and node.monitoring.hosts.resolutions is not resolutions
         documents_have_changed = node.allowed is not config or node.stored.authority != authority
-        return documents_have_changed or ips_have_changed or node.hosts.usage.keys() != hosts
+        return documents_have_changed or ips_have_changed or node.monitoring.hosts.usage.keys() != hosts
 
     return has_changed
 
@@ -53,7 +53,7 @@ def with_reports(node: Node, assignments: Assignments) -> Assignments:
     now = time.time()
     reports: dict[str, list[CheckReport]] = {"reports": [], "ip_reports": []}
     for assignment in (*assignments.tasks, *assignments.ip_tasks):
-        last_report = node.health.reports.get(assignment.task, {}).get(assignments.place)
+        last_report = node.monitoring.health.reports.get(assignment.task, {}).get(assignments.place)
         if last_report:
             field = "ip_reports" if assignment.ip and last_report.state is not TaskState.ALERT else "reports"
             reports[field].append(CheckReport.of(last_report, assignment.endpoint, now))
@@ -68,9 +68,9 @@ def accept_reports(node: Node, message: Reports) -> AcceptedReports:
     """
     _require_agent(node, message.place)
     _require_awake(node)
-    reports = list(_reports(node, message, node.checks.now()))
-    node.checks.take([report for report in reports if not report.sequence or _is_new(node, report)])
-    node.hosts.take(_host_news(node, message, time.time()))
+    reports = list(_reports(node, message, node.monitoring.checks.now()))
+    node.monitoring.checks.take([report for report in reports if not report.sequence or _is_new(node, report)])
+    node.monitoring.hosts.take(_host_news(node, message, time.time()))
     note_contact(node, message.place)
     return AcceptedReports(taken=len(reports), ignored=len(message.reports) - len(reports))
 
@@ -84,31 +84,33 @@ def accept_relayed(node: Node, messages: Iterable[Reports], sender: str) -> None
     for message in messages:
         if message.place == node.place or message.place not in node.stored.locations:
             continue
-        now = node.checks.now()
+        now = node.monitoring.checks.now()
         reports = [report for report in _reports(node, message, now) if _is_new(node, report)]
-        delay = node.health.relay_delay(reports, now)
-        node.checks.take(reports, pass_on=False)
-        host_news = node.hosts.take(filter(node.hosts.is_new, _host_news(node, message, now)), pass_on=False)
+        delay = node.monitoring.health.relay_delay(reports, now)
+        node.monitoring.checks.take(reports, pass_on=False)
+        host_news = node.monitoring.hosts.take(
+            filter(node.monitoring.hosts.is_new, _host_news(node, message, now)), pass_on=False
+        )
         # A report that this node has not stored would be new each time, and could circle among the nodes.
         stored_reports = [report for report in reports if not _is_new(node, report)]
-        node.checks.pass_on(stored_reports, sender, delay)
-        node.checks.pass_on(host_news, sender)
+        node.monitoring.checks.pass_on(stored_reports, sender, delay)
+        node.monitoring.checks.pass_on(host_news, sender)
 
 
 def _require_awake(node: Node) -> None:
     """Messages state ages, so one that has waited during a pause would seem new. After an error, the sender repeats all
     its current reports."""
-    if node.is_waking():
+    if node.alerting.event_log.is_waking():
         raise NotReady(Reason("reports_after_pause"))
 
 
 def _is_new(node: Node, report: Report) -> bool:
-    return is_new_report(report, node.health.reports.get(report.task, {}).get(report.place))
+    return is_new_report(report, node.monitoring.health.reports.get(report.task, {}).get(report.place))
 
 
 def note_contact(node: Node, location: str) -> None:
     """Records that the location has sent something."""
-    node.health.last_contact[location] = time.time()
+    node.monitoring.health.last_contact[location] = time.time()
 
 
 def location_statuses(node: Node) -> dict[str, LocationStatus]:
@@ -120,7 +122,7 @@ def location_statuses(node: Node) -> dict[str, LocationStatus]:
     for address in config.addresses.values():
         monitors += [config.monitors[ref.monitor] for ref in address.monitors]
     check_counts = Counter(name for name in locations for monitor in monitors if runs_at(monitor, name))
-    reporting_locations = node.health.reporting_locations(time.time())
+    reporting_locations = node.monitoring.health.reporting_locations(time.time())
     return {
         name: LocationStatus(
             name,
@@ -129,11 +131,11 @@ def location_statuses(node: Node) -> dict[str, LocationStatus]:
             location.remark,
             here=name == node.place,
             tasks=check_counts[name],
-            heard=node.health.last_contact.get(name),
+            heard=node.monitoring.health.last_contact.get(name),
             silent=check_counts[name] > 0 and name not in reporting_locations,
             node=name == node.place or name in config.nodes,
             lines=lines_of_location(name, config),
-            address=next(reversed(node.location_lines.last_addresses(name)), ""),
+            address=next(reversed(node.watches.location_lines.last_addresses(name)), ""),
         )
         for name, location in locations.items()
     }
@@ -176,6 +178,6 @@ def _host_news(node: Node, message: Reports, now: float) -> Iterator[HostNews]:
 
 
 def _results(node: Node, name: str, last: int) -> Iterator[CheckedTask]:
-    for task in tasks_of(node.stored.addresses[name], node.stored, node.hosts.resolutions):
-        for location, results in node.health.recent.of(task, last).items():
+    for task in tasks_of(node.stored.addresses[name], node.stored, node.monitoring.hosts.resolutions):
+        for location, results in node.monitoring.health.recent.of(task, last).items():
             yield CheckedTask(name, task.monitor, task.port, location, results, task.ip or None)

@@ -19,7 +19,7 @@ from trunkline.results.security import AuthorityStatus
 
 def authority_status(node: Node) -> AuthorityStatus:
     """The public part of the authority. Raises NotFound if there is none."""
-    if not node.documents.has_documents:
+    if not node.storage.documents.has_documents:
         raise StoreUnreadable(Reason("documents_not_read", cause=node.reason))
     authority = _required(node.stored)
     return AuthorityStatus(f"{authority.certificate}\n", key_hash(authority.certificate), authority.made)

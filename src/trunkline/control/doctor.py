@@ -53,7 +53,7 @@ async def read_installation(
         tracing = delegations.aliases.trace_all(aliases, config, FULL_SEARCH_SECONDS)
         await asyncio.gather(delegations.observe_all(FULL_SEARCH_SECONDS), tracing)
     now = time.time()
-    health = node.health
+    health = node.monitoring.health
     tasks = tuple(health.reports)
     installation = Installation(
         config=config,
@@ -64,12 +64,14 @@ async def read_installation(
         reporting={*health.last_contact, *(agent for member in nodes for agent in member.agents or ())},
         agents_with_one_node=_agents_with_one_node(node),
         delegations=delegations.observations(),
-        unexpected_statuses=await asyncio.to_thread(node.status_watch.faults.seen_now, tasks, health, config, now),
+        unexpected_statuses=await asyncio.to_thread(
+            node.watches.status_watch.faults.seen_now, tasks, health, config, now
+        ),
         layers=table_layers(node.table.sources, now),
         aliases=delegations.aliases.last_traces(aliases) if is_searched else None,
-        check_costs=node.checks.scheduler.costs(),
-        sites=survey(node.name_record.faults),
-        max_checks=node.checks.scheduler.at_once,
+        check_costs=node.monitoring.checks.scheduler.costs(),
+        sites=survey(node.watches.name_record.faults),
+        max_checks=node.monitoring.checks.scheduler.at_once,
         agents_without_strikes=await asyncio.to_thread(_agents_without_strikes, health.reports.copy(), config, now),
         agents_without_ipv6=await asyncio.to_thread(find_agents_without_ipv6, health.reports.copy(), config, now),
     )

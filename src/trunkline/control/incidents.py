@@ -68,7 +68,7 @@ async def name_availability(
     Without `since`, the period begins no earlier than the node's record. A chosen one can, and that time is unknown.
     """
     now = time.time()
-    record = node.incidents
+    record = node.alerting.incidents
     config = node.stored
     keys = find_keys(config, AccessDomain.kind, text)
     domains = [config.access_domains[key] for key in keys if key in config.access_domains]
@@ -96,7 +96,7 @@ def record_extent(node: Node) -> RecordExtent:
     """Since when this node has recorded incidents, and which nodes may have earlier ones."""
     now = time.time()
     config = node.stored
-    since = node.incidents.complete_since(now)
+    since = node.alerting.incidents.complete_since(now)
     has_expired = since <= now - (config.settings.retention.switch_days - 1) * DAY
     others = (other for other in config.nodes.values() if other.name != node.place)
     joined = config.nodes[node.place].joined if node.place in config.nodes else since + MAX_SPREAD

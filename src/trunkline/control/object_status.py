@@ -63,7 +63,7 @@ def monitor(node: Node, name: str) -> MonitorStatus:
     published = node.published
     config = published.compiled.config
     document = config.monitors[name]
-    states = _count_states(published, node.health.verdicts, name)
+    states = _count_states(published, node.monitoring.health.verdicts, name)
     return MonitorStatus(
         name=name,
         protocol=document.protocol,
@@ -75,7 +75,7 @@ def monitor(node: Node, name: str) -> MonitorStatus:
         failing=states[TaskState.ALERT],
         referrers=direct_referrers(config, "monitor", name),
         team=document.team,
-        failover=monitor_failover(document, node.pace.older_agents),
+        failover=monitor_failover(document, node.watches.pace.older_agents),
     )
 
 
@@ -90,7 +90,7 @@ def address(node: Node, name: str) -> AddressStatus:
     endpoints = checked_endpoints(document, config, published.availability.resolutions)
     tasks = tuple(_task(node, task, _other_endpoint(task, endpoint, document)) for task, endpoint in endpoints.items())
     flaps = node.flapping.get(name)
-    older_agents = node.pace.older_agents
+    older_agents = node.watches.pace.older_agents
     return AddressStatus(
         name=name,
         endpoint=document.endpoint,
@@ -107,10 +107,10 @@ def address(node: Node, name: str) -> AddressStatus:
         unchecked=any(task.stale or task.reason.code in CANNOT_CHECK for task in tasks),
         hosts=tuple(hosts_of_address(node, document)),
         flapping=flaps.reason if flaps else None,
-        overload=next((load.warning for load in node.overload.present if load.name == name), None),
+        overload=next((load.warning for load in node.watches.overload.present if load.name == name), None),
         states_load=states_utilisation(document, config),
-        utilisation=node.stated_loads.utilisation.get(name),
-        ignored_load=node.stated_loads.ignored.get(name),
+        utilisation=node.watches.stated_loads.utilisation.get(name),
+        ignored_load=node.watches.stated_loads.ignored.get(name),
         team=document.team,
         check_warning=check_warning(node, name),
         failover=address_failover(document, config.monitors, older_agents) if older_agents else None,
@@ -123,7 +123,7 @@ def check_warning(node: Node, name: str) -> Reason | None:
     published = node.published
     config = published.compiled.config
     tasks = tasks_of(config.addresses[name], config, published.availability.resolutions)
-    return warning_of(node.status_watch.faults.seen_now(tasks, node.health, config, time.time()))
+    return warning_of(node.watches.status_watch.faults.seen_now(tasks, node.monitoring.health, config, time.time()))
 
 
 def _other_endpoint(task: Task, endpoint: str, address: Address) -> str | None:
@@ -200,7 +200,7 @@ def access_domain(node: Node, key: str) -> DomainStatus:
         pools=tuple(ref.pool for ref in domain.pools),
         answers=tuple(sorted(answers, key=lambda row: row.line)),
         on_duty=active_member(domain, config),
-        failover=domain_failover(domain, config, older_agents=node.pace.older_agents),
+        failover=domain_failover(domain, config, older_agents=node.watches.pace.older_agents),
         team=config.team_of(domain),
         typed_names=typed_names(domain.name, config),
     )
@@ -336,9 +336,11 @@ def _held_reason(published: EngineState, name: str) -> Reason | None:
 
 def _task(node: Node, task: Task, endpoint: str | None) -> TaskStatus:
     now = time.time()
-    verdict = node.health.verdict_at(task, now)
+    verdict = node.monitoring.health.verdict_at(task, now)
     document = node.answering.monitors.get(task.monitor)
-    reports = tuple(_report(report, document, counts, now) for report, counts in node.health.reports_on(task, now))
+    reports = tuple(
+        _report(report, document, counts, now) for report, counts in node.monitoring.health.reports_on(task, now)
+    )
     since = max((report.since for report in reports if report.since), default=None)
     return TaskStatus(
         monitor=task.monitor,

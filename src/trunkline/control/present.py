@@ -15,17 +15,17 @@ def present_without_queries(node: Node) -> Present:
     """The answers and health checks of a node now. Raises NotReady before the first publication."""
     return Present(
         state=node.published,
-        health=node.health.copy(),
+        health=node.monitoring.health.copy(),
         location=node.place,
         now=time.time(),
         monotonic=time.monotonic(),
-        waiting=node.stored if node.staged.waits else None,
+        waiting=node.stored if node.storage.staged.waits else None,
     )
 
 
 async def read_present(node: Node) -> Present:
     """The answers, health checks and counted queries of a node now. Raises NotReady before the first publication."""
     present = present_without_queries(node)
-    counted = await asyncio.to_thread(node.queries.read)
-    learned = await asyncio.to_thread(learned_capacities, present.state, counted, node.stated_loads.utilisation)
+    counted = await asyncio.to_thread(node.traffic.queries.read)
+    learned = await asyncio.to_thread(learned_capacities, present.state, counted, node.watches.stated_loads.utilisation)
     return replace(present, counted=counted, learned=learned)

@@ -60,7 +60,7 @@ async def _price(node: Node, config: Config, keys: Iterable[Key], *, may_fetch: 
 
 def _known_costs(node: Node, config: Config, tasks: Mapping[str, Sequence[Task]]) -> dict[Task, CheckCost]:
     """The costs of the running checks that are the same in `config`."""
-    costs = node.checks.scheduler.costs()
+    costs = node.monitoring.checks.scheduler.costs()
     measured = (task for of_server in tasks.values() for task in of_server if task in costs)
     return {
         task: costs[task]

@@ -54,10 +54,10 @@ class ProblemReader:
 def _with_grids(node: Node, problems: Sequence[ListedProblem], count: int) -> tuple[ListedProblem, ...]:
     published = node.published
     rates: defaultdict[str, float] = defaultdict(float)
-    for (key, _), by_line in node.queries.meter.read().counts.items():
+    for (key, _), by_line in node.traffic.queries.meter.read().counts.items():
         rates[key] += sum(by_line)
     maker = GridMaker(published, rates, partial(_results_on, node, published))
-    open_incidents = node.incidents.open
+    open_incidents = node.alerting.incidents.open
 
     def with_grid(problem: ListedProblem) -> ListedProblem:
         incident = open_incidents.get(problem.incident)
@@ -74,7 +74,7 @@ def _results_on(node: Node, published: EngineState, name: str) -> list[LocationR
     config = published.compiled.config
     now = time.time()
     tasks = tasks_of(config.addresses[name], config, published.availability.resolutions)
-    reports = [report for task in tasks for report, counts in node.health.reports_on(task, now) if counts]
+    reports = [report for task in tasks for report, counts in node.monitoring.health.reports_on(task, now) if counts]
     return [*map(_result_of, reports)]
 
 
@@ -109,8 +109,8 @@ def _address_start(node: Node, name: str) -> float | None:
     if address.mode == "manual" and address.manual_status != "available":
         return None
     now = time.time()
-    tasks = tasks_of(address, config, node.checks.resolutions)
-    reports = (report for task in tasks for report, _ in node.health.reports_on(task, now))
+    tasks = tasks_of(address, config, node.monitoring.checks.resolutions)
+    reports = (report for task in tasks for report, _ in node.monitoring.health.reports_on(task, now))
     return max(filter(None, map(_failing_since, reports)), default=None)
 
 

@@ -26,7 +26,9 @@ def hosts_of_address(node: Node, address: Address) -> Iterator[ResolvedHost]:
         lines = [line for line, _ in resolution.results] or [DEFAULT]
         for line in lines:
             narrower_lines = _widest((*resolution.same_for, *resolution.empty_for)) if line == DEFAULT else ()
-            yield _described(published.availability, node.hosts, host, address.name, chain(line), narrower_lines)
+            yield _described(
+                published.availability, node.monitoring.hosts, host, address.name, chain(line), narrower_lines
+            )
 
 
 def host_for_client(

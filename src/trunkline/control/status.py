@@ -39,7 +39,7 @@ _UNHEALTHY_WORST_FIRST = Health.EXCEPTIONAL, Health.OK_ALERT
 
 def node_status(node: Node) -> NodeStatus:
     """Whether the node is ready, and what it answers from."""
-    held = node.publisher.held
+    held = node.answers.publisher.held
     xdp_interfaces = [state for state in node.engine.xdp_states() if state.queues]
     return NodeStatus(
         ready=node.ready,
@@ -68,7 +68,7 @@ def problems(node: Node) -> tuple[ProblemStatus, ...]:
 
 def brake_status(node: Node) -> BrakeStatus:
     """What the brake holds, and its settings."""
-    held = node.publisher.held
+    held = node.answers.publisher.held
     brake = node.stored.settings.brake
     if held is None:
         return BrakeStatus(
@@ -95,7 +95,9 @@ def summary(node: Node) -> Summary:
         for name, monitor in config.monitors.items()
     }
     tasks = [
-        task for address in config.addresses.values() for task in tasks_of(address, config, node.hosts.resolutions)
+        task
+        for address in config.addresses.values()
+        for task in tasks_of(address, config, node.monitoring.hosts.resolutions)
     ]
     probe_tasks = sum(location_counts[task.monitor] for task in tasks)
     counts = status_counts(node)
@@ -126,7 +128,7 @@ def statuses(node: Node, kind: str) -> Mapping[str, Status]:
         case "pool":
             return {**published.availability.pools, **dead_ends_of(published).pools}
         case "monitor":
-            return monitor_statuses(node.published, node.health.verdicts)
+            return monitor_statuses(node.published, node.monitoring.health.verdicts)
     return domain_statuses_of(published)
 
 

@@ -64,6 +64,10 @@ class Cluster(Protocol):
         """The problems of this node, and then those of the others by name. Times are by the clock of this node."""
         ...
 
+    async def meet_others(self) -> None:
+        """Exchanges the unwritten changes with all nodes that respond in time."""
+        ...
+
 
 class Alone:
     """The cluster of a node that has joined none."""
@@ -87,3 +91,6 @@ class Alone:
 
     def problem_reports(self) -> Sequence[NodeReport]:
         return ()
+
+    async def meet_others(self) -> None:
+        """A single node has no changes to exchange."""

@@ -78,6 +78,7 @@ class HealthChecks:
         location: str,
         on_report: Callable[[], None],
         max_concurrent_checks: int = MAX_CONCURRENT_CHECKS,
+        on_clock_jump: Callable[[float], None] = lambda step: None,
     ) -> None:
         self.health = HealthState(location)
         self.changed: set[str] = set()
@@ -94,7 +95,7 @@ class HealthChecks:
         self._assigned: _Basis | None = None
         self._review_timer: asyncio.TimerHandle | None = None
         self._review_at = inf
-        self.on_clock_jump: Callable[[float], None] = lambda step: None
+        self._on_clock_jump = on_clock_jump
         """A function that is called with the seconds by which the clock has jumped."""
 
     def load(self, tallies: Tallies, reports: tuple[Report, ...]) -> None:
@@ -183,7 +184,7 @@ class HealthChecks:
         """The time in seconds since the epoch. If the clock has jumped, the times in all reports are shifted first."""
         if step := self._clock_steps.take():
             self.health.follow_clock(step)
-            self.on_clock_jump(step)
+            self._on_clock_jump(step)
         return time.time()
 
     def pop_changed_addresses(self) -> set[str]:

@@ -83,18 +83,25 @@ class StagedDocuments:
     Use it only in the event loop's thread.
     """
 
-    def __init__(self, node: str, clock: Callable[[], float] = time.monotonic) -> None:
+    def __init__(
+        self, node: str, first_nodes: Callable[[], FirstNodes | None], clock: Callable[[], float] = time.monotonic
+    ) -> None:
         self.config = Config()
         self.has_documents = False
         self._reason: Reason | None = None
         self._table: _WaitingTable | None = None
-        self.first_nodes: FirstNodes | None = None
+        self._first_nodes = first_nodes
         self._node = node
         self._clock = clock
         self._newest = Config()
         self._waiting: deque[WaitingRevision] = deque(maxlen=MAX_WAITING)
         self._waits_since = 0.0
         self._urgent: deque[int] = deque(maxlen=MAX_URGENT_REVISIONS)
+
+    @property
+    def first_nodes(self) -> FirstNodes | None:
+        """The nodes that apply new documents first; None if this node never waits for others."""
+        return self._first_nodes()
 
     @property
     def waits(self) -> bool:

@@ -3,49 +3,48 @@
 from __future__ import annotations
 
 import asyncio
+from collections.abc import Sequence
 
 from trunkline.documents.staged import applies_later
 from trunkline.errors import NotFound, StoreUnreadable
-from trunkline.node.change_feed import ChangeFeed
-from trunkline.node.disk.restart_state import RestartState
 from trunkline.node.loops.loop import Trigger
 from trunkline.node.loops.runner import LoopRunner
-from trunkline.node.loops.serials import SerialCorrections
-from trunkline.node.publish_loop import PublishLoop
-from trunkline.node.staged_documents import StagedDocuments
-from trunkline.node.store_session import StoreSession, config_reusing
-from trunkline.node.traffic.series_recorder import SeriesRecorder
+from trunkline.node.parts.answers import Answers
+from trunkline.node.parts.common import Common
+from trunkline.node.parts.storage import Storage
+from trunkline.node.parts.traffic import Traffic
+from trunkline.node.parts.watches import Watches
+from trunkline.node.store_session import StoreTask, config_reusing
 from trunkline.reasons.reason import Reason
 from trunkline.runtime.logs import log
 from trunkline.store.contract import Store
 
 
 class StoreFollower:
-    """The `Follower` of the store session `documents`, at the node with the name `node`."""
+    """The `Follower` of a node's store session."""
 
     def __init__(
         self,
-        documents: StoreSession,
-        staged: StagedDocuments,
-        publishing: PublishLoop,
-        restart_state: RestartState,
-        recorder: SeriesRecorder,
+        common: Common,
+        storage: Storage,
+        traffic: Traffic,
+        answers: Answers,
+        watches: Watches,
         loops: LoopRunner,
-        serials: SerialCorrections,
-        changes: ChangeFeed,
-        node: str,
+        tasks: Sequence[StoreTask],
     ) -> None:
+        self.tasks = tasks
         self.saved_at_close = False
         """Whether the state was saved when the store closed, and so need not be saved again when the process ends."""
-        self._documents = documents
-        self._staged = staged
-        self._publishing = publishing
-        self._restart_state = restart_state
-        self._recorder = recorder
+        self._documents = storage.documents
+        self._staged = storage.staged
+        self._publishing = answers.publishing
+        self._restart_state = answers.restart_state
+        self._recorder = traffic.recorder
         self._loops = loops
-        self._serials = serials
-        self._changes = changes
-        self._node = node
+        self._serials = watches.serials
+        self._changes = common.change_feed
+        self._node = common.place
         self._opened_store: Store | None = None
         """The store as soon as it is open. `documents.store` has it only after the documents are read."""
 
@@ -71,14 +70,6 @@ class StoreFollower:
             self._publishing.answer_from_disk()
         if not self._publishing.ready:
             self._publishing.reason = Reason("store_being_read")
-
-    async def ask_for_active_members(self) -> None:
-        """Meets the other nodes at a start. If they know of no failover, the snapshot answers until the documents are
-        published, which may have to wait for a health check."""
-        await self._documents.meet_others()
-        has_failover = any(change.is_active_member for change in self._documents.unwritten.lasting)
-        if not has_failover and self._restart_state.is_snapshot_usable(self._documents.config.revision):
-            self._publishing.answer_from_disk()
 
     async def documents_changed(self) -> None:
         """Passes the newest documents on to the staged rollout, the loops and the publisher."""

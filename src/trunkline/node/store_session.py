@@ -18,6 +18,7 @@ from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
 from trunkline.documents.node_documents import ActiveMember
 from trunkline.errors import Conflict, StoreInUse, StoreNotWritable, StoreReplaced, StoreUnreadable
+from trunkline.node.cluster import Cluster
 from trunkline.node.disk.documents_file import DocumentsFile
 from trunkline.node.disk.unwritten_file import UnwrittenFile
 from trunkline.node.late_writes import is_orphan, next_write, read_last_writes
@@ -35,6 +36,8 @@ from trunkline.store.document_codec import Parsed, config_after, config_of
 from trunkline.store.watch import Notifier
 
 T = TypeVar("T", bound=Exception)
+
+StoreTask = Callable[[Store], Awaitable[None]]
 
 RETRY_DELAY = 5.0
 """Seconds between attempts to open a store that cannot be used."""
@@ -62,6 +65,9 @@ class HandoverRequested(StoreUnreadable):
 class Follower(Protocol):
     """The interface through which the session notifies the rest of the node. `StoreFollower` implements it."""
 
+    tasks: Sequence[StoreTask]
+    """The tasks that run while the store is open. If one raises StoreUnreadable, the store is reopened."""
+
     @property
     def needs_store(self) -> bool:
         """Whether the node must not start without a store."""
@@ -85,10 +91,10 @@ class Follower(Protocol):
 
 
 class StoreSession:
-    """Keeps `config` up to date with the documents in the store."""
+    """Keeps `config` up to date with the documents in the store.
 
-    follower: Follower
-    """Set this before `run`. It is not an argument of the constructor, because creating it needs the session."""
+    `follower` and `cluster` are functions, because what they return needs the session and so is made later.
+    """
 
     def __init__(
         self,
@@ -96,6 +102,8 @@ class StoreSession:
         saved: DocumentsFile,
         unwritten_file: UnwrittenFile,
         problems: Problems,
+        follower: Callable[[], Follower],
+        cluster: Callable[[], Cluster],
     ) -> None:
         self.config = Config()
         """The newest documents, with the changes that were made without the store."""
@@ -103,20 +111,18 @@ class StoreSession:
         """The changes in `config` that the store lacks. Only this class changes them."""
         self.overruled = OverruledMembers()
         """The active members that have been replaced."""
-        self.meet_others: Callable[[], Awaitable[None]] = _meet_nobody
-        """Exchanges the unwritten changes with all nodes that respond in time."""
         self.has_documents = False
         """Whether documents have been read, from the store or from their saved copy."""
         self.written = 0.0
         """The time of the last write, in seconds since the epoch; 0 if it is not known."""
-        self.tasks: Sequence[Callable[[Store], Awaitable[None]]] = ()
-        """The tasks that run while the store is open. If one raises StoreUnreadable, the store is reopened."""
         self.is_used_elsewhere = False
         """Whether another process uses the state folder."""
         self._open_store = open_store
         self._saved = saved
         self._unwritten_file = unwritten_file
         self._problems = problems
+        self._follower = follower
+        self._cluster = cluster
         self._store: Store | None = None
         self._failure = StoreUnreadable(Reason("store_not_open"))
         self._store_lock = asyncio.Lock()
@@ -162,7 +168,7 @@ class StoreSession:
             await asyncio.create_task(self._run_until_failure(this_task))
             if this_task.cancelling():
                 raise asyncio.CancelledError
-            if self.follower.needs_store:
+            if self._follower().needs_store:
                 raise self._failure
             await self._run_without_store()
             await asyncio.sleep(RETRY_DELAY)
@@ -224,6 +230,10 @@ class StoreSession:
         self._has_new_changes.set()
         await self._apply_unwritten()
 
+    async def meet_others(self) -> None:
+        """Exchanges the unwritten changes with all nodes that respond in time."""
+        await self._cluster().meet_others()
+
     async def take_unwritten(self, changes: Iterable[UnwrittenChange]) -> None:
         """Like `change_without_store`, for the changes that another node has passed on."""
         earlier_changes = dict(self.unwritten.by_key)
@@ -234,7 +244,7 @@ class StoreSession:
 
     async def _apply_unwritten(self) -> None:
         self.config = self.unwritten.applied_to(self.config)
-        await self.follower.documents_changed()
+        await self._follower().documents_changed()
         await self._save_unwritten()
 
     async def _save_unwritten(self) -> None:
@@ -245,7 +255,7 @@ class StoreSession:
     async def released(self) -> AsyncIterator[None]:
         """Closes the store until the context ends, so that another process can open it. The snapshot is saved first.
 
-        The node continues to answer. Hold `Node.writing` so that writes wait and are not refused.
+        The node continues to answer. Hold `Storage.writing` so that writes wait and are not refused.
         """
         self._handover.set()
         try:
@@ -284,7 +294,7 @@ class StoreSession:
         with suppress(TimeoutError):
             async with TimeLimit(OPEN_TIMEOUT):
                 await asyncio.wait({opening})
-        if not (opening.done() or self.follower.needs_store):
+        if not (opening.done() or self._follower().needs_store):
             self._failure = StoreUnreadable(Reason("store_not_opened"))
             with suppress(StoreUnreadable):  # raised if no documents are saved; then just keep waiting for the store
                 await self._run_without_store()
@@ -295,21 +305,21 @@ class StoreSession:
             self._store = None
             self.is_used_elsewhere = self._handover.is_set()
             try:
-                await self.follower.before_close()
+                await self._follower().before_close()
             finally:
                 await store.close()
 
     async def _follow(self, store: Store) -> None:
         """Reads the documents, and runs all tasks until one of them raises an exception."""
         self.is_used_elsewhere = False
-        await self.follower.store_opened(store)
+        await self._follower().store_opened(store)
         writes = await self._read_and_watch(store)
         self._store = store
         async with asyncio.TaskGroup() as group:
             group.create_task(self._follow_documents(store, writes))
             group.create_task(self._wait_for_handover())
             group.create_task(self._watch_store(store))
-            for task in (self._write_backlog, self._saved.follow, *self.tasks):
+            for task in (self._write_backlog, self._saved.follow, *self._follower().tasks):
                 group.create_task(restart_on_error(partial(task, store), task.__qualname__))
 
     async def _read_and_watch(self, store: Store) -> AsyncIterator[Write]:
@@ -328,7 +338,7 @@ class StoreSession:
                     self._candidate = None
                     self.written = write.at
                     del write  # frees a write that may be large, instead of keeping it until the next one arrives
-                    await self.follower.documents_changed()
+                    await self._follower().documents_changed()
                 return
             writes = await self._read_and_watch(store)
 
@@ -442,7 +452,7 @@ class StoreSession:
                 await self._adopt(contents)
             except StoreUnreadable as failure:
                 log.warning(f"the saved configuration cannot be used: {failure}")
-        if not (self.has_documents or self.follower.can_answer_without_documents()):
+        if not (self.has_documents or self._follower().can_answer_without_documents()):
             raise self._failure
         self._report("store_unusable", self._failure)
 
@@ -460,11 +470,7 @@ class StoreSession:
         self._followed.notify()
         self.has_documents = True
         self.written = 0.0
-        await self.follower.documents_changed()
-
-
-async def _meet_nobody() -> None:
-    """A single node has no changes to exchange."""
+        await self._follower().documents_changed()
 
 
 def _parsed(edits: Iterable[Edit], documents: Mapping[Key, Document]) -> Parsed:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Callable, Coroutine, Iterable, Sequence
 from dataclasses import dataclass, replace
 
 from trunkline.documents.document import Document
@@ -21,6 +21,7 @@ class KnownNodes:
     members: Members
     first_nodes: Rollout
     drains: DrainWatch
+    meet_others: Callable[[], Coroutine[None, None, None]]
 
     def is_responsible(self) -> bool:
         return self.members.is_alerting()

@@ -149,7 +149,7 @@ class ClusterWatch:
         wrong_clocks = self._members.wrong_clocks()
         for member in self._members.others():
             if member.calm_since and member.heard and member.name not in wrong_clocks:
-                self._node.cover_absence(member.calm_since, member.heard)
+                self._node.alerting.event_log.cover_absence(member.calm_since, member.heard)
 
     def _note_problems_of_others(self) -> None:
         """Wakes the clients that wait for changes, such as Home, when the problems of another node have changed."""
@@ -167,7 +167,7 @@ class ClusterWatch:
         await self._find_differences(own_status, others)
         if alerting_node.name == own_status.name:
             self._report_rollout(others)
-            self._node.alerts.release(self._members.last_alert())
+            self._node.alerting.event_log.alerts.release(self._members.last_alert())
             self._report_others(own_status, others)
         else:
             self._report_rollout(())
@@ -256,7 +256,7 @@ class ClusterWatch:
         elif not (has_other_configuration or difference.is_compiled_again):
             log.warning(f"{name} gives different answers from the same revision: it may have other health reports")
             difference.is_compiled_again = True
-            self._node.publishing.publish_all()
+            self._node.answers.publishing.publish_all()
 
     async def _reload(self) -> None:
         """Copies and reads all documents again, and publishes them."""
@@ -267,9 +267,9 @@ class ClusterWatch:
             log.warning(f"the configuration cannot be copied again: {error}")
         else:
             # This closes the store, then opens and reads it again.
-            async with self._node.writing, self._node.documents.released():
+            async with self._node.storage.writing, self._node.storage.documents.released():
                 pass
-        self._node.publishing.publish_all()
+        self._node.answers.publishing.publish_all()
 
     def _lasts(self, problem_type: ProblemType, name: str, seconds: float, *, exists: bool) -> bool:
         """Whether a problem of a node has lasted for at least `seconds`. `exists` says whether it exists now."""
@@ -286,7 +286,7 @@ class ClusterWatch:
         Once the problem is reported, it lasts until the documents are applied. So it also lasts if even newer documents
         arrive, which turns the state of a node from HELD back to WAITING.
         """
-        staged = self._node.staged
+        staged = self._node.storage.staged
         is_reported = any(problem.type is ROLLOUT for problem in self._node.problems.present)
         problem_states = (RolloutState.HELD, RolloutState.WAITING) if is_reported else (RolloutState.HELD,)
         reasons = [text(member.because) for member in others if member.reachable and member.rollout in problem_states]
@@ -316,7 +316,9 @@ class ClusterWatch:
         dependent_agents = []
         for agent in sorted(agents):
             since = self._one_node_since.get(agent)
-            is_dependent = since is not None and has_checked_since(agent, since, self._node.health.reports, now)
+            is_dependent = since is not None and has_checked_since(
+                agent, since, self._node.monitoring.health.reports, now
+            )
             if self._lasts(AGENTS_WITH_ONE_NODE, agent, REPORT_AGENT_AFTER, exists=is_dependent):
                 dependent_agents.append(agent)
         reason = Reason(AGENTS_WITH_ONE_NODE.code, places=tuple(dependent_agents))

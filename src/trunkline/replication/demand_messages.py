@@ -117,15 +117,15 @@ DEMAND_NEWS = TypeAdapter(DemandNews)
 
 def known_demand(node: Node) -> KnownDemand:
     """Which readings and which agreed demand this node has."""
-    now = node.queries.clock()
-    ages = {name: now - reading.taken_at for name, reading in node.queries.readings.items()}
-    return KnownDemand(ages, node.agreement.newest.version)
+    now = node.traffic.queries.clock()
+    ages = {name: now - reading.taken_at for name, reading in node.traffic.queries.readings.items()}
+    return KnownDemand(ages, node.traffic.agreement.newest.version)
 
 
 async def wait_for_news(node: Node, known: KnownDemand, known_at: float, within: float) -> bool:
     """Waits until `news_for` may have something. Returns False after `within` seconds."""
-    next_news = node.demand_news.next_event()
-    if node.agreement.newest.version > known.version or _newer_readings(node, known, known_at):
+    next_news = node.traffic.demand_news.next_event()
+    if node.traffic.agreement.newest.version > known.version or _newer_readings(node, known, known_at):
         return True
     return await is_set_within(next_news, within)
 
@@ -137,11 +137,13 @@ async def news_for(node: Node, known: KnownDemand, known_at: float) -> DemandNew
 
 async def compose_news(node: Node, readings: Iterable[Reading], others_version: tuple[int, int]) -> DemandNews:
     """A message with these readings, and with the agreed demand if it is newer than the other node's."""
-    agreed = node.agreement.newest
+    agreed = node.traffic.agreement.newest
 
     def compose() -> DemandNews:
         sent_demand = _sent_demand(agreed) if agreed.version > others_version else None
-        return DemandNews(tuple(_sent_reading(reading, node.queries.clock()) for reading in readings), sent_demand)
+        return DemandNews(
+            tuple(_sent_reading(reading, node.traffic.queries.clock()) for reading in readings), sent_demand
+        )
 
     return await asyncio.to_thread(compose)
 
@@ -162,9 +164,9 @@ def _ungrouped(groups: Iterable[QueriesByName]) -> Counts:
 
 def _newer_readings(node: Node, known: KnownDemand, known_at: float) -> list[Reading]:
     """The readings that another node lacks. A reading whose queries have left the window is not passed on."""
-    now = node.queries.clock()
+    now = node.traffic.queries.clock()
     newer = []
-    for name, reading in node.queries.readings.items():
+    for name, reading in node.traffic.queries.readings.items():
         known_reading_at = known_at - known.ages.get(name, math.inf)
         is_lacking = reading.taken_at > known_reading_at + MIN_AGE_DIFFERENCE
         if is_lacking and reading.weight(now):
@@ -204,11 +206,11 @@ def _answers_of(groups: Iterable[SentAnswers], taken_at: float) -> Answers:
 
 def take_news(node: Node, news: DemandNews) -> None:
     """Keeps the parts of a message that are newer than what this node has."""
-    now = node.queries.clock()
-    node.queries.take(_reading_of(reading, now) for reading in news.readings)
+    now = node.traffic.queries.clock()
+    node.traffic.queries.take(_reading_of(reading, now) for reading in news.readings)
     if sent := news.agreed:
         demand = Demand(_ungrouped(sent.rates), sent.capacities, sent.ceilings, sent.too_coarse, sent.salts)
-        node.agreement.take(AgreedDemand(Version(*sent.version), demand))
+        node.traffic.agreement.take(AgreedDemand(Version(*sent.version), demand))
 
 
 def _reading_of(sent: SentReading, now: float) -> Reading:

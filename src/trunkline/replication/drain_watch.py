@@ -109,8 +109,8 @@ class DrainWatch:
                 await asyncio.sleep(min(max(MIN_INTERVAL, 4 * work), INTERVAL))
 
     async def _examine_own_answers(self) -> None:
-        published = self._node.publisher.published
-        if not self._node.publishing.published or published is self._examined:
+        published = self._node.answers.publisher.published
+        if not self._node.answers.publishing.published or published is self._examined:
             return
         ttls = await asyncio.to_thread(_ttls_of_drains, published) if published.compiled.config.overrides else {}
         now = time.time()
@@ -180,7 +180,11 @@ class DrainWatch:
         """Whether a node that does not list its drains answers from a revision that has this one."""
         key = "override", name
         revision = self._node.stored.revisions.get(key)
-        return key not in self._node.documents.unwritten.by_key and revision is not None and member.followed >= revision
+        return (
+            key not in self._node.storage.documents.unwritten.by_key
+            and revision is not None
+            and member.followed >= revision
+        )
 
     def _settle(self, member: Member, drain: _Drain, expires: float) -> None:
         if member.name not in drain.settled:

@@ -150,7 +150,7 @@ class Exchange:
         stays_behind = behind_at is not None and behind_at == self._behind_at
         self._behind_at = behind_at
         after = behind_at if stays_behind and revisions != self._compared_revisions else None
-        if after is None and other.unwritten == self._node.documents.unwritten.digest:
+        if after is None and other.unwritten == self._node.storage.documents.unwritten.digest:
             return
         await exchange_changes(self._members, self._other, after)
         if after is not None:
@@ -197,10 +197,10 @@ class Exchange:
         if restarted:
             self._sent_reading = None
             self._others_version = NOTHING_AGREED.version
-        next_news = self._node.demand_news.next_event()
-        reading = self._node.queries.readings.get(self._node.place)
+        next_news = self._node.traffic.demand_news.next_event()
+        reading = self._node.traffic.queries.readings.get(self._node.place)
         readings = [reading] if reading and reading is not self._sent_reading else []
-        if not readings and self._node.agreement.newest.version <= self._others_version:
+        if not readings and self._node.traffic.agreement.newest.version <= self._others_version:
             await next_news.wait()
             return
         news = await compose_news(self._node, readings, self._others_version)

@@ -28,7 +28,7 @@ class HostCheck:
         """Raises NotReady if the waiting nodes would begin to use a host without IP addresses."""
         revisions = [member.published for member in waiting_nodes]
         config = self._node.answering
-        resolutions = self._node.hosts.resolutions
+        resolutions = self._node.monitoring.hosts.resolutions
         causes = await asyncio.to_thread(unresolved_hosts, config, resolutions, with_pending=True)
         if causes and revisions and max(revisions) < config.revision:
             await self._catch_up_with(max(revisions))
@@ -42,4 +42,4 @@ class HostCheck:
         """Reads a revision that the other nodes have taken without this check, for example before a restart."""
         if revision > self._rolled_out.revision:
             with suppress(NotFound, StoreUnreadable):
-                self._rolled_out = await config_at(self._node.documents, revision)
+                self._rolled_out = await config_at(self._node.storage.documents, revision)

@@ -68,7 +68,7 @@ class Members:
         self.listeners: list[Callable[[], None]] = []
         """Functions that are called after each status message from another node."""
         self.processes = RunningProcesses()
-        self.schemas = NodeSchemas(node.place, node.documents)
+        self.schemas = NodeSchemas(node.place, node.storage.documents)
         self._problems = MemberProblems()
 
         # What this node reports about itself; see Member.
@@ -173,7 +173,7 @@ class Members:
         self._last_contact.pop(name, None)
         self.origins.pop(name, None)
         if queue := self._queues.pop(name, None):
-            self.node.checks.listeners.remove(queue.put)
+            self.node.monitoring.checks.listeners.remove(queue.put)
 
     def present(self) -> tuple[Member, ...]:
         """All nodes including this node, ordered by name."""
@@ -194,7 +194,7 @@ class Members:
     def this(self) -> Member:
         """The status of this node."""
         node = self.node
-        compiled = node.publisher.compiled
+        compiled = node.answers.publisher.compiled
         rollout, reason = self._rollout_state()
         is_alone = self.role is NodeRole.PRIMARY and len(node.stored.nodes) < 2
         return Member(
@@ -207,9 +207,9 @@ class Members:
             reachable=True,
             digest=self._digest if self._digested_snapshot is compiled.snapshot else "",
             table_since=node.line_tables.chosen_since,
-            alerted=node.alerts.last,
+            alerted=node.alerting.event_log.alerts.last,
             rollout=rollout,
-            overrides=node.publishing.followed,
+            overrides=node.answers.publishing.followed,
             checked=self.checked,
             table_in_use=node.line_tables.in_use_since,
             table_checked=self.table_checked,
@@ -223,19 +223,21 @@ class Members:
             schema_digest="" if is_alone else own_schema().digest,
             agents=self._direct_agents(),
             configuration_digest=self._configuration_digest if self._digested_config is compiled.config else "",
-            unwritten=node.documents.unwritten.digest,
-            revoked_tokens=tuple(change.token.name for change in node.documents.unwritten.revocations if change.token),
+            unwritten=node.storage.documents.unwritten.digest,
+            revoked_tokens=tuple(
+                change.token.name for change in node.storage.documents.unwritten.revocations if change.token
+            ),
             drains=self.drains,
             dns=tuple(DnsListener(host, port) for host, port in node.network.dns),
             public_addresses=node.network.public_addresses,
             problems=self._problems.describe(node.problem_sources),
             moved=self.moved,
-            calm_since=node.incidents.calm_since if node.ready else None,
+            calm_since=node.alerting.incidents.calm_since if node.ready else None,
         )
 
     def _rollout_state(self) -> tuple[RolloutState, str]:
         """The state of the rollout at this node, and why the node does not answer from its newest revision."""
-        staged = self.node.staged
+        staged = self.node.storage.staged
         if not staged.reason:
             return RolloutState.CURRENT, self.failure
         if staged.is_newest_late:
@@ -290,7 +292,7 @@ class Members:
 
     def _direct_agents(self) -> tuple[str, ...]:
         """The locations whose latest reports came to this node directly, not only through other nodes."""
-        last_news = self.node.health.last_contact
+        last_news = self.node.monitoring.health.last_contact
         contacts = self._agent_contacts.items()
         return tuple(sorted(name for name, at in contacts if last_news.get(name, at) - at < SILENT_AFTER))
 
@@ -362,7 +364,7 @@ class Members:
     def lagging(self, revision: int) -> list[Member]:
         """The reachable nodes that do not answer from a revision yet."""
         reachable = [member for member in self.present() if member.reachable]
-        if self.node.staged.is_urgent(revision):
+        if self.node.storage.staged.is_urgent(revision):
             return [member for member in reachable if member.followed < revision]
         return [member for member in reachable if member.published < revision]
 
@@ -383,16 +385,16 @@ class Members:
 
         False if this node has not received the revision yet, because then it cannot know.
         """
-        if self.node.stored.revision < revision or self.node.staged.is_urgent(revision):
+        if self.node.stored.revision < revision or self.node.storage.staged.is_urgent(revision):
             return False
         return any(member.rollout is RolloutState.HELD and member.revision >= revision for member in lagging)
 
     async def update_digest(self) -> None:
         """Updates the digest of this node's answers. The digest is empty while this node is expected to answer
         differently from the others: during a rollout, and while it has changes that are not written yet."""
-        snapshot = self.node.publisher.compiled.snapshot
+        snapshot = self.node.answers.publisher.compiled.snapshot
         digest = await asyncio.to_thread(self._answers_digest.of, snapshot)
-        is_expected_to_differ = self.node.documents.has_unwritten_changes or self.node.staged.reason
+        is_expected_to_differ = self.node.storage.documents.has_unwritten_changes or self.node.storage.staged.reason
         self._digest = "" if is_expected_to_differ else digest
         if snapshot is not self._digested_snapshot:
             self.node.send_status()  # the status that was sent when the answers changed had no digest yet
@@ -400,7 +402,7 @@ class Members:
 
     async def update_configuration_digest(self) -> None:
         """Adds the digest of the configuration to this node's status, until it answers from another configuration."""
-        config = self.node.publisher.compiled.config
+        config = self.node.answers.publisher.compiled.config
         if config is not self._digested_config:
             self._configuration_digest = await asyncio.to_thread(configuration_digest, config)
             self._digested_config = config
@@ -443,14 +445,14 @@ class Members:
         self._last_fetch[name] = time.monotonic()
         if name not in self._queues:
             queue = ReportQueue(name)
-            queue.put(current_reports(self.node.checks, self.node.hosts))
-            self.node.checks.listeners.append(queue.put)
+            queue.put(current_reports(self.node.monitoring.checks, self.node.monitoring.hosts))
+            self.node.monitoring.checks.listeners.append(queue.put)
             self._queues[name] = queue
         return self._queues[name]
 
     def requeue(self, name: str) -> None:
         """Queues all current reports again for a node that has restarted."""
-        self.queue_for(name).put(current_reports(self.node.checks, self.node.hosts))
+        self.queue_for(name).put(current_reports(self.node.monitoring.checks, self.node.monitoring.hosts))
 
     # Silent nodes
 

@@ -28,7 +28,7 @@ STOP_INTERVAL = 0.5
 async def join(members: Members, entries: Iterable[ClusterNode]) -> None:
     """Adds or updates nodes in the shared documents, so that their health reports count."""
     node = members.node
-    async with node.writing:
+    async with node.storage.writing:
         changed_entries = [entry for entry in entries if node.stored.nodes.get(entry.name) != entry]
         announcements = [members.schemas.announcement(entry.name) for entry in changed_entries]
         edits = [edit_of(document) for document in (*changed_entries, *announcements) if document]
@@ -67,7 +67,7 @@ async def announce_schema(members: Members) -> None:
         return  # the two nodes would overwrite each other's schema forever
     announcement = members.schemas.announcement(node.place)
     if announcement:
-        async with node.writing:
+        async with node.storage.writing:
             await node.write([edit_of(announcement)], str(Reason("change_node_upgraded")), node.place)
 
 
@@ -76,7 +76,7 @@ async def withdraw_schemas(members: Members) -> None:
     its node is unknown."""
     node = members.node
     if edits := members.schemas.withdrawals():
-        async with node.writing:
+        async with node.storage.writing:
             await node.write(edits, str(Reason("change_node_downgraded")), node.place)
 
 

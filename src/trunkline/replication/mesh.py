@@ -118,7 +118,7 @@ class Mesh:
 
     async def _restore_token(self) -> None:
         """Stores the token of this node again. It was revoked if the node was removed while it was unreachable."""
-        async with self._node.writing:
+        async with self._node.storage.writing:
             await create_internal_documents(self._node.store, self._secret, local_name(self._node.place))
 
     def _connect(self, url: str) -> RemoteNode:
@@ -129,7 +129,7 @@ async def make_offered_writes(node: Node) -> None:
     """Makes writes on behalf of nodes that are far from etcd, until cancelled. Such a node offers its write to the
     other nodes, and retries the write if it fails.
 
-    Offered writes do not wait for the lock `node.writing`, because this node's own writes would always get it first.
+    Offered writes do not wait for `Storage.writing`, because this node's own writes would always get it first.
     """
     while True:
         source = _etcd_of(node)

@@ -52,7 +52,7 @@ class MovedNodes:
         url = await self._other_url(primary, position.url, candidates)
         if url and roles.position == position:
             log.warning(f"{primary.name} has moved from {shown_url(position.url)}: following it at {shown_url(url)}")
-            async with self._members.node.writing:
+            async with self._members.node.storage.writing:
                 await roles.follow_at(url, instead_of=position)
             await asyncio.to_thread(_save_follow, self._members.node.state_folder, url)
 

@@ -37,7 +37,7 @@ async def promote(node: Node, members: Members, name: str, *, force: bool) -> Pr
         if roles.store.refusal:  # the URL of the primary is not known
             raise Conflict(roles.store.refusal)
         return Promoted(name, await roles.primary.promote(name))
-    async with node.writing:
+    async with node.storage.writing:
         if roles.is_primary and name == node.place and not roles.newer:  # there is nothing to do
             return Promoted(name, await roles.store.revision())
         if roles.is_primary and name != node.place:
@@ -79,7 +79,7 @@ async def _hand_over(node: Node, members: Members, roles: NodeRoles, name: str) 
     # node takes over without asking, so resuming could result in two primaries.
     fallback = _next_promotion(promotion, node.place, members.url) if successor.asks_to_take_over else None
     revision = await roles.hand_over(promotion, fallback)
-    await node.revisions.wait_for(revision, published=False)
+    await node.answers.revisions.wait_for(revision, published=False)
     return revision
 
 
@@ -145,7 +145,7 @@ async def _replace(node: Node, members: Members, roles: NodeRoles, *, force: boo
     if not (force and roles.is_primary):  # with `force`, an outdated primary keeps its documents
         await others.take_writes(promotion)
     revision = await roles.promote(promotion)
-    await node.revisions.wait_for(revision, published=False)
+    await node.answers.revisions.wait_for(revision, published=False)
     return revision, tuple(sorted((others.silent | names_without_url) - former_primary_names))
 
 

@@ -233,7 +233,7 @@ class ReplicaSet:
             return
         self._members.note_connection(url, works=True)
         if promotion and promotion.replaces(roles.promotion):
-            async with self._node.writing:
+            async with self._node.storage.writing:
                 await roles.learn(promotion)
 
     async def _promotion_at(self, other: RemoteNode, roles: NodeRoles) -> Promotion | None:
@@ -272,7 +272,7 @@ class ReplicaSet:
             with suppress(StoreUnreadable):  # the next round tries again
                 if is_missing or is_outdated:
                     secret = await asyncio.to_thread(self._secret)
-                    async with self._node.writing:
+                    async with self._node.storage.writing:
                         await create_internal_documents(self._node.store, secret, name)
                 elif has_promotion and self._members.role is NodeRole.PRIMARY:
                     await self._revoke_first_token()
@@ -284,7 +284,7 @@ class ReplicaSet:
         node = self._node
         tokens = self._node.stored.tokens
         if LOCAL in tokens and all(local_name(name) in tokens for name in node.stored.nodes):
-            async with node.writing:
+            async with node.storage.writing:
                 deletion = Edit(Token.kind, LOCAL, body=None)
                 await node.write([deletion], str(Reason("change_node_tokens")))
 

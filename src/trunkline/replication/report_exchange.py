@@ -47,11 +47,11 @@ class ReportExchange:
     @contextmanager
     def listening(self) -> Iterator[None]:
         """Collects the reports for `send` inside the context."""
-        self._node.checks.listeners.append(self._collect)
+        self._node.monitoring.checks.listeners.append(self._collect)
         try:
             yield
         finally:
-            self._node.checks.listeners.remove(self._collect)
+            self._node.monitoring.checks.listeners.remove(self._collect)
 
     def _collect(self, news: Collection[News], sender: str, delay: float) -> None:
         if self._is_sending and not (sender and sender == self.name):
@@ -61,7 +61,7 @@ class ReportExchange:
         """Sends the next reports, and all current reports if the other node may have missed some."""
         if restarted or not self._is_sending:
             self._is_sending = True
-            self._queue.put(current_reports(self._node.checks, self._node.hosts))
+            self._queue.put(current_reports(self._node.monitoring.checks, self._node.monitoring.hosts))
         if not await is_set_within(self._queue.due, STANDBY_INTERVAL):
             return
         place = self._node.place

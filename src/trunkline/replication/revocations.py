@@ -58,7 +58,7 @@ async def confirm_revocation(members: Members, names: Collection[str]) -> tuple[
     Returns warnings if the store lacks the revocation, and for the nodes that do not confirm it in time.
     """
     node = members.node
-    is_unwritten = any((Token.kind, name) in node.documents.unwritten.by_key for name in names)
+    is_unwritten = any((Token.kind, name) in node.storage.documents.unwritten.by_key for name in names)
     revision = node.stored.revision
 
     def has_confirmed(member: Member) -> bool:

@@ -81,7 +81,7 @@ class Rollout:
         in_use = self._in_use
         if not failure and in_use != (members.checked, members.table_checked):
             try:
-                await query_self(self._node.network, self._node.publisher)
+                await query_self(self._node.network, self._node.answers.publisher)
                 await self._hosts.check(member for member in members.others() if member.name not in self._first_nodes)
             except NotReady as error:
                 failure = str(error)
@@ -100,7 +100,7 @@ class Rollout:
         is_new = waiting_table != self._last_waiting_table
         self._last_waiting_table = waiting_table
         if waiting_table is None:
-            node.staged.note_table(None, is_new=is_new)
+            node.storage.staged.note_table(None, is_new=is_new)
             return True
         if is_new:
             self._skipped_for_table = self.unreachable(waiting_table.since) if node.must_wait else ()
@@ -112,7 +112,7 @@ class Rollout:
             reason = why_table_waits(
                 waiting_table.since, self._skipped_for_table, self._first_nodes, self._members.others()
             )
-        node.staged.note_table(reason, is_new=is_new)
+        node.storage.staged.note_table(reason, is_new=is_new)
         if reason is not None:
             return False
         return await self._use(waiting_table)

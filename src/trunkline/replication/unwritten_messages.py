@@ -32,7 +32,7 @@ async def changes_to_send(
     are stored.
     """
     stored = () if after is None else (*await stored_revocations(node, after), *await _stored_members(node, after))
-    changes = (*stored, *node.documents.unwritten.shared)
+    changes = (*stored, *node.storage.documents.unwritten.shared)
     return tuple(as_sent(change) for change in changes if with_active_members or not change.is_active_member)
 
 
@@ -47,7 +47,7 @@ async def _stored_members(node: Node, after: Revision) -> list[UnwrittenChange]:
     for name, active in config.active_members.items():
         key = active.kind, name
         revision = config.revisions.get(key, 0)
-        if revision > after and key not in node.documents.unwritten.by_key:
+        if revision > after and key not in node.storage.documents.unwritten.by_key:
             stamp = Stamp(times.get(revision, 0.0), nonce_of_write(revision, key))
             changes.append(UnwrittenChange(key, active, revision - 1, stamp, SYSTEM_USER, str(REASON)))
     return changes
@@ -74,4 +74,4 @@ async def meet(members: Members, others: Iterable[RemoteNode]) -> None:
 
 async def take_changes(node: Node, messages: Iterable[SentChange]) -> None:
     """Applies the changes of another node. That node has checked the rights of their authors."""
-    await shielded(node.documents.take_unwritten(read_changes(messages)))  # a timeout must not end it halfway
+    await shielded(node.storage.documents.take_unwritten(read_changes(messages)))  # a timeout must not end it halfway

@@ -170,7 +170,7 @@ def _create_node(settings: Settings, engine: Engine, network: Network, *, takes_
         folder_token=folder_token,
     )
     needs_authority = bool(settings.https) and not settings.tls
-    node.loops.add(AuthorityUpkeep(node.documents, settings.authority, is_needed=needs_authority))
+    node.loops.add(AuthorityUpkeep(node.storage.documents, settings.authority, is_needed=needs_authority))
     reference_nodes = ReferenceNodes(node.place)
     prober.reach.node_urls = lambda: reference_nodes.urls(node.allowed)
     return node
@@ -185,8 +185,8 @@ def create_parts(node: Node, process: str = "") -> Parts:
         members=members,
         dns_client=dns_client,
         announcements=Announcements(lambda: node.published, node.change_feed, dns_client),
-        delegations=DelegationWatch(node.documents, node.state_folder, dns_client, node.send_status),
-        provider_watch=ProviderWatch(node.documents, node.network.destinations),
+        delegations=DelegationWatch(node.storage.documents, node.state_folder, dns_client, node.send_status),
+        provider_watch=ProviderWatch(node.storage.documents, node.network.destinations),
         stopping=asyncio.Event(),
     )
 
@@ -197,13 +197,13 @@ def _connect(parts: Parts, sharing: Mesh | ReplicaSet, xdp: XdpInterfaces) -> Jo
     members = parts.members
     rollout = Rollout(node, members)
     drains = DrainWatch(members)
-    node.join(KnownNodes(members, rollout, drains), sharing.meet_others)
-    copy_watch = CopyWatch(node.documents, lambda: node.published, node.hosts, parts.dns_client)
-    move_watch = MoveWatch(node.documents, parts.dns_client, node.cluster.is_responsible)
+    node.join(KnownNodes(members, rollout, drains, sharing.meet_others))
+    copy_watch = CopyWatch(node.storage.documents, lambda: node.published, node.monitoring.hosts, parts.dns_client)
+    move_watch = MoveWatch(node.storage.documents, parts.dns_client, node.cluster.is_responsible)
     node.loops.add(copy_watch, move_watch, parts.delegations, parts.provider_watch, Reminder(node, members.present))
     secondary_zones = SecondaryZones(node, parts.dns_client, members.is_alerting)
     notified = NotifiedZones(members, secondary_zones.notify, node.send_status)
-    dns_requests = DnsRequests(node.engine, node.documents, Dispatch(node, notified.notify))
+    dns_requests = DnsRequests(node.engine, node.storage.documents, Dispatch(node, notified.notify))
     jobs: dict[str, Callable[[], Awaitable[None]]] = {
         "watch over other nodes": ClusterWatch(node, members).run,
         "check of new revisions": rollout.run,

@@ -87,16 +87,16 @@ class Server:
         """
         stopping = asyncio.create_task(self._http_server.stopping.wait())
         while not (self._has_published() or self._node_task.done() or stopping.done()):
-            changed = asyncio.create_task(self._node.status_changed.wait())
+            changed = asyncio.create_task(self._node.answers.publishing.status_changed.wait())
             await asyncio.wait({changed, self._node_task, stopping}, return_when=asyncio.FIRST_COMPLETED)
             changed.cancel()
-            self._node.status_changed.clear()
+            self._node.answers.publishing.status_changed.clear()
         stopping.cancel()
         if not self._has_published():
             return False
         old_process.send(SERVING)
         await old_process.receive()  # waits for OWNER
-        self._node.status_changed.set()
+        self._node.answers.publishing.status_changed.set()
         return True
 
     def _has_published(self) -> bool:
@@ -109,8 +109,8 @@ class Server:
         """Reports the node's status to systemd whenever it changes, and READY=1 when the node becomes ready."""
         was_ready = False
         while True:
-            await self._node.status_changed.wait()
-            self._node.status_changed.clear()
+            await self._node.answers.publishing.status_changed.wait()
+            self._node.answers.publishing.status_changed.clear()
             if self._node.ready and not was_ready:
                 self._systemd.notify(READY=1, STATUS=self._node.because)
             else:
@@ -146,13 +146,13 @@ class Server:
                 listeners = self._sockets.plain, self._sockets.secure, self._sockets.metrics
                 async with start_new_process(self._node.engine, self._url_file.lock, *listeners) as new_process:
                     await new_process.wait_until_loaded()
-                    await self._node.writing.acquire()  # from now on, only the new process may write
+                    await self._node.storage.writing.acquire()  # from now on, only the new process may write
                     try:
-                        async with self._node.documents.released():
+                        async with self._node.storage.documents.released():
                             await new_process.take_over()
                             self._node_task.cancel()
                     except BaseException:
-                        self._node.writing.release()
+                        self._node.storage.writing.release()
                         raise
         except (UpgradeFailed, Conflict, WriteTimeout) as failure:
             log.error(f"{failure}; this process keeps running")
@@ -167,7 +167,7 @@ class Server:
     def _close_connections(self) -> None:
         """Closes the remaining connections. A client whose write was waiting sends it again, to the new process."""
         self._http_server.close_connections()
-        self._node.writing.release()
+        self._node.storage.writing.release()
 
 
 async def _stop(task: asyncio.Task[None]) -> None:

@@ -83,7 +83,9 @@ async def watching(
         async with harness.running():
             await harness.first_checks()
             node = harness.node
-            watch = DelegationWatch(node.documents, node.state_folder, DnsClient(node.network), node.send_status)
+            watch = DelegationWatch(
+                node.storage.documents, node.state_folder, DnsClient(node.network), node.send_status
+            )
             watcher = Watcher(harness, watch, now)
             await watcher.step()  # reads the saved results
             yield watcher

@@ -63,7 +63,9 @@ class Watched:
         self.secondary = secondary
         self._now = 0.0
         node = harness.node
-        self._watch = CopyWatch(node.documents, lambda: node.published, node.hosts, DnsClient(node.network))
+        self._watch = CopyWatch(
+            node.storage.documents, lambda: node.published, node.monitoring.hosts, DnsClient(node.network)
+        )
         self.others: tuple[str, ...] = ()
 
     async def write(self, ttl: int) -> int:

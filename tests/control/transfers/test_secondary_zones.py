@@ -71,7 +71,7 @@ class Following:
 
     async def written(self) -> list[tuple[str, str]]:
         """Author and reason of each write, the newest first."""
-        return [(one.by, one.why) for one in await history(self.node.documents, reader=given.ANN, kind="zone")]
+        return [(one.by, one.why) for one in await history(self.node.storage.documents, reader=given.ANN, kind="zone")]
 
 
 @asynccontextmanager

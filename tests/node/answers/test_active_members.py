@@ -55,7 +55,7 @@ async def test_active_member_stays_when_earlier_members_recover(tmp_path: Path) 
         await wait_for_active_pool(harness, "P3")
         await wait_until_all_up(harness)
         await wait_until(
-            lambda: all(pool.available for pool in harness.node.publisher.published.availability.pools.values())
+            lambda: all(pool.available for pool in harness.node.answers.publisher.published.availability.pools.values())
         )
         assert harness.query("one.example.com") == {P3}
         harness.prober.set_result(P3, DOWN)
@@ -87,7 +87,7 @@ async def test_active_member_chosen_during_a_store_failure_is_stored_afterwards(
         await wait_for_active_pool(harness, "P2")
         await wait_until_all_up(harness)
         await wait_until(
-            lambda: all(pool.available for pool in harness.node.publisher.published.availability.pools.values())
+            lambda: all(pool.available for pool in harness.node.answers.publisher.published.availability.pools.values())
         )
         assert harness.query("one.example.com") == {P2}
         vars(harness.store).update(dict.fromkeys(failure))
@@ -109,7 +109,7 @@ async def test_active_member_is_kept_after_a_restart(tmp_path: Path) -> None:
     await wait_until_all_up(later)
     async with later.running():
         await later.first_checks()
-        await wait_until(lambda: later.node.publisher.published.availability.pools["P1"].available)
+        await wait_until(lambda: later.node.answers.publisher.published.availability.pools["P1"].available)
         assert later.query("one.example.com") == {P2}
 
 
@@ -151,5 +151,5 @@ async def test_last_available_addresses_are_answered_when_all_are_down(tmp_path:
             lambda: [last_good.addresses for last_good in harness.node.stored.last_good.values()] == [("a2",)]
         )
         harness.prober.set_result(P2, DOWN)
-        await wait_until(lambda: not harness.node.publisher.published.availability.pools["P2"].available)
+        await wait_until(lambda: not harness.node.answers.publisher.published.availability.pools["P2"].available)
         assert harness.query("one.example.com") == {P2}

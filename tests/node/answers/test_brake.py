@@ -22,7 +22,7 @@ def brake(per_cent: int | None) -> Settings:
 
 
 async def wait_until_frozen(harness: NodeHarness) -> None:
-    await wait_until(lambda: harness.node.publisher.held)
+    await wait_until(lambda: harness.node.answers.publisher.held)
 
 
 async def test_changes_above_the_limit_are_frozen(tmp_path: Path) -> None:
@@ -31,9 +31,9 @@ async def test_changes_above_the_limit_are_frozen(tmp_path: Path) -> None:
         harness.prober.set_result("192.0.2.1", DOWN)
         await wait_until_frozen(harness)
         assert harness.query("one.example.com") == {"192.0.2.1"}
-        assert not harness.node.publisher.current.addresses["left"].available
+        assert not harness.node.answers.publisher.current.addresses["left"].available
         assert "would change 1 answer within 60 s, and the brake allows 20 % of 2 lines" in str(
-            harness.node.publisher.held.reason
+            harness.node.answers.publisher.held.reason
         )
 
 
@@ -44,7 +44,7 @@ async def test_held_changes_are_published_when_an_operator_releases_them(tmp_pat
         await wait_until_frozen(harness)
         await release_brake(harness.node, why="it is down indeed")
         assert harness.query("one.example.com") == {"192.0.2.2"}
-        assert harness.node.publisher.held is None
+        assert harness.node.answers.publisher.held is None
         feed = harness.node.change_feed
         subjects = {("address", "left"), ("pool", "Left")}
         await wait_until(lambda: any(subjects <= (feed.since(feed.count - back) or set()) for back in range(1, 5)))
@@ -66,7 +66,7 @@ async def test_recovered_addresses_are_no_longer_frozen(tmp_path: Path) -> None:
         harness.prober.set_result("192.0.2.1", DOWN)
         await wait_until_frozen(harness)
         harness.prober.set_result("192.0.2.1", UP)
-        await wait_until(lambda: harness.node.publisher.held is None)
+        await wait_until(lambda: harness.node.answers.publisher.held is None)
         assert harness.query("one.example.com") == {"192.0.2.1"}
 
 
@@ -94,7 +94,7 @@ async def test_changes_within_the_limit_are_published_immediately(tmp_path: Path
         await harness.put(brake(50))
         harness.prober.set_result("192.0.2.1", DOWN)
         await wait_until(lambda: harness.query("one.example.com") == {"192.0.2.2"})
-        assert harness.node.publisher.held is None
+        assert harness.node.answers.publisher.held is None
 
 
 async def test_release_works_after_an_older_backup_was_restored(tmp_path: Path) -> None:
@@ -106,8 +106,8 @@ async def test_release_works_after_an_older_backup_was_restored(tmp_path: Path) 
         harness.prober.set_result("192.0.2.1", DOWN)
         await wait_until_frozen(harness)
         older = harness.node.stored.changed((), (), 2)
-        await harness.node.publisher.publish_documents(older, harness.node.health.verdicts)
-        assert harness.node.publisher.held
+        await harness.node.answers.publisher.publish_documents(older, harness.node.monitoring.health.verdicts)
+        assert harness.node.answers.publisher.held
         agreed = older.changed([BrakeRelease(at=1.0)], (), 3)
-        await harness.node.publisher.publish_documents(agreed, harness.node.health.verdicts)
-        assert harness.node.publisher.held is None
+        await harness.node.answers.publisher.publish_documents(agreed, harness.node.monitoring.health.verdicts)
+        assert harness.node.answers.publisher.held is None

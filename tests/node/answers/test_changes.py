@@ -96,16 +96,18 @@ async def test_reports_on_deleted_documents_are_dropped(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         harness.prober.set_result("192.0.2.2", DOWN)
         await wait_until(
-            lambda: harness.query("two.example.com") == {"192.0.2.2"} and len(harness.node.health.reports) == 2
+            lambda: (
+                harness.query("two.example.com") == {"192.0.2.2"} and len(harness.node.monitoring.health.reports) == 2
+            )
         )
-        gone = next(task for task in harness.node.health.reports if task.address == "right")
-        late = tuple(harness.node.health.reports[gone].values())
+        gone = next(task for task in harness.node.monitoring.health.reports if task.address == "right")
+        late = tuple(harness.node.monitoring.health.reports[gone].values())
         right = given.address("right", "192.0.2.2")
         await harness.put(right)
-        harness.node.checks.take(late)
+        harness.node.monitoring.checks.take(late)
         await asyncio.sleep(0)
         await harness.put(given.pool("Left", ["left"], remark="once more round the loop"))
-        health_state = harness.node.health
+        health_state = harness.node.monitoring.health
         assert (
             {task.address for task in health_state.verdicts}
             == {task.address for task in health_state.reports}
@@ -122,7 +124,7 @@ async def test_deleting_documents_while_reports_arrive_leaves_nothing_behind(tmp
             harness.prober.set_result(address.endpoint, DOWN)
         for address in more:
             await harness.delete(address)
-        assert {task.address for task in harness.node.health.verdicts} <= {"left", "right"}
+        assert {task.address for task in harness.node.monitoring.health.verdicts} <= {"left", "right"}
         assert harness.query("one.example.com") == {"192.0.2.1"}
 
 
@@ -162,7 +164,7 @@ async def test_simultaneous_document_and_status_changes_are_both_published(tmp_p
         harness.prober.set_result("192.0.2.1", UP)
         await harness.put(*two_names())
         await wait_until(lambda: harness.query("one.example.com") == {"192.0.2.1"})
-        choices = harness.node.publisher.compiled.choices["one.example.com/A"]
+        choices = harness.node.answers.publisher.compiled.choices["one.example.com/A"]
         assert {choice.endpoints for choice in choices.values()} == {("192.0.2.1",)}
 
 

@@ -73,7 +73,7 @@ async def test_simulation_counts_recent_changes_against_the_limit(tmp_path: Path
         await harness.put(Settings.model_validate({"brake": {"per_cent": 50, "window": 3600}}))
         harness.prober.set_result("192.0.2.1", DOWN)
         await wait_until(lambda: harness.query("one.example.com") == {"192.0.2.2"})
-        assert harness.node.publisher.held is None
+        assert harness.node.answers.publisher.held is None
         third = given.address("third", "192.0.2.3"), given.pool("Third", ["third"])
         first = given.domain("one.example.com", ["Left", "Right", "Third"], policy="sequence")
         second = given.domain("two.example.com", ["Right", "Third"], policy="sequence")

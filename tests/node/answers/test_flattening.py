@@ -194,7 +194,7 @@ async def test_a_dead_ip_address_is_left_out_and_a_line_without_any_fails_over(t
         await answers_become(harness, {"198.51.100.22"}, MOBILE)
         harness.prober.set_result("198.51.100.9", UP)
         await answers_become(harness, {NEAR_NODE, "198.51.100.9"})
-        assert {task.ip for task in harness.node.health.expected} == {
+        assert {task.ip for task in harness.node.monitoring.health.expected} == {
             NEAR_NODE,
             "198.51.100.9",
             "198.51.100.22",
@@ -235,13 +235,13 @@ async def test_a_lookup_that_arrives_with_the_verdict_does_not_hide_when_the_fai
     harness.resolver.set(CDN, NEAR_NODE)
     harness.prober.set_result(NEAR_NODE, UP)
     await harness.put(*with_failover(monitors=["web"]))
-    incidents = harness.node.incidents
+    incidents = harness.node.alerting.incidents
     record = incidents.advance
     newer = Resolutions({Host(CDN, "A"): Resolution((("default", HostResult(("198.51.100.9",), 20)),))})
 
     def record_after_a_lookup(*arguments):
         with monkeypatch.context() as patch:
-            patch.setattr(harness.node.hosts, "resolutions", newer)
+            patch.setattr(harness.node.monitoring.hosts, "resolutions", newer)
             return record(*arguments)
 
     async with harness.running():
@@ -292,9 +292,9 @@ async def test_a_new_host_is_resolved_before_it_is_published_and_failover_does_n
         await wait_until(lambda: harness.resolver.questions)
         harness.prober.set_result("192.0.2.1", DOWN)
         await answers_become(harness, {"192.0.2.2"})
-        assert not harness.node.revisions.answers_by(revision)
+        assert not harness.node.answers.revisions.answers_by(revision)
         harness.resolver.set(CDN, NEAR_NODE)
-        assert await harness.node.revisions.wait_for(revision)
+        assert await harness.node.answers.revisions.wait_for(revision)
         assert harness.query(APEX) == {NEAR_NODE}
 
 
@@ -306,9 +306,9 @@ async def test_the_brake_does_not_hold_new_ip_addresses_but_keeps_the_last_ones_
         await harness.first_checks()
         harness.resolver.set(CDN, "198.51.100.9")
         await answers_become(harness, {"198.51.100.9"})
-        assert harness.node.publisher.held is None
+        assert harness.node.answers.publisher.held is None
         harness.resolver.set(CDN, exists=False)
-        await wait_until(lambda: harness.node.publisher.held)
+        await wait_until(lambda: harness.node.answers.publisher.held)
         assert harness.query(APEX) == {"198.51.100.9"}
 
 
@@ -352,7 +352,7 @@ async def test_an_agent_decides_for_its_line_and_the_node_stops_asking_for_it(tm
             (CDN, "A")
         ]
         now = time.time()
-        harness.node.hosts.take(
+        harness.node.monitoring.hosts.take(
             [Lookup(Host(CDN, "A"), "beijing", "", ("198.51.100.7",), 60, resolved=now, attempted=now)]
         )
         await answers_become(harness, {"198.51.100.7"}, MOBILE)
@@ -383,7 +383,7 @@ async def test_an_access_domain_and_own_records_take_precedence_over_an_alias(tm
         assert response(harness, "A") == ("NOERROR", set())
         assert response(harness, "A", name=f"any.{APEX}") == ("NXDOMAIN", set())
         await wait_until(lambda: not harness.node.published.availability.resolutions.hosts)
-        assert not harness.node.hosts.scheduler.hosts
+        assert not harness.node.monitoring.hosts.scheduler.hosts
 
 
 @pytest.mark.parametrize("documents", [[], with_failover()[1:]], ids=["alias", "address"])
@@ -473,7 +473,7 @@ async def test_the_brake_keeps_the_last_ip_addresses_if_a_host_loses_its_a_recor
     async with harness.running():
         await harness.first_checks()
         harness.resolver.set(CDN)
-        await wait_until(lambda: harness.node.publisher.held)
+        await wait_until(lambda: harness.node.answers.publisher.held)
         assert harness.query(APEX) == {NEAR_NODE}
     harness = harness.restarted()
     harness.resolver.set(CDN)
@@ -497,7 +497,7 @@ async def test_an_address_that_is_held_over_a_restart_stays_down_for_its_dead_ty
         await harness.first_checks()
         await harness.put(Settings(brake=Brake(per_cent=1)))
         prepare(DOWN)
-        await wait_until(lambda: harness.node.publisher.held)
+        await wait_until(lambda: harness.node.answers.publisher.held)
     harness = harness.restarted()
     prepare(DOWN)
     async with harness.running():

@@ -23,7 +23,7 @@ async def freeze_left(harness: NodeHarness) -> None:
     """`left` is down and still in the answers."""
     await harness.put(brake(20))
     harness.prober.set_result("192.0.2.1", DOWN)
-    await wait_until(lambda: harness.node.publisher.held)
+    await wait_until(lambda: harness.node.answers.publisher.held)
     assert harness.query("one.example.com") == {"192.0.2.1"}
 
 
@@ -34,9 +34,9 @@ async def test_frozen_address_can_be_deleted(tmp_path: Path) -> None:
         changed = given.domain("one.example.com", ["Right"], policy="sequence")
         await harness.put(changed)
         await harness.delete(config.pools["Left"], config.addresses["left"])
-        assert harness.node.publisher.held is None
+        assert harness.node.answers.publisher.held is None
         harness.prober.set_result("192.0.2.2", DOWN)
-        await wait_until(lambda: not harness.node.publisher.current.addresses["right"].available)
+        await wait_until(lambda: not harness.node.answers.publisher.current.addresses["right"].available)
 
 
 @pytest.mark.parametrize("state", ["down", "drain"])
@@ -45,7 +45,7 @@ async def test_operator_can_override_a_frozen_address(tmp_path: Path, state: str
         await freeze_left(harness)
         await harness.put(given.override("left", state))
         assert harness.query("one.example.com") == {"192.0.2.2"}
-        assert harness.node.publisher.held is None
+        assert harness.node.answers.publisher.held is None
 
 
 async def test_raising_the_limit_publishes_held_changes(tmp_path: Path) -> None:
@@ -53,7 +53,7 @@ async def test_raising_the_limit_publishes_held_changes(tmp_path: Path) -> None:
         await freeze_left(harness)
         await harness.put(brake(50))
         await wait_until(lambda: harness.query("one.example.com") == {"192.0.2.2"})
-        assert harness.node.publisher.held is None
+        assert harness.node.answers.publisher.held is None
 
 
 async def test_writing_documents_does_not_publish_failures_above_the_limit() -> None:
@@ -73,14 +73,14 @@ async def test_writing_documents_does_not_publish_failures_above_the_limit() -> 
 async def test_held_changes_stay_held_after_a_restart(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         await freeze_left(harness)
-        because = harness.node.publisher.held.reason
+        because = harness.node.answers.publisher.held.reason
     later = harness.restarted()
     later.prober.set_result("192.0.2.1", DOWN)
     later.prober.set_result("192.0.2.2", UP)
     async with later.running():
         await later.first_checks()
         assert later.query("one.example.com") == {"192.0.2.1"}
-        assert later.node.publisher.held.reason == because
+        assert later.node.answers.publisher.held.reason == because
         await release_brake(later.node, why="it is down indeed")
         assert later.query("one.example.com") == {"192.0.2.2"}
 

@@ -94,7 +94,7 @@ async def compare_plan(harness: PreviewedNode, change: ConfigChange, seen: Count
     after = node.published
     assert rows(planned.answers) == real_rows(before, after)
     assert keys_of(planned.harm) == keys_of(applied.harm)
-    if node.staged.waits:  # the harm also has the names that suffer at the first nodes
+    if node.storage.staged.waits:  # the harm also has the names that suffer at the first nodes
         assert keys_of(planned.harm) >= harmed(before, after)
     else:
         assert keys_of(planned.harm) == harmed(before, after)
@@ -140,7 +140,9 @@ async def test_previews_agree_with_what_then_happens(tmp_path: Path, features: t
             else:
                 await harness.report(chance.sample(SERVERS, 3), TaskState.OK)
             state = harness.node.published
-            seen.update(spill_over=bool(state.compiled.spill.spilling), stalled_rollout=harness.node.staged.waits)
+            seen.update(
+                spill_over=bool(state.compiled.spill.spilling), stalled_rollout=harness.node.storage.staged.waits
+            )
             seen.update(by_line=any(status.is_split for status in state.current.addresses.values()))
     assert {*features, "planned_answers", "planned_harm", "simulated_answers", "simulated_harm"} <= (+seen).keys()
 

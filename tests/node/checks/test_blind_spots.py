@@ -165,7 +165,7 @@ async def test_a_clock_that_is_set_back_does_not_hide_that_all_agents_are_silent
         report(harness, "left", PLACES, lasts=1)
         real_time = time.time
         monkeypatch.setattr(time, "time", lambda: real_time() - 86_400)
-        await wait_until(lambda: not node.health.reporting_locations(time.time()))
+        await wait_until(lambda: not node.monitoring.health.reporting_locations(time.time()))
 
 
 async def test_a_node_that_cannot_check_shows_it_until_it_can(tmp_path):
@@ -221,7 +221,7 @@ async def test_a_failure_that_ends_without_a_check_from_its_line_is_no_recovery(
         await alerts(harness, 1)
         now = time.time()
         expired = Report(Task("left", "web", 80), "m", TaskState.ALERT, text("seen"), now, 0.0, checked=now)
-        harness.node.checks.take([expired])
+        harness.node.monitoring.checks.take([expired])
         await wait_until(lambda: "stale" in object_status.address(harness.node, "left").because)
         assert harness.query(ONE, MOBILE) == RIGHT
         await harness.put(Settings(by_line=True, stale_seconds=0))

@@ -76,8 +76,8 @@ async def test_the_brake_holds_a_change_on_one_line_also_after_a_restart(tmp_pat
         await all_up(harness)
         simulated = await simulate(harness.node, Failing(cuts=["left:mobile"]))
         report(harness, "left", "m", TaskState.ALERT)
-        await wait_until(lambda: harness.node.publisher.held)
-        assert harness.node.publisher.held.reason == simulated.brake_reason
+        await wait_until(lambda: harness.node.answers.publisher.held)
+        assert harness.node.answers.publisher.held.reason == simulated.brake_reason
         assert harness.query(ONE, MOBILE) == LEFT
     harness = harness.restarted()
     async with harness.running():
@@ -97,7 +97,7 @@ async def test_a_failure_that_the_brake_holds_after_the_first_line_has_moved_is_
         await cut_mobile(harness)
         await harness.put(Settings(by_line=True, brake=Brake(per_cent=1)))
         report(harness, "left", later_locations, TaskState.ALERT)
-        await wait_until(lambda: harness.node.publisher.held)
+        await wait_until(lambda: harness.node.answers.publisher.held)
         assert (harness.query(ONE, MOBILE), harness.query(ONE, TELECOM)) == (RIGHT, LEFT)
         [incident] = object_problems_of(harness.node.published)
         assert (incident.name, incident.state) == ("left", "held")
@@ -160,7 +160,7 @@ async def test_a_location_is_on_the_lines_of_its_address_unless_its_document_has
     async with harness.running():
         await all_up(harness)
         for place in "mt":
-            node.location_lines.note(place, MOBILE)
+            node.watches.location_lines.note(place, MOBILE)
         await wait_until(lambda: lines()["m"] and lines()["here"])
         assert lines() == {
             "m": ("cn_mobile_beijing", "cn_mobile_huabei", "mobile"),
@@ -169,7 +169,7 @@ async def test_a_location_is_on_the_lines_of_its_address_unless_its_document_has
             "here": ("unicom",),
         }
         await cut_mobile(harness)
-        node.location_lines.note("m", "192.0.2.77")
+        node.watches.location_lines.note("m", "192.0.2.77")
         await wait_until(lambda: harness.query(ONE, MOBILE) == LEFT)
 
 
@@ -184,13 +184,13 @@ async def test_found_lines_follow_the_line_table_at_once_and_nodes_do_not_overwr
 
     async with harness.running():
         await all_up(harness)
-        node.location_lines.note("m", MOBILE)
+        node.watches.location_lines.note("m", MOBILE)
         for line, length in (("office", 24), ("annex", 32)):
             await harness.put(CustomLine(name=line, networks=(str(ip_network((MOBILE, length), strict=False)),)))
             await first_line_is("m", line)
         await harness.put(FoundLines(name="m", lines=("edu",)))
         for address in (MOBILE, TELECOM, MOBILE):
-            node.location_lines.note("t", address)
+            node.watches.location_lines.note("t", address)
         await first_line_is("t", node.table.find(TELECOM).lines[0])
         assert node.stored.found_lines["m"].lines == ("edu",)
 
@@ -205,7 +205,7 @@ async def test_fastest_is_stored_and_kept_after_a_restart(tmp_path):
         unranked = "not ordered by time yet, first available: Left (10 ms from telecom) → left"
         assert explain(harness.node, ONE, TELECOM).because == unranked
         await wait_until(lambda: harness.node.published.availability.addresses["right"].because == "seen")
-        await harness.node.loops.step(harness.node.rankings, Now(time.time(), 0))
+        await harness.node.loops.step(harness.node.watches.rankings, Now(time.time(), 0))
         await wait_until(lambda: harness.node.answering.rankings)
         explanation = explain(harness.node, ONE, MOBILE)
         assert explanation.because.startswith("fastest from mobile: Right (50 ms from mobile)")
@@ -217,8 +217,8 @@ async def test_fastest_is_stored_and_kept_after_a_restart(tmp_path):
 
 
 async def ranked(harness, now):
-    await harness.node.loops.step(harness.node.rankings, Now(time.time(), now))
-    assert await harness.node.revisions.wait_until_published(harness.node.allowed, 60)
+    await harness.node.loops.step(harness.node.watches.rankings, Now(time.time(), now))
+    assert await harness.node.answers.revisions.wait_until_published(harness.node.allowed, 60)
 
 
 @asynccontextmanager
@@ -253,7 +253,7 @@ async def test_a_node_without_the_reports_of_a_silent_line_does_not_rewrite_its_
         report(harness, "left", "m", TaskState.ALERT)
         await ranked(harness, time.monotonic())
         stored = harness.node.stored.rankings
-        for reports in harness.node.health.reports.values():
+        for reports in harness.node.monitoring.health.reports.values():
             del reports["m"]
         await ranked(harness, time.monotonic())
         assert harness.node.stored.rankings == stored
@@ -298,12 +298,12 @@ async def test_fastest_does_not_leave_a_server_that_the_brake_holds(tmp_path):
         await harness.first_checks()
         for address, latency in (("left", 0.01), ("right", 0.05)):
             report(harness, address, PLACES, latency=latency)
-        await node.loops.step(node.rankings, Now(time.time(), 0))
+        await node.loops.step(node.watches.rankings, Now(time.time(), 0))
         await wait_until(lambda: node.answering.rankings)
         report(harness, "left", PLACES, TaskState.ALERT)
-        await wait_until(lambda: node.publisher.held)
+        await wait_until(lambda: node.answers.publisher.held)
         for now in (0, MIN_GAIN_DURATION):
-            await node.loops.step(node.rankings, Now(time.time(), now))
+            await node.loops.step(node.watches.rankings, Now(time.time(), now))
         assert {order.active for ranking in node.stored.rankings.values() for order in ranking.orders} == {"Left"}
 
 
@@ -328,7 +328,7 @@ async def test_a_location_that_was_silent_before_a_restart_is_silent_after_it(
     async with harness.running():
         await harness.first_checks()
         assert harness.query(ONE, MOBILE) == answer
-        assert harness.node.health.reporting_locations(time.time()) == {"t", "u"}
+        assert harness.node.monitoring.health.reporting_locations(time.time()) == {"t", "u"}
 
 
 async def test_a_location_that_falls_silent_or_returns_causes_no_alert_by_its_vote_in_a_region(tmp_path):
@@ -342,7 +342,9 @@ async def test_a_location_that_falls_silent_or_returns_causes_no_alert_by_its_vo
             report(harness, "left", "m", TaskState.ALERT, lasts=lasts)
             report(harness, "left", "u", later=10)
             await wait_until(
-                lambda count=lines_down: len(harness.node.publisher.current.addresses["left"].down_lines) == count
+                lambda count=lines_down: (
+                    len(harness.node.answers.publisher.current.addresses["left"].down_lines) == count
+                )
             )
             report(harness, "right", "t", TaskState.OK if lasts else TaskState.ALERT)  # its alert would come later
             await alerts(harness, 1 + lines_down)

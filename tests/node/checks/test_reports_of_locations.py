@@ -34,8 +34,8 @@ def report_of(task: Task, state: TaskState, location: str) -> Report:
 
 async def take_reports_from(harness: NodeHarness, state: TaskState, *locations: str) -> None:
     """Passes the node a report on `left` from each of these locations."""
-    harness.node.checks.take([report_of(LEFT, state, location) for location in locations])
-    await wait_until(lambda: {*locations} <= harness.node.health.reports.get(LEFT, {}).keys())
+    harness.node.monitoring.checks.take([report_of(LEFT, state, location) for location in locations])
+    await wait_until(lambda: {*locations} <= harness.node.monitoring.health.reports.get(LEFT, {}).keys())
 
 
 async def start_with_locations(harness: NodeHarness, **fields: Any) -> None:
@@ -87,7 +87,7 @@ async def test_restarted_node_keeps_the_majority_status_until_other_locations_re
         await wait_until(lambda: harness.prober.checks)
         await take_reports_from(harness, TaskState.OK, "beijing", "shanghai")
         harness.prober.set_result("192.0.2.1", DOWN)
-        await wait_until(lambda: "here" in harness.node.health.reports[LEFT])
+        await wait_until(lambda: "here" in harness.node.monitoring.health.reports[LEFT])
         await wait_until(lambda: harness.query(ONE) == LEFT_ANSWERS)
         await harness.put(web(failure_rate=51, **lasting))  # so that all of this is saved to disk
     again = harness.restarted()
@@ -95,7 +95,7 @@ async def test_restarted_node_keeps_the_majority_status_until_other_locations_re
     again.prober.set_result("192.0.2.2", UP)
     async with again.running():
         await again.first_checks()
-        assert "here" in again.node.health.reports[LEFT]
+        assert "here" in again.node.monitoring.health.reports[LEFT]
         assert again.query(ONE) == LEFT_ANSWERS
 
 

@@ -65,7 +65,7 @@ async def test_a_node_that_was_down_for_days_runs_only_the_present_occurrence(
     starts = round(time.time()) - late_by
     async with healthy(NodeHarness(tmp_path)) as harness:
         node = harness.node
-        await node.documents.write_unchecked([edit_of(nightly(starts))], "as stored ten days ago")
+        await node.storage.documents.write_unchecked([edit_of(nightly(starts))], "as stored ten days ago")
         await wait_until(lambda: any(planned.next_start for planned in node.stored.maintenance.values()))
         assert node.stored.maintenance["left"].upcoming.starts == starts + DAY
         assert bool(node.stored.overrides) == is_drained

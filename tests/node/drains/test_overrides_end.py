@@ -40,4 +40,4 @@ async def test_draining_address_is_removed_from_the_answers(tmp_path: Path) -> N
     async with healthy(NodeHarness(tmp_path)) as harness:
         await harness.put(given.override("left", "drain", since=time.time()))
         assert harness.query("one.example.com") == {"192.0.2.2"}
-        assert harness.node.publisher.published.availability.addresses["left"].because.startswith("draining")
+        assert harness.node.answers.publisher.published.availability.addresses["left"].because.startswith("draining")

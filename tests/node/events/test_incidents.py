@@ -26,7 +26,7 @@ pytestmark = pytest.mark.anyio
 
 
 def incidents_of(harness: NodeHarness):
-    return list_incidents(harness.node.incidents, name=None, since=None, until=None, limit=10)
+    return list_incidents(harness.node.alerting.incidents, name=None, since=None, until=None, limit=10)
 
 
 async def test_an_incident_survives_a_restart_and_ends_afterwards(tmp_path) -> None:
@@ -60,8 +60,8 @@ async def test_a_reload_has_no_unknown_time_and_a_restore_all_since_the_backup(
     os.utime(tmp_path / SERIES, (time.time() - 300,) * 2)
     harness = NodeHarness(tmp_path, store, node_type=lambda *parts, **options: Node(*parts, **options | start))
     async with healthy(harness):
-        await wait_until(lambda: harness.node.incidents.is_restored)
-        lengths = [gap.until - gap.since for gap in harness.node.incidents.gaps]
+        await wait_until(lambda: harness.node.alerting.incidents.is_restored)
+        lengths = [gap.until - gap.since for gap in harness.node.alerting.incidents.gaps]
     assert lengths == ([pytest.approx(unknown_seconds, abs=100)] if unknown_seconds else [])
 
 
@@ -78,7 +78,7 @@ def test_a_backup_shows_within_an_hour_until_when_its_record_is_complete(monkeyp
 async def test_nothing_expires_in_the_moment_after_the_clock_has_jumped(tmp_path, monkeypatch) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         logged = await wait_until(lambda: harness.store.read_log(INCIDENT, kind="day"))
-        retention = Retention(harness.node.documents, harness.node._event_log.expiry_time)
+        retention = Retention(harness.node.storage.documents, harness.node.alerting.event_log.expiry_time)
         true_time = time.time
         with monkeypatch.context() as patched:
             patched.setattr(time, "time", lambda: true_time() + 366 * DAY)

@@ -33,7 +33,7 @@ async def test_clients_are_answered_by_the_lines_of_the_new_table(tmp_path: Path
     async with healthy(NodeHarness(tmp_path)) as harness:
         await harness.put(given.domain("one.example.com", BY_LINE, policy="source_nearest"))
         assert harness.query("one.example.com", MOBILE) == {"192.0.2.1"}
-        await harness.node.publishing.use_table(SWAPPED_TABLE)
+        await harness.node.answers.publishing.use_table(SWAPPED_TABLE)
         assert harness.query("one.example.com", MOBILE) == {"192.0.2.2"}
         assert harness.query("one.example.com", TELECOM) == {"192.0.2.1"}
         assert harness.node.table is SWAPPED_TABLE
@@ -42,7 +42,7 @@ async def test_clients_are_answered_by_the_lines_of_the_new_table(tmp_path: Path
 async def test_only_client_ranges_are_published_when_only_they_change(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         before = len(harness.engine.published)
-        await harness.node.publishing.use_table(SWAPPED_TABLE)
+        await harness.node.answers.publishing.use_table(SWAPPED_TABLE)
         ((change, whole),) = harness.engine.published[before:]
         assert not whole
         assert (change.zones, change.steered) == ({}, {})
@@ -57,11 +57,11 @@ async def test_custom_lines_override_the_new_table(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         office = CustomLine(name="office", networks=("10.1.0.0/24",))
         await harness.put(office, given.domain("one.example.com", pools, policy="source_nearest"))
-        await harness.node.publishing.use_table(SWAPPED_TABLE)
+        await harness.node.answers.publishing.use_table(SWAPPED_TABLE)
         assert harness.query("one.example.com", "10.1.0.9") == {"192.0.2.1"}
         await harness.put(CustomLine(name="office", networks=("10.2.0.0/24",)))
         assert harness.query("one.example.com", "10.2.0.9") == {"192.0.2.1"}
-        assert harness.node.publisher.compiler.table.find("10.1.0.9").lines == ("telecom", "default")
+        assert harness.node.answers.publisher.compiler.table.find("10.1.0.9").lines == ("telecom", "default")
 
 
 async def test_custom_line_by_as_number_follows_the_networks_in_the_table(tmp_path: Path) -> None:
@@ -72,7 +72,7 @@ async def test_custom_line_by_as_number_follows_the_networks_in_the_table(tmp_pa
         assert harness.query("one.example.com", "1.0.0.9") == {"192.0.2.2"}
         for network, inside, outside in (("1.0.0.0/24", "1.0.0.9", "1.0.1.9"), ("1.0.1.0/24", "1.0.1.9", "1.0.0.9")):
             asn = build_layer("asn", [(*parse_network(network), Facts(NO_CARRIER, asn="64500"))])
-            await harness.node.publishing.use_table(compose(stack([asn]), network, embedded_base()))
+            await harness.node.answers.publishing.use_table(compose(stack([asn]), network, embedded_base()))
             assert harness.query("one.example.com", inside) == {"192.0.2.1"}
             assert harness.query("one.example.com", outside) == {"192.0.2.2"}
 
@@ -96,7 +96,7 @@ async def test_search_engine_line_works_once_its_networks_are_configured(tmp_pat
         for line in ("google", "search"):
             pools = [{"pool": "Left", "lines": [line]}, {"pool": "Right", "lines": ["default"]}]
             await harness.put(given.domain("one.example.com", pools, policy="source_nearest"))
-            await harness.node.publishing.use_table(compose(stack([brought]), line, embedded_base()))
+            await harness.node.answers.publishing.use_table(compose(stack([brought]), line, embedded_base()))
             assert [harness.query("one.example.com", client) for client in ("1.0.0.9", "1.0.1.9")] == [
                 {"192.0.2.1"},
                 {"192.0.2.2"},
@@ -115,12 +115,12 @@ async def test_table_rejected_by_the_engine_leaves_the_previous_one(
         with monkeypatch.context() as patched:
             patched.setattr(harness.engine, "publish", refuse)
             with pytest.raises(ValueError, match="no room"):
-                await harness.node.publishing.use_table(SWAPPED_TABLE)
+                await harness.node.answers.publishing.use_table(SWAPPED_TABLE)
         assert harness.query("one.example.com", MOBILE) == {"192.0.2.1"}
-        await harness.node.publishing.use_table(SWAPPED_TABLE)
+        await harness.node.answers.publishing.use_table(SWAPPED_TABLE)
         assert harness.query("one.example.com", TELECOM) == {"192.0.2.1"}
 
 
 async def test_no_table_is_accepted_before_the_node_answers(tmp_path: Path) -> None:
     with pytest.raises(NotReady):
-        await NodeHarness(tmp_path).node.publishing.use_table(SWAPPED_TABLE)
+        await NodeHarness(tmp_path).node.answers.publishing.use_table(SWAPPED_TABLE)

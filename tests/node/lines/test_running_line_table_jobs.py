@@ -147,11 +147,11 @@ async def test_table_change_is_notified_after_layers_and_rollback_target_are_vis
 async def test_without_a_store_no_table_is_published_and_writers_do_not_wait(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         await wait_for_end(harness, await import_table(harness))
-        async with harness.node.documents.released():
+        async with harness.node.storage.documents.released():
             await wait_until(lambda: "another process" in harness.node.because)
             with pytest.raises(StoreUnreadable):
                 await roll_back_table(harness.node, by="a test", why="")
-            assert not harness.node.writing.locked()
+            assert not harness.node.storage.writing.locked()
         assert harness.line_tables.current.number == 1
 
 
@@ -164,9 +164,9 @@ async def test_unwritable_state_folder_is_reported_to_the_importing_client(tmp_p
 
 async def test_table_imported_during_a_store_failure_is_used_afterwards(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
-        async with harness.node.documents.released():
+        async with harness.node.storage.documents.released():
             await wait_until(lambda: "another process" in harness.node.because)
-            under_way = asyncio.create_task(harness.node.publishing.use_table(SWAPPED_TABLE))
+            under_way = asyncio.create_task(harness.node.answers.publishing.use_table(SWAPPED_TABLE))
             await asyncio.sleep(0)
             assert not under_way.done()
         await asyncio.wait_for(under_way, 5)

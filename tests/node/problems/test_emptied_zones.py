@@ -74,7 +74,7 @@ async def test_only_a_sudden_loss_of_most_names_is_a_problem(
     await harness.put(versions[0])
     async with harness.running():
         await harness.first_checks()
-        loop = EmptiedZones(harness.node.documents)
+        loop = EmptiedZones(harness.node.storage.documents)
         for number, zone in enumerate(versions):
             await harness.put(zone)
             now = Now(time.time() + number * pause, number * pause)

@@ -50,6 +50,6 @@ async def test_a_failure_that_the_brake_holds_is_an_incident(tmp_path: Path) -> 
     async with healthy(NodeHarness(tmp_path)) as harness:
         await harness.put(Settings.model_validate({"brake": {"per_cent": 20}}))
         harness.prober.set_result("192.0.2.1", DOWN)
-        await wait_until(lambda: harness.node.publisher.held)
+        await wait_until(lambda: harness.node.answers.publisher.held)
         (incident,) = (await ProblemReader().incidents(harness.node, 10)).incidents
         assert (incident.state, incident.because) == ("held", "down, held by the brake (refused)")

@@ -81,7 +81,7 @@ def with_text(*texts: str) -> Zone:
 
 def picky(folder: Path, store: FragileStore | None = None, **options: bool) -> NodeHarness:
     harness = NodeHarness(folder, store, **options)
-    harness.node.engine = harness.node.publisher.engine = harness.engine = PickyEngine()
+    harness.node.engine = harness.node.answers.publisher.engine = harness.engine = PickyEngine()
     return harness
 
 
@@ -204,8 +204,8 @@ async def test_an_access_domain_with_an_internal_error_stops_no_other(
 
 async def test_failed_publication_is_retried(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
-        publish = harness.node.publisher.publish_documents
-        monkeypatch.setattr(harness.node.publisher, "publish_documents", failing_once(publish))
+        publish = harness.node.answers.publisher.publish_documents
+        monkeypatch.setattr(harness.node.answers.publisher, "publish_documents", failing_once(publish))
         assert await write(harness, with_text("a"))
 
 

@@ -28,9 +28,11 @@ def test_a_lost_node_that_is_removed_is_not_resolved() -> None:
 async def test_different_active_members_stay_a_problem_until_the_remark_changes(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         await harness.put(given.pool("databases", ["left", "right"]))
-        loop = SplitMembers(harness.node.documents, lambda: 0.0)
+        loop = SplitMembers(harness.node.storage.documents, lambda: 0.0)
         now = time.time()
-        harness.node.documents.overruled.noted.append(Overruled("pool databases", "left", "right", now - 60, now))
+        harness.node.storage.documents.overruled.noted.append(
+            Overruled("pool databases", "left", "right", now - 60, now)
+        )
         assert (await loop.step(Now(now, 0.0))).findings
         assert (await loop.step(Now(now + 400 * DAY, 400 * DAY))).findings
         await harness.put(given.pool("databases", ["left", "right"], remark="the data is the same"))

@@ -86,10 +86,10 @@ async def overloaded(folder: Path) -> Shown:
         await harness.first_checks()
         node = harness.node
         now = Now(time.time(), time.monotonic())
-        await node.stated_loads.step(now)
-        await node.stated_loads.step(now._replace(monotonic=now.monotonic + 3600))  # the load has lasted
-        outcome = await node.overload.step(now)
-        node.problems.replace(node.overload.name, outcome.findings)
+        await node.watches.stated_loads.step(now)
+        await node.watches.stated_loads.step(now._replace(monotonic=now.monotonic + 3600))  # the load has lasted
+        outcome = await node.watches.overload.step(now)
+        node.problems.replace(node.watches.overload.name, outcome.findings)
         return await shown_by(node)
 
 
@@ -103,7 +103,7 @@ async def spilling(folder: Path) -> Shown:
         node = harness.node
         rates = Sites(node.published.compiled.config, node.published.compiler).rates({KEY: {"mobile": 150}})
         demand = Demand(rates)
-        node.agreement.decide(demand)
+        node.traffic.agreement.decide(demand)
         await wait_until(lambda: node.published.compiled.demand is demand)
         outcome = await SpillWatch(lambda: node.published).step(Now(time.time(), time.monotonic()))
         node.problems.replace(SpillWatch.name, outcome.findings)

@@ -23,7 +23,7 @@ BRAKE = Settings.model_validate({"brake": {"per_cent": 20}})
 async def wait_until_frozen(harness: NodeHarness) -> None:
     await harness.put(BRAKE)
     harness.prober.set_result("192.0.2.1", DOWN)
-    await wait_until(lambda: harness.node.publisher.held)
+    await wait_until(lambda: harness.node.answers.publisher.held)
 
 
 async def test_held_changes_are_reported_for_the_node_and_the_address(tmp_path: Path) -> None:
@@ -53,7 +53,7 @@ async def test_a_recovery_is_never_held(tmp_path: Path) -> None:
         await harness.put(BRAKE)
         harness.prober.set_result("192.0.2.1", UP)
         await wait_until(lambda: harness.query("one.example.com") == {"192.0.2.1"})
-        assert harness.node.publisher.held is None
+        assert harness.node.answers.publisher.held is None
 
 
 async def test_repeated_release_is_made_once(tmp_path: Path) -> None:

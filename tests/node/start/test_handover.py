@@ -18,7 +18,7 @@ pytestmark = pytest.mark.anyio
 
 async def test_node_answers_without_the_store_and_then_follows_new_writes(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
-        async with harness.node.documents.released():
+        async with harness.node.storage.documents.released():
             assert harness.node.ready
             assert harness.query("one.example.com") == {"192.0.2.1"}
             with pytest.raises(StoreUnreadable, match="another process takes over the store"):
@@ -27,7 +27,7 @@ async def test_node_answers_without_the_store_and_then_follows_new_writes(tmp_pa
             edit = edit_of(given.override("left", "down"))
             revision = await harness.store.write([edit], by="another", why="", at=0.0)
             assert harness.store.opened == opened
-        assert await harness.node.revisions.wait_for(revision)
+        assert await harness.node.answers.revisions.wait_for(revision)
         assert harness.query("one.example.com") == {"192.0.2.2"}
 
 
@@ -35,7 +35,7 @@ async def test_saved_snapshot_is_current_and_another_node_can_start_from_it(tmp_
     async with healthy(NodeHarness(tmp_path)) as harness:
         harness.prober.set_result("192.0.2.1", DOWN)
         await wait_until(lambda: harness.query("one.example.com") == {"192.0.2.2"})
-        async with harness.node.documents.released():
+        async with harness.node.storage.documents.released():
             successor = NodeHarness(tmp_path, harness.store, takes_over=True)
             async with successor.running():
                 await wait_until(lambda: successor.node.because.startswith("answering from revision"))
@@ -45,7 +45,7 @@ async def test_saved_snapshot_is_current_and_another_node_can_start_from_it(tmp_
 
 async def test_new_process_ends_on_errors_where_others_answer_from_the_snapshot(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
-        async with harness.node.documents.released():
+        async with harness.node.storage.documents.released():
             harness.store.broken = "the disk is gone"
             successor = NodeHarness(tmp_path, harness.store, takes_over=True)
             with pytest.raises(StoreUnreadable, match="the disk is gone"):
@@ -60,7 +60,7 @@ async def test_handover_works_while_the_first_check_is_pending(tmp_path: Path) -
     await harness.put(*two_names())
     async with harness.running():
         await wait_until(lambda: "waiting for the first round" in harness.node.because)
-        async with harness.node.documents.released():
+        async with harness.node.storage.documents.released():
             assert not harness.node.ready
         await wait_until(lambda: "waiting for the first round" in harness.node.because)
 
@@ -71,8 +71,8 @@ async def test_handover_works_after_a_store_failure(tmp_path: Path, monkeypatch:
         harness.store.broken = "the disk is gone"
         await harness.store.write([edit_of(given.monitor("other"))], by="a test", why="", at=0.0)
         await wait_until(lambda: harness.node.problems.present)
-        async with harness.node.documents.released():
-            assert harness.node.documents.is_used_elsewhere
+        async with harness.node.storage.documents.released():
+            assert harness.node.storage.documents.is_used_elsewhere
 
 
 async def test_current_check_state_is_saved_for_the_new_process(
@@ -82,10 +82,10 @@ async def test_current_check_state_is_saved_for_the_new_process(
     monkeypatch.setattr(state_file, "MIN_DELAY", 0.01)
     async with healthy(NodeHarness(tmp_path)) as harness:
         health = tmp_path / "state.jsonl"
-        state = harness.node._restart_state.file
+        state = harness.node.answers.restart_state.file
         await wait_until(health.exists)
         for _ in range(5):
             await wait_until(lambda: not state.due.is_set() and not state._one_at_a_time.locked())  # all is saved
             health.unlink()
-            async with harness.node.documents.released():
+            async with harness.node.storage.documents.released():
                 assert health.exists()

@@ -95,7 +95,7 @@ async def test_pause_of_the_process_does_not_count_as_waiting_for_the_store(
             time.sleep(0.02)  # noqa: ASYNC251  # the pause
             for _ in range(MIN_PARTS // 2):  # a part of the time limit needs at least one iteration
                 await asyncio.sleep(0)
-            causes.append(harness.node.documents.cause_of_delay().code)
+            causes.append(harness.node.storage.documents.cause_of_delay().code)
             return self
 
     harness = NodeHarness(tmp_path, PausedStore())
@@ -210,7 +210,7 @@ async def test_line_table_changed_after_the_last_snapshot_is_used_from_the_first
     old = harness.saved.read_bytes(), harness.saved.with_name("state.jsonl").read_bytes()
     harness = harness.restarted()
     async with harness.running():
-        await wait_until(lambda: harness.node.publishing.published)
+        await wait_until(lambda: harness.node.answers.publishing.published)
         await roll_back_table(harness.node, by="a test", why="")
     harness.saved.write_bytes(old[0])
     harness.saved.with_name("state.jsonl").write_bytes(old[1])
@@ -230,7 +230,7 @@ async def test_address_stays_down_after_a_restart_until_a_check_succeeds(tmp_pat
         await wait_until(lambda: health.exists() and "refused" in health.read_text())
     again = harness.restarted()
     async with again.running():
-        await wait_until(lambda: again.node.ready and again.node.publisher.compiled.choices)
+        await wait_until(lambda: again.node.ready and again.node.answers.publisher.compiled.choices)
         assert again.query("one.example.com") == {"192.0.2.2"}
         again.prober.set_result("192.0.2.1", UP)
         again.prober.set_result("192.0.2.2", UP)

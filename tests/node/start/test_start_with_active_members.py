@@ -49,9 +49,9 @@ async def test_the_snapshot_does_not_answer_after_a_failover_at_another_node(sto
 
     async def learn_of_failover() -> None:
         standby = ActiveMember(name=f"access_domain {NAME}/A", member="Standby")
-        await harness.node.documents.change_without_store([standby], [], by="trunkline", why="")
+        await harness.node.storage.documents.change_without_store([standby], [], by="trunkline", why="")
 
-    harness.node.documents.meet_others = learn_of_failover
+    harness.node.cluster.meet_others = learn_of_failover
     async with harness.running():
         await wait_until(lambda: harness.engine.started)
         assert harness.query(NAME) == {"192.0.2.3"}

@@ -51,7 +51,7 @@ class Clients:
 
     def wait(self, seconds: float) -> None:
         self._now += seconds
-        self.node.recorder.meter.sample(self._now)
+        self.node.traffic.recorder.meter.sample(self._now)
 
     def minute(self, rates: Mapping[str, int], name: str = GTM) -> dict[str, float]:
         """A minute with so many queries per second from each client. Returns how often each address came first."""
@@ -74,7 +74,7 @@ class Clients:
         dns.query.udp(dns.message.make_query(name, "A"), self.server[0], port=self.server[1], timeout=30)
 
     def loads(self, addresses: str = "", *pools: str) -> Loads:
-        return present_loads(self.node.queries, self.node.published, [*addresses], pools)
+        return present_loads(self.node.traffic.queries, self.node.published, [*addresses], pools)
 
 
 @asynccontextmanager

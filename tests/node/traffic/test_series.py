@@ -87,7 +87,7 @@ async def test_queries_and_checks_of_a_node_are_recorded_and_kept_across_a_resta
     harness = NodeHarness(tmp_path)
     ((host, port),) = harness.engine.bind([("127.0.0.1", 0)])
     async with healthy(harness):
-        recorder = harness.node.recorder
+        recorder = harness.node.traffic.recorder
         recorder.sample(NOON)
         for _ in range(6):
             await asyncio.to_thread(dns.query.udp, dns.message.make_query("one.example.com", "A"), host, 30, port)
@@ -101,7 +101,7 @@ async def test_queries_and_checks_of_a_node_are_recorded_and_kept_across_a_resta
         kept = [table.read([*SeriesKind]) for table in recorder.tables.values()]
     harness.engine.stop()
 
-    restarted = harness.restarted().node.recorder
+    restarted = harness.restarted().node.traffic.recorder
     restarted.load()
     assert [table.read([*SeriesKind]) for table in restarted.tables.values()] == kept
 
@@ -135,7 +135,7 @@ def test_the_file_of_an_earlier_version_is_read_and_fills_the_long_ranges(tmp_pa
     numbers = array("f", [300.0] * 282 + [900.0] * 6 + [300.0] * 288).tobytes()
     content = json.dumps(head).encode() + b"\n" + numbers
     (tmp_path / SERIES).write_bytes(b"%08x\n%b" % (zlib.crc32(content), content))
-    recorder = NodeHarness(tmp_path).node.recorder
+    recorder = NodeHarness(tmp_path).node.traffic.recorder
     recorder.load()
     assert newest(recorder.tables["24h"], count=7) == {"mobile": (1.0, *[3.0] * 6)}
     assert newest(recorder.tables["7d"], count=25) == {"mobile": (None, *[1.0] * 23, 2.0)}
@@ -178,7 +178,7 @@ def test_a_damaged_file_is_reported_and_the_series_start_anew(damage, tmp_path: 
     table = SeriesTable()
     table.add(NOON, {LINES: {"mobile": (1, 1)}})
     (tmp_path / SERIES).write_bytes(damage(table.encode()))
-    recorder = NodeHarness(tmp_path).node.recorder
+    recorder = NodeHarness(tmp_path).node.traffic.recorder
     recorder.load()
     assert newest(recorder.tables["24h"]) == {}
     assert "the charts start from scratch" in capsys.readouterr().out

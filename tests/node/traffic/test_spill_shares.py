@@ -43,7 +43,7 @@ async def agree(harness: NodeHarness, rates: Mapping[str, float]) -> None:
     """Makes these rates the agreed demand, and waits until the engine answers with their shares."""
     node = harness.node
     demand = Demand(Sites(node.published.compiled.config, node.published.compiler).rates({KEY: rates}))
-    node.agreement.decide(demand)
+    node.traffic.agreement.decide(demand)
     await wait_until(lambda: node.published.compiled.demand is demand)
 
 
@@ -103,7 +103,7 @@ async def test_the_brake_holds_a_failure_with_its_shares_and_its_release_spills_
     async with three_sites(tmp_path) as harness:
         await harness.put(Settings.model_validate({"brake": {"per_cent": 1}}))
         harness.prober.set_result("192.0.2.1", DOWN)
-        await wait_until(lambda: harness.node.publisher.held)
+        await wait_until(lambda: harness.node.answers.publisher.held)
         await agree(harness, {"mobile": 250, "telecom": 60, "unicom": 10})
         assert mobile_shares(harness) == {"mobile": 100}
         await release_brake(harness.node, why="it is down indeed")

@@ -104,7 +104,7 @@ async def test_an_overloaded_survivor_is_a_problem_and_is_named_in_the_alert_of_
 
         async def problems(rates: Mapping[str, int]) -> list[str]:
             clients.minute(rates)
-            await clients.node.loops.step(clients.node.overload, Now(0.0, 0.0))
+            await clients.node.loops.step(clients.node.watches.overload, Now(0.0, 0.0))
             return [problem.reason.parts[0] for problem in clients.node.problems.present if problem.code == "overload"]
 
         assert await problems({TELECOM: 4, ABROAD: 1}) == []
@@ -128,7 +128,7 @@ async def test_a_large_network_overloads_its_server_whatever_the_weights_say_and
         await wait_until(lambda: node.engine.default_sampling)
         node.engine.sample_by_default(1)  # returns only when the engine has the setting
         clients.minute({MOBILE: 4})
-        await wait_until(lambda: node.overload.main_senders)
+        await wait_until(lambda: node.watches.overload.main_senders)
         (row,) = [row for row in node.problem_lister.list(node.problem_sources).problems if row.kind == "overload"]
     load, sender, _ = row.summary.split("; ")
     assert load == f"{busy} gets 4 queries/s, 133 % of its capacity of 3"
@@ -187,7 +187,7 @@ async def test_queries_are_counted_by_the_lines_of_both_levels_and_reported_unde
     lists = given.pool("P", by_region, policy="source_nearest"), given.pool("Q", "c")
     networks = {"10.1.0.0/24": ["mobile", "cn_region_beijing"], "10.2.0.0/16": ["mobile", "cn_region_hebei"]}
     async with serving(tmp_path, *lists, given.domain(GTM, by_carrier, policy="source_nearest")) as clients:
-        await clients.node.publishing.use_table(table(networks))
+        await clients.node.answers.publishing.use_table(table(networks))
         assert clients.minute({"10.1.0.1": 3, "10.2.0.1": 2, ABROAD: 1}) == {"a": 3, "b": 2, "c": 1}
         assert (rates(clients.loads().addresses), clients.loads().estimated) == ({"a": 3, "b": 2, "c": 1}, 0)
         assert clients.node.engine.queries_by_line() == {"mobile": 300, "default": 60}
@@ -206,7 +206,7 @@ async def test_queries_leave_the_figures_after_a_minute(tmp_path: Path) -> None:
 
 def hear_from_other_nodes(clients: Clients, *names: str) -> None:
     """Each of these nodes has had the same queries as the node of `clients`."""
-    queries = clients.node.queries
+    queries = clients.node.traffic.queries
     now = queries.clock()
     queries.clock = lambda: now
     queries.take(Reading(name, 1, now, 2.0, queries.meter.read()) for name in names)
@@ -228,10 +228,10 @@ async def test_previews_charts_commands_and_problems_agree_on_the_sum_of_all_nod
         await clients.harness.put(given.override("b", "drain"))
         present = clients.loads("c")
         assert present.addresses == (Load("c", 3, None, 2, total=Rates(9)),)
-        assert node.overload.overloads() == list(present.addresses)
+        assert node.watches.overload.overloads() == list(present.addresses)
         for minute in (0, 60):
-            node.recorder.sample(6000 + minute)
-        (chart,) = node.recorder.tables["1h"].read([SeriesKind.ADDRESS_TOTAL_QUERIES], ["c"]).series
+            node.traffic.recorder.sample(6000 + minute)
+        (chart,) = node.traffic.recorder.tables["1h"].read([SeriesKind.ADDRESS_TOTAL_QUERIES], ["c"]).series
         assert chart.values[-2:] == (None, 9)
     assert (
         str(present.addresses[0].warning) == "c gets 3 queries/s at this node, 150 % of its capacity of 2 for one node"
@@ -248,8 +248,8 @@ async def test_a_node_without_figures_is_named_beside_the_sum_and_leaves_a_gap_i
         hear_from_other_nodes(clients, "ns2")
         loads = clients.loads("b")
         for minute in (0, 60):
-            clients.node.recorder.sample(6000 + minute)
-        assert clients.node.recorder.tables["1h"].read([SeriesKind.ADDRESS_TOTAL_QUERIES]).series == ()
+            clients.node.traffic.recorder.sample(6000 + minute)
+        assert clients.node.traffic.recorder.tables["1h"].read([SeriesKind.ADDRESS_TOTAL_QUERIES]).series == ()
     assert loads.addresses == (Load("b", 1, total=Rates(2)),)
     assert str(loads.notes[1]) == "no figures from ns3, so the real rates may be higher"
 

@@ -91,8 +91,8 @@ async def test_cost_of_a_document_depends_on_what_it_affects(tmp_path: Path, cou
         harness.prober.set_result(f"198.51.100.{number}", UP)
     async with harness.running():
         await harness.first_checks()
-        table = harness.node.publisher.compiler.table
-        running = dict(harness.node.checks.scheduler._assigned)
+        table = harness.node.answers.publisher.compiler.table
+        running = dict(harness.node.monitoring.checks.scheduler._assigned)
         counts.clear()
         applied = await put(harness.node, given.address("a1", "198.51.100.1", monitors=["web"]), **BY)
         assert applied.published
@@ -107,10 +107,10 @@ async def test_cost_of_a_document_depends_on_what_it_affects(tmp_path: Path, cou
             "documents looked at for warnings": 3,
             "addresses looked at for tasks": 3,  # the old documents, the new ones, and the changes
         }
-        assert harness.node.publisher.compiler.table is table
+        assert harness.node.answers.publisher.compiler.table is table
         others = {task for task in running if task.address != "a1"}
         assert len(others) == OBJECT_COUNT - 1
-        assert all(harness.node.checks.scheduler._assigned[task] is running[task] for task in others)
+        assert all(harness.node.monitoring.checks.scheduler._assigned[task] is running[task] for task in others)
 
 
 async def test_cost_of_deleting_a_document_depends_on_its_referrers(tmp_path: Path, counts: Counter[str]) -> None:

@@ -80,7 +80,7 @@ async def test_address_down_during_a_store_failure_is_down_afterwards(tmp_path: 
         revision = await harness.store.write([edit_of(given.monitor("other"))], by="a test", why="", at=0.0)
         await wait_until(lambda: harness.node.problems.present)
         harness.store.broken = None
-        assert await harness.node.revisions.wait_for(revision, within=TIMEOUT)
+        assert await harness.node.answers.revisions.wait_for(revision, within=TIMEOUT)
         assert harness.query("one.example.com") == {"192.0.2.2"}
 
 
@@ -189,7 +189,7 @@ async def test_unpublished_write_is_saved_at_shutdown(tmp_path: Path, monkeypatc
         await harness.store.write([edit_of(first)], by="a test", why="", at=0.0)
         await wait_until(begun.is_set)
         revision = await harness.store.write([edit_of(two)], by="a test", why="", at=0.0)
-        assert await harness.node.revisions.wait_for(revision, published=False, within=TIMEOUT)
+        assert await harness.node.answers.revisions.wait_for(revision, published=False, within=TIMEOUT)
         asyncio.get_running_loop().call_soon(go_on.set)
     known = saved.load_state(Journal(harness.saved.with_name(saved.STATE)))[0]
     assert known

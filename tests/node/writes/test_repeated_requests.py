@@ -63,13 +63,13 @@ async def test_simultaneous_requests_with_one_key_make_one_write(tmp_path: Path)
 async def test_repeated_request_waits_while_another_process_has_the_store(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         first = await put(harness.node, ELSEWHERE, **ACCOUNT)
-        async with harness.node.writing:
-            async with harness.node.documents.released():
+        async with harness.node.storage.writing:
+            async with harness.node.storage.documents.released():
                 again = asyncio.create_task(put(harness.node, ELSEWHERE, **ACCOUNT))
-                await wait_until(lambda: again.done() or harness.node.writing._waiters)
+                await wait_until(lambda: again.done() or harness.node.storage.writing._waiters)
                 assert not again.done()
                 other = await harness.store.write([edit_of(given.zone("example.net"))], by="another", why="", at=0.0)
-            assert await harness.node.revisions.wait_for(other)
+            assert await harness.node.answers.revisions.wait_for(other)
         assert await again == first
 
 

@@ -7,6 +7,7 @@ import pytest
 
 from tests.support import given
 from tests.support.waiting import wait_until
+from trunkline.node.cluster import Alone
 from trunkline.node.disk.documents_file import DocumentsFile
 from trunkline.node.disk.unwritten_file import UnwrittenFile
 from trunkline.node.problems import Problems
@@ -21,6 +22,7 @@ class Follower:
     """Calls `on_first_documents` while the node is still busy with the first documents that it has read."""
 
     needs_store = True
+    tasks = ()
 
     def __init__(self):
         self.on_first_documents = None
@@ -56,10 +58,12 @@ async def test_the_node_uses_the_new_documents(tmp_path: Path, moment: str) -> N
 
     problems = Problems()
     saved = DocumentsFile(tmp_path / "documents.jsonl", problems)
-    session = StoreSession(open_store, saved, UnwrittenFile(tmp_path / "revocations.json"), problems)
-    session.follower = Follower()
+    follower = Follower()
+    session = StoreSession(
+        open_store, saved, UnwrittenFile(tmp_path / "revocations.json"), problems, lambda: follower, Alone
+    )
     if moment == "while the node starts":
-        session.follower.on_first_documents = lambda: store.replace(contents, last_write)
+        follower.on_first_documents = lambda: store.replace(contents, last_write)
     running = asyncio.create_task(session.run())
     try:
         if moment == "cancelled by a promotion":

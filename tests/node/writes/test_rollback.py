@@ -38,7 +38,7 @@ async def test_rollback_restores_the_answers(tmp_path: Path) -> None:
         before = await switch_to_right(harness)
         done = await rollback(harness.node, before, **ACCOUNT)
         assert harness.query("one.example.com") == {"192.0.2.1"}
-        newest = (await history(harness.node.documents, reader=given.ANN, limit=1))[0]
+        newest = (await history(harness.node.storage.documents, reader=given.ANN, limit=1))[0]
     changed = DocumentChange("access_domain", "one.example.com/A", ChangeKind.CHANGED, ("pools",))
     assert [replace(document, differences=()) for document in done.documents] == [changed]
     assert (done.revision, done.published) == (before + 2, True)
@@ -136,7 +136,7 @@ async def test_pruned_and_future_revisions_are_not_found(tmp_path: Path) -> None
 async def test_unchanged_documents_stay_the_same_objects(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         before = await switch_to_right(harness)
-        past = await config_at(harness.node.documents, before)
+        past = await config_at(harness.node.storage.documents, before)
         now = harness.node.stored
     others = [key for key in now.documents if past.documents[key] is not now.documents[key]]
     assert others == [("access_domain", "one.example.com/A")]

@@ -167,10 +167,10 @@ async def test_a_node_that_was_away_does_not_bring_a_revoked_sign_in_back(tmp_pa
         from_absent_node = await changes_to_send(node)
         await request(node, revoke_token(ALICE.name))
         harness.store.full = False
-        await wait_until(lambda: not node.documents.has_unwritten_changes)
+        await wait_until(lambda: not node.storage.documents.has_unwritten_changes)
     async with running(harness.restarted()) as node:
         await take_changes(node, from_absent_node)
-        await wait_until(lambda: not node.documents.has_unwritten_changes)
+        await wait_until(lambda: not node.storage.documents.has_unwritten_changes)
         assert not node.stored.tokens
     writes = await harness.store.history(kind=Token.kind)
     assert [write.changes[0].after["expires"] for write in writes if write.changes[0].after] == [0]
@@ -187,5 +187,5 @@ async def test_a_sign_in_does_not_wait_for_a_store_that_hangs(tmp_path: Path, mo
         with pytest.raises(NotReady, match="too often"):
             await sign_in(node, "third")
         harness.store.hangs = False
-        await wait_until(lambda: not node.documents.has_unwritten_changes)
+        await wait_until(lambda: not node.storage.documents.has_unwritten_changes)
     assert {stored.key for stored in (await harness.store.read(Token.kind)).documents} == names

@@ -33,7 +33,7 @@ async def test_override_set_again_after_a_full_disk_stays(tmp_path: Path) -> Non
     async with healthy(NodeHarness(tmp_path)) as harness:
         await harness.put(given.override("left", "down"))
         harness.store.full = True
-        await harness.node.documents.change_without_store([given.monitor("other")], [LEFT])  # as at its expiry
+        await harness.node.storage.documents.change_without_store([given.monitor("other")], [LEFT])  # as at its expiry
         await wait_until(lambda: harness.node.problems.present)
         harness.store.full = False
         await harness.put(given.override("left", "drain"))
@@ -48,7 +48,7 @@ async def test_override_stored_by_another_node_meanwhile_stays(tmp_path: Path) -
         harness.store.broken = "another node has it"
         await harness.store.write([edit_of(given.monitor("third"))], by="a test", why="", at=0.0)  # wakes the watch
         await wait_until(lambda: harness.node.problems.present)
-        await harness.node.documents.change_without_store([given.monitor("other")], [LEFT])
+        await harness.node.storage.documents.change_without_store([given.monitor("other")], [LEFT])
         await harness.put(given.override("left", "drain"))
         harness.store.broken = None
         await wait_until(lambda: not harness.node.problems.present)
@@ -69,7 +69,7 @@ async def test_end_of_an_override_that_the_full_disk_does_not_have_is_written_la
 
         harness.store.full = True
         harness.store.read = read_late  # type: ignore[method-assign]
-        await harness.node.documents.change_without_store([given.monitor("other")], [LEFT])
+        await harness.node.storage.documents.change_without_store([given.monitor("other")], [LEFT])
         await wait_until(lambda: harness.node.problems.present)
         harness.store.full = False
         harness.store.read = read  # type: ignore[method-assign]

@@ -125,11 +125,11 @@ class Stage:
                 scenes.append(self.scene())
             elif self._is_settled(since):
                 return scenes
-        raise AssertionError(f"the checks do not settle: {self._node.checks.scheduler.tallies}")
+        raise AssertionError(f"the checks do not settle: {self._node.monitoring.checks.scheduler.tallies}")
 
     def _is_settled(self, since: float) -> bool:
-        checks = self._node.checks
-        if checks.changed or not self._node.publishing.idle.is_set():
+        checks = self._node.monitoring.checks
+        if checks.changed or not self._node.answers.publishing.idle.is_set():
             return False
         tallies = checks.scheduler.tallies
         if len(tallies) < len(checks.scheduler.endpoints):

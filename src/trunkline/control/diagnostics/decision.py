@@ -88,11 +88,11 @@ class DecisionState:
             published.availability,
             published.compiler.table,
             lambda domain, view: choices.get(domain.key, {}).get(view),
-            node.rankings.ranker(time.monotonic()),
+            node.watches.rankings.ranker(time.monotonic()),
             node.engine,
             partial(_warning_for_domain, node),
             published.compiled.held,
-            node.health.verdicts,
+            node.monitoring.health.verdicts,
         )
 
     @classmethod
@@ -300,7 +300,7 @@ def _addresses(
 
 
 def _warning_for_domain(node: Node, address: str, domain: str) -> Reason | None:
-    warnings = [*filter(None, (check_warning(node, address), node.shared_names.warning(address, domain)))]
+    warnings = [*filter(None, (check_warning(node, address), node.watches.shared_names.warning(address, domain)))]
     return several(warnings) if warnings else None
 
 

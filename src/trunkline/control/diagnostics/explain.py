@@ -32,7 +32,7 @@ def explain(node: Node, name: str, client: str, type_: str = "A") -> Explanation
     name, type_ = normalize_query(name, type_)
     state = DecisionState.now(node)
     answer = answer_for(state, queried_name(state.config, name), type_, client)
-    hosts = lookups_behind(state, node.hosts, answer.decision, answer.alias, answer.match.lines)
+    hosts = lookups_behind(state, node.monitoring.hosts, answer.decision, answer.alias, answer.match.lines)
     return _explanation(state, answer, name, type_, client, hosts=hosts)
 
 
@@ -44,7 +44,7 @@ async def explain_at(node: Node, name: str, client: str, type_: str, at: float) 
     """
     client = str(read_parameter("from", read_address, client))
     name, type_ = normalize_query(name, type_)
-    config = await config_at(node.documents, await revision_at(node.store, at))
+    config = await config_at(node.storage.documents, await revision_at(node.store, at))
     table = apply_custom_lines(node.table, config.lines.values())
     state = DecisionState.of(config, await availability_at(node.store, config, at), table)
     answer = answer_for(state, queried_name(config, name), type_, client)

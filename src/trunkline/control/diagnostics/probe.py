@@ -62,7 +62,7 @@ async def probe(node: Node, name: str, type_: str = "A", lines: Sequence[str] | 
     name = queried_name(node.answering, name)
     lines = [line_code(node.answering, line) for line in lines or ()]
     probed_lines = lines or _default_lines(node, name, type_)
-    clients = await asyncio.to_thread(node.publisher.compiler.clients_on, probed_lines)
+    clients = await asyncio.to_thread(node.answers.publisher.compiler.clients_on, probed_lines)
     for line in lines:
         if line not in clients:
             raise NotFound(Reason("line_without_clients", line=line))

@@ -48,7 +48,7 @@ async def simulate(node: Node, failing: Failing) -> Simulation:
     names = failing_addresses(failing, config)
     cuts = _cuts_by_address(present.checks, [cut for text in failing.cuts for cut in _read_cuts(text, config)])
     reports = {task: by_location for cut in cuts.values() for task, by_location in cut.reports.items()}
-    ranker = node.rankings.ranker(present.monotonic, reports) if cuts else None
+    ranker = node.watches.rankings.ranker(present.monotonic, reports) if cuts else None
     return await asyncio.to_thread(simulate_failures, present, names, cuts, ranker)
 
 

@@ -63,7 +63,7 @@ async def find_weak_points(
         deadline = time.monotonic() + seconds
         is_complete = False
         while not is_complete and time.monotonic() < deadline and not await is_abandoned():
-            await is_set_within(node.publishing.idle, MAX_PAUSE)
+            await is_set_within(node.answers.publishing.idle, MAX_PAUSE)
             is_complete = await asyncio.to_thread(take_steps, steps, SLICE_SECONDS, time.monotonic)
         return await asyncio.to_thread(report, search, rows_of_sort, is_complete=is_complete)
     finally:

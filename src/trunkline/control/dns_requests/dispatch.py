@@ -30,7 +30,7 @@ class Dispatch:
 
     def __init__(self, node: Node, notified: Callable[[str], None]) -> None:
         self._node = node
-        self._keys = Keys(node.documents)
+        self._keys = Keys(node.storage.documents)
         self._responders: Mapping[RequestKinds, Respond] = {
             RequestKinds.NOTIFY: _single(partial(_respond_to_notify, notified=notified)),
             RequestKinds.UPDATE: _single(Updates().respond),
@@ -53,7 +53,7 @@ class Dispatch:
 
     def signed(self, query: bytes, answer: bytes) -> bytes | None:
         """The response to a signed query over UDP. `answer` is the engine's response, which is not signed yet."""
-        if not self._node.documents.has_documents:
+        if not self._node.storage.documents.has_documents:
             return None  # the client tries again
         response = self._keys.sign(query, answer)
         engine = self._node.engine
@@ -68,7 +68,7 @@ class Dispatch:
             if answer := self._node.engine.answer(message, client, tcp=transport == "tcp"):
                 yield self._keys.sign(message, answer)
             return
-        if not self._node.documents.has_documents:
+        if not self._node.storage.documents.has_documents:
             return  # the client tries again
         zone = zone_of(message)
         if zone not in self._node.stored.zones:

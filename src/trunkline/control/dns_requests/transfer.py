@@ -242,7 +242,7 @@ class Copies:
         Also empty for a zone with flattened addresses on several nodes. For a moment after a change, two nodes may have
         different addresses for the same serial, and it is unknown which addresses the secondary server has.
         """
-        if name in self._node.hosts.resolutions.serial_offsets and len(self._node.stored.nodes) > 1:
+        if name in self._node.monitoring.hosts.resolutions.serial_offsets and len(self._node.stored.nodes) > 1:
             return ()
         recent_copies = self._cache.get(name, ())
         old_copy = next((cached.copy for cached in recent_copies if cached.copy.serial == serial), None)

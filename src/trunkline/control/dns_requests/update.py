@@ -108,7 +108,7 @@ class Updates:
             return Rcode.FORMERR
         for note in notes:
             self._log(f"a dynamic update of {name} from {sender}: {note}")
-        if not await node.revisions.wait_until_answered(revision, PUBLISH_TIMEOUT):
+        if not await node.answers.revisions.wait_until_answered(revision, PUBLISH_TIMEOUT):
             written = f"a dynamic update of {name} from {sender} is written in revision {revision}"
             self._log(f"{written}, but not answered yet: see `trunkline status`")
         return Rcode.NOERROR  # even if not answered yet: SERVFAIL would suggest that nothing was written
@@ -175,7 +175,7 @@ def _gaps(config: Config, changed: ChangedRecords) -> Iterator[str]:
 def _soa(node: Node, name: str) -> dns.rdata.Rdata | None:
     """The SOA record that this node answers with; None if it does not answer for the zone yet."""
     origin = text_to_wire(name)
-    zone = node.publisher.compiled.snapshot.zones.get(origin)
+    zone = node.answers.publisher.compiled.snapshot.zones.get(origin)
     if zone is None:
         return None
     for record_set in zone.names[origin]:

@@ -59,7 +59,7 @@ async def check_again(node: Node, edits: Sequence[Edit], revision: Revision) -> 
 
     Returns the revision of that configuration. Raises Conflict if the edits conflict with it.
     """
-    await node.revisions.wait_for(revision, published=False)
+    await node.answers.revisions.wait_for(revision, published=False)
     present = node.stored
     await off_loop(lambda: _require_fit(edits, present), work_for(edits))
     return present.revision

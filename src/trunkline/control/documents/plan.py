@@ -76,7 +76,7 @@ async def plan(node: Node, change: ConfigChange, principal: Principal, *, is_tri
     present = await with_lookups(present, node, prepared)
     expected = await asyncio.to_thread(forecast, present, prepared.after)
     findings = await Trial(node, change, principal).run(expected.transitions) if is_tried else Findings()
-    return await asyncio.to_thread(_plan, present, prepared, expected, findings, node.health.reports.copy())
+    return await asyncio.to_thread(_plan, present, prepared, expected, findings, node.monitoring.health.reports.copy())
 
 
 async def plan_rename(node: Node, key: Key, new_name: str, principal: Principal) -> Plan:
@@ -130,7 +130,7 @@ def _plan(
 
 async def with_lookups(present: Present, node: Node, prepared: PreparedChange) -> Present:
     """`present` with what only other name servers know about a change."""
-    present = await with_new_hosts(present, node.hosts, prepared)
+    present = await with_new_hosts(present, node.monitoring.hosts, prepared)
     zones = (prepared.after.zones.get(name) for name in changed_zones(prepared.before, prepared.after))
     stored = (prepared.before.zones.get(zone.name) for zone in zones if zone and not zone.dnssec)
     ending = [zone for zone in stored if zone and zone.dnssec]
@@ -139,7 +139,7 @@ async def with_lookups(present: Present, node: Node, prepared: PreparedChange) -
 
 async def try_change(node: Node, prepared: PreparedChange, trial: Trial) -> Findings:
     """Runs the trial of a change that is not written yet. Raises NotReady before the node answers."""
-    present = await with_new_hosts(present_without_queries(node), node.hosts, prepared)
+    present = await with_new_hosts(present_without_queries(node), node.monitoring.hosts, prepared)
     _, transitions = await asyncio.to_thread(_foresee, trial.with_tried_hosts(present), prepared)
     return await trial.run(transitions)
 

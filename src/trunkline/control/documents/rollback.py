@@ -27,7 +27,7 @@ async def rollback(node: Node, revision: Revision) -> ConfigChange:
     the restored objects do not fit the objects that stay.
     """
     await wait_for_unknown_revision(node, revision)
-    past = await config_at(node.documents, revision)
+    past = await config_at(node.storage.documents, revision)
     past_documents = [document for key, document in past.documents.items() if belongs_in_file(key)]
     parsed_documents = await parse_large_zones(past_documents, node.stored)
 

@@ -97,19 +97,21 @@ async def _submit(node: Node, change: ConfigChange, principal: Principal, entry:
     earlier = _present_if_published(node)
     result = await submission.store()
     if node.ready and not result.published:
-        result = replace(result, published=await node.revisions.wait_for(result.revision, within=PUBLISH_TIMEOUT))
+        result = replace(
+            result, published=await node.answers.revisions.wait_for(result.revision, within=PUBLISH_TIMEOUT)
+        )
     if not _is_large(result.documents):  # a large change has got its warnings before the write
         result = await _with_warnings(result, node, node.stored)
     prepared = submission.prepared
     if earlier and prepared:  # a node that waits for a rollout has not looked up the new hosts
         earlier = await with_lookups(earlier, node, prepared)
-    resolutions = node.hosts.resolutions.with_further(earlier.new_hosts if earlier else {})
+    resolutions = node.monitoring.hosts.resolutions.with_further(earlier.new_hosts if earlier else {})
     if resolutions.hosts:
         unresolved = warn_of_unresolved_hosts(node.stored, resolutions, result.documents)
-        internal = warn_of_internal_ips(node.stored, node.hosts.internal_ips, result.documents)
+        internal = warn_of_internal_ips(node.stored, node.monitoring.hosts.internal_ips, result.documents)
         result = replace(result, warnings=(*result.warnings, *unresolved, *internal))
     if earlier and prepared and result.documents:
-        counted = submission.counted or await asyncio.to_thread(node.queries.read)
+        counted = submission.counted or await asyncio.to_thread(node.traffic.queries.read)
         earlier = replace(earlier, counted=counted)
     if prepared and result.documents:
         result = await with_consequences(result, prepared, earlier, node, submission.trial)
@@ -168,7 +170,7 @@ class _Submission:
         """Stores the change. If the store fails, the change takes effect only if it consists of overrides, or is an
         urgent change of tokens."""
         try:
-            async with self._deadline_if_urgent(), self._node.writing:
+            async with self._deadline_if_urgent(), self._node.storage.writing:
                 return await self._write_with_retries()
         except StoreUnreadable as failure:
             prepared = self.prepared
@@ -188,7 +190,7 @@ class _Submission:
     def _works_without_store(self, prepared: PreparedChange) -> bool:
         if _has_only(Token.kind, prepared):
             # A process that hands the store over is about to end, and the change would end with it.
-            return self._change.is_urgent and not self._node.documents.is_used_elsewhere
+            return self._change.is_urgent and not self._node.storage.documents.is_used_elsewhere
         return _has_only(Override.kind, prepared)
 
     def _is_urgent(self) -> bool:
@@ -200,7 +202,7 @@ class _Submission:
             return nullcontext()
         needs_order = self._change.revision_only or self._change.refuses_harm
         seconds = ORDERED_TIMEOUT if needs_order else URGENT_TIMEOUT
-        return deadline(seconds, lambda: StoreUnreadable(self._node.documents.cause_of_delay()))
+        return deadline(seconds, lambda: StoreUnreadable(self._node.storage.documents.cause_of_delay()))
 
     async def _write_with_retries(self) -> ApplyResult:
         """Attempts the change.
@@ -241,7 +243,7 @@ class _Submission:
         prepared = await self._prepare(self._node.stored)
         self.prepared = prepared
         if _has_only(Override.kind, prepared) or _has_only(Token.kind, prepared):
-            self._node.documents.require_written(_keys_of(prepared))
+            self._node.storage.documents.require_written(_keys_of(prepared))
         result = await self._describe(prepared)
         if _is_large(result.documents):
             result = await _with_warnings(result, self._node, prepared.after)
@@ -250,7 +252,7 @@ class _Submission:
         revision = await self._write(edits, prepared.after)
         self._entry.name_objects(prepared.changed_keys)
         self._entry.revision = revision if prepared.changed_keys else None
-        await self._node.revisions.wait_for(revision, published=False)
+        await self._node.answers.revisions.wait_for(revision, published=False)
         # If nothing changed, the result keeps the revision that the change was compared with. A later revision might
         # contain writes of other nodes, for which "no changes" is not true.
         return replace(result, revision=revision) if prepared.changed_keys else result
@@ -260,7 +262,7 @@ class _Submission:
         steers. Other changes do not wait for the reading, whose time grows with the number of names."""
         changes_access_domain = any(kind == AccessDomain.kind for kind, _ in prepared.changed_keys)
         if changes_access_domain and self._node.ready and not self._change.revision_only:
-            self.counted = await asyncio.to_thread(self._node.queries.read)
+            self.counted = await asyncio.to_thread(self._node.traffic.queries.read)
 
     def _derive_validate_authorise(self, present: Config) -> PreparedChange:
         prepared = prepare(self._node.cluster, self._change, self._principal, present)
@@ -283,7 +285,7 @@ class _Submission:
 
     async def _write(self, edits: Sequence[Edit], after: Config) -> Revision:
         """Writes the edits. Raises Conflict if they conflict with writes of other nodes, which can happen because the
-        lock `node.writing` covers only this node."""
+        lock `node.storage.writing` covers only this node."""
         change = self._change
         if change.revision_only and not edits:
             # Nothing is written. The change may be empty only because this node lacks newer writes, and an empty write
@@ -294,7 +296,7 @@ class _Submission:
         may_be_outdated = not edits and not self._has_caught_up
         allows_other_writes = change.expected.store_revision is None and not (change.refuses_harm or may_be_outdated)
         recheck = partial(self._check_again, edits) if allows_other_writes else None
-        return await self._node.documents.write(
+        return await self._node.storage.documents.write(
             edits,
             after,
             by=self._principal.name,
@@ -349,7 +351,7 @@ class _Submission:
         if self._principal.teams:  # an unchanged override may be another team's, and would replace a newer one later
             overrides = [override for override in overrides if is_owned(override, self._principal.teams, node.stored)]
         await self._apply_without_store(overrides, prepared)
-        is_published = await node.revisions.wait_until_published(node.allowed, within=PUBLISH_TIMEOUT)
+        is_published = await node.answers.revisions.wait_until_published(node.allowed, within=PUBLISH_TIMEOUT)
         reason = Reason("override_not_stored", error=reason_of(failure))
         warnings = tuple(Problem(f"{kind} {name}", "", reason) for kind, name in sorted(_keys_of(prepared)))
         if older_nodes := node.cluster.without_shared_changes():
@@ -364,7 +366,7 @@ class _Submission:
         return ApplyResult(self._node.stored.revision, (), published=False)
 
     async def _apply_without_store(self, put: Sequence[Document], prepared: PreparedChange) -> None:
-        await self._node.documents.change_without_store(
+        await self._node.storage.documents.change_without_store(
             put, prepared.draft.deleted, by=self._principal.name, why=self._change.reason
         )
         self._entry.name_objects(prepared.changed_keys)
@@ -372,7 +374,7 @@ class _Submission:
 
 async def catch_up(node: Node) -> None:
     """Waits until this node has all earlier writes, also those made at other nodes. Raises StoreUnreadable."""
-    await node.revisions.wait_for(await node.store.catch_up(), published=False)
+    await node.answers.revisions.wait_for(await node.store.catch_up(), published=False)
 
 
 def _edits(change: ConfigChange, prepared: PreparedChange) -> list[Edit]:

@@ -62,7 +62,7 @@ class Trial:
     def __init__(self, node: Node, change: ConfigChange, principal: Principal, *, can_stop: bool = True) -> None:
         self._node = node
         # The results of the watch can be minutes old. That is enough only for a warning after the write.
-        self._watched: Watched = (lambda check: None) if can_stop else node.shared_names.last_result
+        self._watched: Watched = (lambda check: None) if can_stop else node.watches.shared_names.last_result
         self._seconds = min(URGENT_SECONDS, MAX_SECONDS) if change.is_urgent else MAX_SECONDS
         self._may_connect = principal.role is not Role.VIEWER
         self._new_hosts: Mapping[Host, Resolution] = {}
@@ -170,7 +170,7 @@ class Trial:
         monitor = request.monitor
         if request.page:
             result, _ = await ask_for_name(self._node.prober, request.page, monitor, request.endpoint)
-            if result.grade and self._node.shared_names.has_had_home_page(request.page.name):
+            if result.grade and self._node.watches.shared_names.has_had_home_page(request.page.name):
                 result = result._replace(grade=Grade.FAILS)  # a 404 serves its users no better than a 502
             return Response.of_page(monitor, result)
         whole = _without_credentials(monitor)

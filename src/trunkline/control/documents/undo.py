@@ -58,7 +58,7 @@ async def undo(node: Node, revision: Revision) -> ConfigChange:
         raise NotFound(Reason("not_in_history", revision=revision))
     owners = await FormerOwners.read(node.store, node.stored)
     is_about_servers = any(change.kind in (Address.kind, Pool.kind, *OPERATIONS) for change in writes[0].changes)
-    former = await config_at(node.documents, revision) if is_about_servers else None
+    former = await config_at(node.storage.documents, revision) if is_about_servers else None
     derive = partial(_derive, writes[0], owners.at(revision - 1), former)
     return ConfigChange(derive, reason=str(Reason("change_undone", revision=revision)), covers_all=True)
 

@@ -198,13 +198,13 @@ async def publish_table(node: Node, loaded: LoadedTable, since: float | None = N
     Raises the same errors as `use_table`.
     """
     previous = node.line_tables.current
-    async with node.writing:
+    async with node.storage.writing:
         _ = node.store  # raises at once if the store is unavailable, instead of keeping all other writers waiting
-        await node.publishing.use_table(loaded.table)
+        await node.answers.publishing.use_table(loaded.table)
         try:
             await asyncio.to_thread(node.line_tables.use, loaded)
         except OSError as error:
-            await node.publishing.use_table(previous.table)
+            await node.answers.publishing.use_table(previous.table)
             raise LayerRefused(Reason("line_table_not_recorded", error=str(error))) from error
         if since:
             node.line_tables.record_choice_time(since)
@@ -216,7 +216,7 @@ def _require_settled(node: Node) -> None:
 
     A job starts from the table in use, so its result would lack the changes in the waiting table.
     """
-    if node.line_tables.waiting and not node.staged.is_late:
+    if node.line_tables.waiting and not node.storage.staged.is_late:
         raise Conflict(Reason("line_table_not_settled"))
 
 

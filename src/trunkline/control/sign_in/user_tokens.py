@@ -35,7 +35,7 @@ async def issue_token(
     Raises Conflict if a token already has that secret, Unauthorized if `confirmed_with` has been revoked, and any error
     of `submit`.
     """
-    unwritten_users = [change.token.user for change in node.documents.unwritten.shared if change.token]
+    unwritten_users = [change.token.user for change in node.storage.documents.unwritten.shared if change.token]
     if sum(other.identity == user.identity for other in unwritten_users if other) >= MAX_UNWRITTEN_PER_USER:
         raise NotReady(Reason("sign_ins_unwritten", user=user.name))
     token = Token(

@@ -115,7 +115,7 @@ class SecondaryZones:
 
     def _take_due(self) -> Sequence[_Followed]:
         """The zones that are due for a comparison. They are marked as running."""
-        if not (self._node.documents.has_documents and self._is_responsible()):
+        if not (self._node.storage.documents.has_documents and self._is_responsible()):
             self._zones = None
             self._followed = {}
             self._node.problems.clear(TRANSFER_FAILS)

@@ -74,6 +74,8 @@ class AlertSender:
         console_url: str,
         gate: Gate,
         as_of_now: Callable[[Alert], Alert | None] = lambda end: end,
+        on_alert: Callable[[Alert], None] = lambda alert: None,
+        on_dropped: Callable[[Addressed], None] = lambda addressed: None,
     ) -> None:
         self._gate = gate
         self._grouping = Grouping(gate, as_of_now)
@@ -86,9 +88,9 @@ class AlertSender:
         self._console_url = console_url
         self._newest_sent = 0.0
         self.last = 0.0
-        self.on_alert: Callable[[Alert], None] = lambda alert: None
+        self._on_alert = on_alert
         """Called with each alert as it arises."""
-        self.on_dropped: Callable[[Addressed], None] = lambda addressed: None
+        self._on_dropped = on_dropped
         """Called with each alert that a later one has made needless."""
 
     def send(self, alerts: Iterable[Alert]) -> None:
@@ -134,7 +136,7 @@ class AlertSender:
         """Keeps an alert for its message, or for another node. Returns whether a message may have become due."""
         alert = addressed.alert
         self._sent[_id(alert)] = None
-        self.on_alert(alert)
+        self._on_alert(alert)
         is_for_all_nodes = alert.kind != NODE or alert.key == ALL_NODES
         ends_own_message = alert.event not in BAD and self._grouping.is_failing(alert)
         if is_for_all_nodes and not (ends_own_message or is_sender()):
@@ -155,7 +157,7 @@ class AlertSender:
             with skipped_on_error("sending an alert"):
                 self._delivery.take(replace(alert, time_zone=time_zone, console_url=console), groups)
         for addressed in self._grouping.take_dropped():
-            self.on_dropped(addressed)
+            self._on_dropped(addressed)
         oldest_unsent = min(self._grouping.oldest_kept, self._gate.oldest_failure)
         self.last = min(self._newest_sent, oldest_unsent - SHARED_PROBLEM_SPREAD)
         if self._timer:

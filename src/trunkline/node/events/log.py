@@ -105,6 +105,8 @@ class EventLog:
         console_url: str = "",
         incidents: IncidentRecord | None = None,
         is_restored: bool = False,
+        on_alert: Callable[[Alert], None] = lambda alert: None,
+        on_flapping: Callable[[Set[str]], None] = lambda names: None,
     ) -> None:
         self._is_restored = is_restored
         self._incidents = incidents or IncidentRecord()
@@ -119,8 +121,9 @@ class EventLog:
         self._node = node
         self._gate = Gate()
         self._statuses = StatusTracker()
-        self._alerts = AlertSender(delivery, config, is_sender, console_url, self._gate, self._as_of_now)
-        self._alerts.on_dropped = self._log_dropped
+        self._alerts = AlertSender(
+            delivery, config, is_sender, console_url, self._gate, self._as_of_now, on_alert, self._log_dropped
+        )
         self._left_out: set[str] = set()
         """The codes of problems for which no alert was sent."""
         self._reported: dict[str, Alert] = {}
@@ -130,7 +133,7 @@ class EventLog:
         """The publications whose alerts have not been created yet, oldest first."""
         self.flapping: Mapping[str, Flaps] = {}
         """The addresses that are flapping, by name. It is replaced as a whole, so any thread may read it."""
-        self.on_flapping: Callable[[Set[str]], None] = lambda names: None
+        self._on_flapping = on_flapping
         """Called with the addresses that have begun, continued or ceased to flap."""
         self._using_gate = asyncio.Lock()
         self._gate_timer: asyncio.TimerHandle | None = None
@@ -357,7 +360,7 @@ class EventLog:
     def _note_flapping(self, flapping: Mapping[str, Flaps]) -> None:
         if changed := {name for name, _ in flapping.items() ^ self.flapping.items()}:
             self.flapping = flapping
-            self.on_flapping(changed)
+            self._on_flapping(changed)
 
     def _release_due_alerts(self) -> None:
         self._queue(PendingEvents(time.time()))

@@ -1,0 +1,1 @@
+"""The parts of which `Node` is put together. Each is complete when its constructor returns."""

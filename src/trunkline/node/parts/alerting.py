@@ -1,0 +1,89 @@
+"""The part of a node that sends alerts, and records events and incidents."""
+
+from __future__ import annotations
+
+import platform
+import time
+
+from trunkline.alerts.attempt import Send
+from trunkline.alerts.compose import TeamNews
+from trunkline.alerts.delivery import Delivery
+from trunkline.documents.contact_group import Event
+from trunkline.node.disk.journal import last_written
+from trunkline.node.disk.state_file import STATE
+from trunkline.node.events.alert_situation import live_situation
+from trunkline.node.events.incidents import IncidentRecord
+from trunkline.node.events.log import EventLog
+from trunkline.node.loops.installation_id import key_scopes
+from trunkline.node.parts.answers import Answers
+from trunkline.node.parts.common import Common
+from trunkline.node.parts.monitoring import Monitoring
+from trunkline.node.parts.storage import Storage
+from trunkline.node.parts.traffic import Traffic
+from trunkline.node.parts.watches import Watches
+from trunkline.node.problems import NodeProblem
+from trunkline.node.traffic.series_recorder import SERIES
+from trunkline.results.logs import DeliveryResult
+
+
+class Alerting:
+    """For `takes_over` and `is_restored`, see `Node`."""
+
+    def __init__(
+        self,
+        common: Common,
+        storage: Storage,
+        monitoring: Monitoring,
+        traffic: Traffic,
+        answers: Answers,
+        watches: Watches,
+        send_alert: Send,
+        *,
+        takes_over: bool,
+        is_restored: bool,
+    ) -> None:
+        self._watches = watches
+        self.send_alert = send_alert
+        """Sends one alert to one contact."""
+        self.delivery = Delivery(
+            self._note_delivered,
+            send=send_alert,
+            attempted=watches.alert_watch.note,
+            key_scopes=lambda: key_scopes(storage.config()),
+        )
+        """Sends alerts, and repeats failed attempts."""
+        saved_files = common.snapshot_file, common.state_folder / STATE, common.state_folder / SERIES
+        last_ran = None if is_restored else last_written(*saved_files)
+        self.incidents = IncidentRecord(
+            monitoring.checks.counted_reports, last_ran, lambda: traffic.queries.read().counts, takes_over=takes_over
+        )
+        """Who had no service because of failures, and for how long."""
+        situation = live_situation(
+            answers.publisher, monitoring.checks, traffic.queries, watches.overload, watches.name_record.faults
+        )
+        self.event_log = EventLog(
+            self.delivery,
+            storage.config,
+            common.problems,
+            node=platform.node() if common.place == "here" else common.place,
+            situation=situation,
+            is_sender=lambda: common.cluster().is_responsible(),
+            console_url=common.network.console_url,
+            incidents=self.incidents,
+            is_restored=is_restored,
+            on_alert=self.delivery.note_change,
+            on_flapping=common.addresses_changed,
+        )
+        """Turns changes of health, answers and problems into alerts and log entries."""
+
+    def problem_changed(self, problem: NodeProblem, exists: bool) -> None:
+        """Called when a problem of this node begins or ends."""
+        self.event_log.node_problem(problem if exists else self._watches.as_ended(problem), exists)
+
+    def alert_team(self, problem: NodeProblem, news: TeamNews) -> None:
+        """Tells a team about a problem, or about its end."""
+        has_ended = news.event is Event.NODE_RECOVERED
+        self.event_log.alert_team(self._watches.as_ended(problem) if has_ended else problem, news)
+
+    async def _note_delivered(self, result: DeliveryResult) -> None:
+        self.event_log.delivered(result, time.time())

@@ -1,0 +1,87 @@
+"""The part of a node with the loops that other code reads or informs."""
+
+from __future__ import annotations
+
+from trunkline.checks.prober import Prober
+from trunkline.node.disk.name_faults_file import NAME_FAULTS
+from trunkline.node.disk.status_faults_file import STATUS_FAULTS
+from trunkline.node.loops.active_members import ActiveMembers
+from trunkline.node.loops.alert_watch import AlertWatch
+from trunkline.node.loops.disabled_names import DisabledNameWatch
+from trunkline.node.loops.disk_space import DiskWatch
+from trunkline.node.loops.hidden_clients import HiddenClientWatch
+from trunkline.node.loops.location_lines import LocationLines
+from trunkline.node.loops.overload import OverloadWatch
+from trunkline.node.loops.pace import PaceWatch
+from trunkline.node.loops.rankings import Rankings
+from trunkline.node.loops.sampling import QuerySampling
+from trunkline.node.loops.serials import SerialCorrections
+from trunkline.node.loops.shared_names import SharedNameWatch
+from trunkline.node.loops.stated_loads import StatedLoads
+from trunkline.node.loops.unexpected_statuses import UnexpectedStatusWatch
+from trunkline.node.name_record import NameRecord
+from trunkline.node.parts.answers import Answers
+from trunkline.node.parts.common import Common
+from trunkline.node.parts.monitoring import Monitoring
+from trunkline.node.parts.storage import Storage
+from trunkline.node.parts.traffic import Traffic
+from trunkline.node.problems import NodeProblem
+
+
+class Watches:
+    """`all_loops` lists these loops together with those that need no name."""
+
+    def __init__(
+        self,
+        common: Common,
+        storage: Storage,
+        monitoring: Monitoring,
+        traffic: Traffic,
+        answers: Answers,
+        prober: Prober,
+        *,
+        is_restored: bool,
+    ) -> None:
+        self.pace = PaceWatch(
+            monitoring.health, answers.config, common.place, lambda: monitoring.checks.scheduler.lateness
+        )
+        self.stated_loads = StatedLoads(
+            monitoring.health, answers.config, lambda: monitoring.hosts.resolutions, common.addresses_changed
+        )
+        """The utilisation that servers state in their health checks."""
+        self.overload = OverloadWatch(traffic.queries, answers.state, lambda: self.stated_loads.overloads)
+        """Finds the addresses that get more queries than their capacity."""
+        self.location_lines = LocationLines(storage.documents, answers.publisher, common.place, common.network.dns)
+        """Finds the lines of locations from their addresses."""
+        self.rankings = Rankings(answers.publisher, monitoring.health)
+        """Orders the members of lists with the policy `fastest`."""
+        self.name_record = NameRecord(
+            common.place, answers.state, common.state_folder / NAME_FAULTS, common.owns_state_folder
+        )
+        """The faults of shared names and certificates."""
+        self.shared_names = SharedNameWatch(prober, monitoring.health, self.name_record, common.cluster)
+        """Asks servers for the names that no monitor asks for."""
+        self.status_watch = UnexpectedStatusWatch(
+            monitoring.health,
+            answers.config,
+            common.addresses_changed,
+            common.state_folder / STATUS_FAULTS,
+            common.owns_state_folder,
+        )
+        """Finds checks that pass with an unexpected status."""
+        self.disabled_names = DisabledNameWatch(answers.config)
+        self.hidden_clients = HiddenClientWatch(common.engine.queries_by_line, answers.state)
+        """Finds out whether the node sees the addresses of resolvers."""
+        sample_readers = (self.disabled_names, self.overload.senders, self.hidden_clients)
+        self.sampling = QuerySampling(common.engine, answers.config, sample_readers)
+        self.active_members = ActiveMembers(answers.publisher, storage.documents)
+        self.serials = SerialCorrections(storage.documents, lacks_writes=is_restored)
+        self.alert_watch = AlertWatch(storage.config, common.state_folder)
+        """Knows the channels that fail."""
+        self.disk_watch = DiskWatch(common.state_folder)
+        """Knows the free space on the disk."""
+
+    def as_ended(self, problem: NodeProblem) -> NodeProblem:
+        """A problem as the alert about its end describes it."""
+        is_repaired = self.status_watch.is_repaired(problem, self.name_record.faults.baselines)
+        return self.name_record.as_ended(problem, may_be_repaired=is_repaired)
