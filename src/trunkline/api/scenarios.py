@@ -35,7 +35,9 @@ from trunkline.control.roles import VIEWERS
 from trunkline.documents.config import Config
 from trunkline.documents.document import Document
 from trunkline.documents.kind_names import SECTION_OF
+from trunkline.documents.pool import Pool
 from trunkline.errors import DocumentError, NotReady, Problem
+from trunkline.reasons.reason import Reason
 from trunkline.results.documents import ApplyResult, Preset
 from trunkline.scenarios.extras import EXTRAS, fields_too_new, notes_on_left_out
 from trunkline.scenarios.presets import SCENARIOS, read_scenario
@@ -83,34 +85,35 @@ def _add_scenario(code: str, model: type[Scenario]) -> None:
         scenario, zone_notes = with_name_servers(scenario, given, node.stored, members_of(request.http).present())
         with advising_on_within(scenario):
             try:
-                created, after, result, warnings = await _create(request, scenario, dry_run=dry_run)
+                created, after, result, remarks = await _create(request, scenario, dry_run=dry_run)
             except DocumentError as error:
                 refused = fields_too_new(error) & EXTRAS
                 if not refused:
                     raise
-                created, after, result, warnings = await _create(request, scenario, refused, dry_run=dry_run)
+                created, after, result, remarks = await _create(request, scenario, refused, dry_run=dry_run)
                 zone_notes += tuple(map(str, notes_on_left_out(refused)))
         price = await price_of_change(node, after, map(key_of, created), request.caller)
-        return _respond(node.stored, scenario, created, (*map(str, warnings), *map(str, price), *zone_notes), result)
+        return _respond(node.stored, scenario, created, (*map(str, remarks), *map(str, price), *zone_notes), result)
 
 
 async def _create(
     request: Writing, scenario: Scenario, without: Collection[str] = (), *, dry_run: bool
-) -> tuple[Sequence[Document], Config, ApplyResult | None, Sequence[Problem]]:
-    """The objects of the scenario, the configuration with them, the result of the write, and the warnings of a dry
-    run."""
+) -> tuple[Sequence[Document], Config, ApplyResult | None, Sequence[Problem | Reason]]:
+    """The objects of the scenario, the configuration with them, the result of the write, and for a dry run what that
+    result would say: how sites were understood, and the warnings."""
     node = request.node
     change = set_up(scenario, request.caller.teams, without)
     if dry_run:
         prepared = await asyncio.to_thread(prepare, node.cluster, change, request.caller, node.stored)
         changes = await asyncio.to_thread(document_changes, prepared.before, prepared.after)
-        warnings: list[Problem] = []
+        sites = (changed.timing for changed in changes if changed.kind == Pool.kind and changed.timing)
+        remarks: list[Problem | Reason] = [*dict.fromkeys(sites)]
         with suppress(NotReady):
-            warnings += await asyncio.to_thread(find_warnings, prepared.after, node.table, changes)
+            remarks += await asyncio.to_thread(find_warnings, prepared.after, node.table, changes)
             if wants_trial(request.http):
                 findings = await try_change(node, prepared, Trial(node, change, request.caller))
-                warnings += findings.warnings()
-        return prepared.draft.put, prepared.after, None, warnings
+                remarks += findings.warnings()
+        return prepared.draft.put, prepared.after, None, remarks
     result = await request.submit(change)
     order = {key_of(new): position for position, new in enumerate(scenario.documents(node.stored.zones))}
     written = [(change.kind, change.key) for change in result.documents if change.kind in SECTION_OF]

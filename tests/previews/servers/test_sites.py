@@ -43,7 +43,7 @@ def test_a_site_comes_and_goes_for_shared_names_and_copies(company):
     company.do("scenario nearest-site pay.example.com --pools-of www.example.com --enable")
     company.do(f"scenario nearest-site {OTHER} --servers-of www.example.com")
     before = company.do("export")
-    company.do(f"{ADD} --site=-33.9,151.2,AU")
+    assert company.do(f"{ADD} --site -33.9,151.2,AU").count("is -33.9, 151.2, Australia") == 1
     assert {company.answers(name) for name in ("www", "pay", "other")} == {"1 2 3 4"}
     company.do("rename pool 'www AU' Oceania")
     company.do("rename server new sydney-1")
@@ -72,12 +72,17 @@ def test_a_standby_from_another_site_stays_last_and_does_not_keep_the_site(compa
 def test_later_ipv6_is_paired_by_site_and_the_site_without_it_is_named(company):
     command = f"{SET_UP} --type AAAA --site singapore={IP6}3 --site eu-central-1={IP6}1"
     for line in (f"{command} --dry-run", command):
-        assert company.do(line).count("no IPv6 server at New York") == 1
-    assert "no IPv" not in company.do(f"server add new {IP6}2 --site 纽约")
+        output = company.do(line)
+        assert output.count("no IPv6 server at New York") == 1
+        assert output.count("'eu-central-1' is Frankfurt, Germany") == 1
+    company.do("drain new-york-1 --reason work")
+    assert "over IPv4" not in company.do(f"server add new-york-1 {IP6}2 --site 纽约")
+    assert company.answers(version=6) == "1 1 3 3"
+    company.do("undrain new-york-1")
     assert company.answers(version=6) == "1 2 3 3"
     company.do("drain frankfurt-1 --reason work")
     assert company.answers(version=6) == "2 2 3 3"
-    assert "no IPv4 server at New York" in company.do("server remove new-york-1")
+    assert "no IPv4 server at Sydney" in company.do(f"server add new {IP6}4 --site sydney")
 
 
 def test_the_names_of_other_servers_and_teams_do_not_get_a_site(company, tmp_path):
@@ -97,6 +102,8 @@ def test_refusals_say_what_works(company):
     company.do(f"scenario multi-isp cn.example.com --protocol tcp --mobile {IP}9")
     messages = {
         ADD: "or its site (--site)",
+        f"server add frankfurt-1 {IP}4 --site frankfurt": "already exists",
+        f"server add frankfurt-1 {IP6}4 --site sydney": "already exists",
         f"{ADD} --site sydny": "did you mean Sydney",
         f"{ADD} --site sydney --share 10": "only server at its site",
         f"{ADD} --site sydney --beside mobile-1": "ignores sites",

@@ -65,7 +65,7 @@ def add(
     """Add a server to the end of all pools that another server is in, with the same monitors.
 
     With --site, the names with the policy proximity get it at that site. If they have different servers, --beside says
-    whose names are meant.
+    whose names are meant. A server that is at that site already can get its missing IP version.
 
     The node tries its checks first. Unless they pass, a terminal asks, and --refuse-harm changes nothing.
 
@@ -157,7 +157,7 @@ def carry_out(
     """Prints the preview of a change of a server, and then writes it. Without `write`, it is a dry run."""
     with previewing(yes=yes, refuse=refuse, dry_run=write is None):
         plan = make_plan()
-    preview = [Text(title), *render_moves(plan)] if plan.documents else []
+    preview = [Text(title), *_render_sites(plan), *render_moves(plan)] if plan.documents else []
     if write is None:
         print_harm(plan.harm)
         summary = f"compared with revision {plan.revision}: {count(len(plan.documents), 'object')} would change"
@@ -170,6 +170,12 @@ def carry_out(
         result = write()
     print_warnings(result, shown=plan.warnings)
     print_change(session, result, wait, _render_result, confirmed)
+
+
+def _render_sites(plan: Plan) -> Output:
+    """How the site of the new pools was understood."""
+    notes = (change.timing for change in plan.documents if change.kind == "pool" and change.timing)
+    yield from (Text(str(note)) for note in dict.fromkeys(notes))
 
 
 def _render_result(result: ApplyResult) -> Output:

@@ -7,7 +7,7 @@ from itertools import count, takewhile
 
 from trunkline.control.documents.change import ConfigChange, Draft
 from trunkline.control.documents.server_places import Places, best_model, find_places
-from trunkline.control.documents.servers import check_share, latest, refusal
+from trunkline.control.documents.servers import check_share, latest, pools_using, refusal
 from trunkline.control.documents.standby_pools import separate_standbys
 from trunkline.control.lookup import find_keys, find_server, labelled_server
 from trunkline.documents.access_domain import AccessDomain
@@ -17,6 +17,8 @@ from trunkline.documents.editing.per_cent import pool_with_share
 from trunkline.documents.editing.server_requests import AddServer
 from trunkline.documents.pool import Address, Pool
 from trunkline.documents.reference import PoolReference
+from trunkline.documents.sites import find_site
+from trunkline.documents.values.endpoint import endpoint_type
 from trunkline.errors import Problem
 from trunkline.policies import find_policy
 from trunkline.reasons.reason import Reason
@@ -31,9 +33,11 @@ def add_server(request: AddServer, teams: Collection[str]) -> ConfigChange:
 
     def derive(present: Config) -> Draft:
         namesakes = [address for server in present.servers.named(request.name) for address in server.addresses]
-        if request.name in present.addresses or any(not teams or old.team in (None, *teams) for old in namesakes):
+        existing = [old for old in namesakes if not teams or old.team in (None, *teams)]
+        if request.name in present.addresses or (existing and not _adds_version(request, existing, present)):
             raise refusal(Reason("server_exists", name=request.name))
-        beside = {name for text in request.beside for name in _addresses_meant(text, present, teams)}
+        others = request.beside or ((request.name,) if existing else ())
+        beside = {name for text in others for name in _addresses_meant(text, present, teams)}
         places = find_places(request, beside, present, teams)
         separated = _with_room(places, present)
         config = present.changed(separated, (), present.revision) if separated else present
@@ -43,6 +47,14 @@ def add_server(request: AddServer, teams: Collection[str]) -> ConfigChange:
         return Draft(put=[*server.addresses.values()], carried_over=latest(changed), warnings=warnings)
 
     return ConfigChange(derive, reason=str(Reason("change_server_added", name=request.name)), covers_all=True)
+
+
+def _adds_version(request: AddServer, existing: Sequence[Address], config: Config) -> bool:
+    """Whether a server that is at the requested site only gets the IP version that it lacks."""
+    pools = pools_using((address.name for address in existing), config)
+    if not request.site or find_site(request.site) not in {find_site(pool.site) for pool in pools if pool.site}:
+        return False
+    return {address.type for address in existing}.isdisjoint(map(endpoint_type, request.endpoints))
 
 
 def _with_room(places: Places, config: Config) -> list[Document]:

@@ -54,7 +54,8 @@ def find_places(request: AddServer, beside: set[str], config: Config, teams: Col
         pools = config.pools_of(domains)
     endpoints = _by_type(request.endpoints, pools)
     places = Places(beside, endpoints, lines=tuple(dict.fromkeys(line_code(config, line) for line in request.lines)))
-    for missing in sorted({pool.type for pool in pools} - endpoints.keys() - {"domain"}):
+    own_types = {config.addresses[name].type for name in beside if config.addresses[name].server == request.name}
+    for missing in sorted({pool.type for pool in pools} - {*endpoints, *own_types, "domain"}):
         places.warnings.append(Reason("server_lacks_version", name=request.name, version=missing))
     if request.site or request.lines:
         suitable = {pool.name for pool in pools if pool.type in endpoints and pool.addresses}

@@ -9,16 +9,14 @@ from trunkline.documents.config import Config, Key
 from trunkline.documents.pool import Pool
 from trunkline.documents.sites import Site, find_site
 from trunkline.errors import Problem
-from trunkline.policies import find_policy
 from trunkline.reasons.reason import Reason
+from trunkline.steering.site_orders import pools_at_sites
 
 
 def pools_by_site(domain: AccessDomain, config: Config) -> dict[Site, list[Pool]]:
     """The enabled pools with addresses at each site, in the order of the list. Empty if the policy ignores sites."""
-    references = domain.pools if find_policy(domain.policy).by_distance else ()
     by_site: dict[Site, list[Pool]] = {}
-    for reference in sorted(references, key=lambda ref: ref.serial):
-        pool = config.pools[reference.pool]
+    for pool in pools_at_sites(domain, config):
         if pool.site and pool.enabled and pool.addresses:
             by_site.setdefault(find_site(pool.site), []).append(pool)
     return by_site

@@ -171,10 +171,10 @@ TEXTS = {
     ),
     "sites_lack_version": Text(
         "there is no {version} server at {names:; }, so nearby users who connect over {version} get a more distant "
-        "site | add one with `trunkline server add NAME IP --site SITE`[, or disable {type} for the names on these "
-        "pools]",
+        "site | give its server such an address with `trunkline server add SERVER IP --site SITE`[, or disable {type} "
+        "for the names on these pools]",
         "{names:、} 没有 {version} 服务器，附近通过 {version} 访问的用户会解析到更远的站点 | "
-        "请用 `trunkline server add NAME IP --site SITE` 添加[，或停用这些地址池上各域名的 {type}]",
+        "请用 `trunkline server add SERVER IP --site SITE` 为其服务器补上地址[，或停用这些地址池上各域名的 {type}]",
     ),
     "lines_without_ipv6": Text(
         "only IPv4 has a pool for {lines:, }, so these users will prefer the IPv6 address of another line | "
