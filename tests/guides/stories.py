@@ -327,6 +327,12 @@ def create_live_names(reader: Reader, *, has_ipv6: bool = True) -> None:
 
 
 @story
+def nearest_site(reader: Reader) -> None:
+    start_web_servers(reader)
+    start_node(reader)
+
+
+@story
 def names(reader: Reader) -> None:
     create_live_names(reader)
 
