@@ -51,6 +51,10 @@ BENCHMARKS = {
         "python -m compare",
         (BUILD_LOAD_GENERATOR,),
     ),
+    "detours": Benchmark(
+        "how much farther than the best site proximity and gdnsd send users, by a file of pings; fails above a limit",
+        "python -m geography.detours",
+    ),
     "differential": Benchmark(
         "answers to random queries, compared with Knot DNS; fails on an unknown difference",
         "python -m differential.run",
@@ -104,6 +108,10 @@ BENCHMARKS = {
     "provinces": Benchmark(
         "the share of the three large carriers' IPv4 addresses whose province the built-in line table knows",
         "python -m geography.provinces",
+    ),
+    "proximity": Benchmark(
+        "a query, memory and a failover with twenty sites, as ratios to source_nearest; fails above a limit",
+        "python -m geography.proximity_cost",
     ),
     "references": Benchmark(
         "long lists, and much-used addresses and monitors: apply, failover and memory; fails on a wrong answer",
