@@ -5,7 +5,7 @@ import shutil
 from tests.support.processes import running_node
 from tests.support.waiting import eventually
 
-GUANGDONG = "113.64.0.1"
+GUANGDONG = "113.65.0.1"
 """China Telecom in Guangdong, whose network names contain no province."""
 
 CONFIGURATION = """
