@@ -11,14 +11,14 @@ from tests.console.console_server import TutorialConsole
 from tests.console.steps import IS_AS_WIDE_AS_THE_WINDOW, PHONE, serious
 from tests.console.translated_steps import agree, button, choose_scenario, create, field
 from tests.support.given import override
-from tests.support.processes import MOBILE, TELECOM, UNICOM
+from tests.support.processes import GTM, MOBILE, TELECOM, UNICOM
 from trunkline.console.i18n import Translator
 
 t = Translator("en")
 
 NAME = "near.example.com"
 SITES = {MOBILE: "Frankfurt, Germany", TELECOM: "Tokyo, Japan", UNICOM: "Sydney, Australia"}
-CLIENTS = {"os_euro_de": "129.13.64.5", "os_asia_jp": "133.11.0.1", "os_oceanica_au": "139.130.4.5"}
+REGIONS = ("os_euro_de", "os_asia_jp", "os_oceanica_au")
 
 
 def expect_sites(page: Page, sites: dict[str, str]) -> None:
@@ -30,9 +30,10 @@ def test_the_page_agrees_with_dns_while_sites_come_fail_and_go(open_page: Open, 
     node = console.tutorial.node
 
     def sites_by_dns() -> dict[str, str]:
-        return {region: SITES[" ".join(node.ask(client, NAME))] for region, client in CLIENTS.items()}
+        return {region: SITES[" ".join(node.ask(client, NAME))] for region, client in clients.items()}
 
     with node.client() as client:
+        clients = {row.line: row.asker for row in client.probe(GTM, lines=REGIONS)}
         zone = client.get("zone", "example.com").body
         client.apply({"zones": [zone]}, prune=True)
         page = open_page("/domains/new", viewport=PHONE)

@@ -163,7 +163,7 @@ def _line_title(t: Translator, row: LineStatus, domain: DomainStatus) -> str:
     if not find_policy(domain.policy).by_distance:
         return t.line(row.line)
     pools = chosen_pools(row, domain)
-    return t("Users of {name}", name=t(", ").join(pools)) if pools else t("Users")
+    return t("To {name}", name=t(", ").join(pools)) if pools else t("Users")
 
 
 def _share_rows(t: Translator, row: LineStatus) -> tuple[str, ...]:

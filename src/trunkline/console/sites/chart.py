@@ -43,7 +43,7 @@ class Frame(NamedTuple):
         return round(WIDTH * x), round(HEIGHT * min(max(y, 0), 1))
 
 
-WORLD = Frame(west=-140, east=220, south=-58, north=82, radius=0.65)
+WORLD = Frame(west=-155, east=205, south=-58, north=82, radius=0.65)
 WITHIN_CHINA = Frame(west=70, east=144, south=17, north=50, radius=1.5)
 IN_CHINA = frozenset(("CN", "HK", "MO", "TW"))
 

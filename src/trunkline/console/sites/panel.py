@@ -54,7 +54,7 @@ class SitePanel(RefreshTask):
             self._notes = MarkupElement("div", classes="site-notes").props("role=status")
             with ui.element("div").classes("site-columns"):
                 self._chart = MarkupElement("div")
-                site_list = named(ui.element("ul"), t("Sites")).classes("site-list").props("tabindex=0")
+                site_list = named(ui.element("ul"), t("Sites")).classes("site-list")
                 self._rows = Rows[str, Markup](site_list, self._draw_row)
             with ui.element("details"):
                 Text("summary", t("All regions of each site"))
