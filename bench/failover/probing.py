@@ -64,8 +64,8 @@ def _refuse_wrong(node: Node, checks: int, took: float) -> None:
     wanted = ADDRESSES * took / INTERVAL
     if checks < 0.98 * wanted:
         raise SystemExit(f"{checks:,} checks in {took:.1f} s, where {wanted:,.0f} were due: it fell behind")
-    down = [task for task, verdict in node.monitoring.health.verdicts.items() if verdict.state is not TaskState.OK]
     verdicts = node.monitoring.health.verdicts
+    down = [task for task, verdict in verdicts.items() if verdict.state is not TaskState.OK]
     if down or len(verdicts) != ADDRESSES:
         raise SystemExit(f"{len(down)} of {len(verdicts):,} addresses were reported as down, such as {down[:1]}")
 
