@@ -28,7 +28,8 @@ from trunkline.snapshot.views import view_of
 
 pytestmark = pytest.mark.anyio
 
-STEPS = 40
+MIN_STEPS = 40
+MAX_STEPS = 200
 
 
 def rows(changes):
@@ -125,11 +126,14 @@ async def compare_simulation(harness: PreviewedNode, names, line: str | None, se
 @pytest.mark.parametrize("features", [*combinations(FEATURES, 2), FEATURES], ids="+".join)
 async def test_previews_agree_with_what_then_happens(tmp_path: Path, features: tuple[str, ...]) -> None:
     chance = Random("+".join(features))
+    wanted = {*features, "planned_answers", "planned_harm", "simulated_answers", "simulated_harm"}
     seen = Counter()
     async with previewed(tmp_path, *features, per_cent=20) as harness:
         seen.update(flattening=any(ip.startswith("198.") for ip in harness.query("standby.example.com")))
         await compare_simulation(harness, ["telecom", "unicom"], None, seen, release=True)
-        for _ in range(STEPS):
+        for step in range(MAX_STEPS):
+            if step >= MIN_STEPS and wanted <= (+seen).keys():
+                break
             draw = chance.random()
             if draw < 0.45:
                 await compare_plan(harness, random_change(harness, chance), seen)
@@ -144,7 +148,7 @@ async def test_previews_agree_with_what_then_happens(tmp_path: Path, features: t
                 spill_over=bool(state.compiled.spill.spilling), stalled_rollout=harness.node.storage.staged.waits
             )
             seen.update(by_line=any(status.is_split for status in state.current.addresses.values()))
-    assert {*features, "planned_answers", "planned_harm", "simulated_answers", "simulated_harm"} <= (+seen).keys()
+    assert wanted <= (+seen).keys()
 
 
 @pytest.mark.parametrize("per_cent", [None, 100], ids=["switched off", "with a higher limit"])
