@@ -185,7 +185,8 @@ def changed_answers(
         change = group.row
         before = _answer_cell(answer_text(change, after=False))
         after = _answer_cell(answer_text(change, after=True))
-        rows.add_row(first_names(group.access_domains), change.line, before, after, change.because)
+        clients = change.line if list_all else str(change.regions or change.line)
+        rows.add_row(first_names(group.access_domains), clients, before, after, change.because)
     yield ""
     yield rows
     if not list_all:

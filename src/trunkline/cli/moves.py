@@ -30,8 +30,7 @@ def move_lines(answers: Sequence[AnswerChange], plan: Plan) -> Output:
         moves.setdefault(_move(change, titles, plan.server_of), []).append(change)
     for move, changes in sorted(moves.items(), key=lambda pair: -len(pair[1]))[:MAX_MOVES]:
         names = _names({change.access_domain for change in changes})
-        lines = _lines(list(dict.fromkeys(change.line for change in changes)))
-        yield Text(f"{move}, {names} ({lines})")
+        yield Text(f"{move}, {names} ({_clients(changes)})")
     yield from more(len(moves) - MAX_MOVES, "moves; --dry-run --json lists all")
 
 
@@ -53,6 +52,14 @@ def _names(keys: Collection[str]) -> str:
     names = {key.rpartition("/")[0] for key in keys}
     text = display_key(min(names)) if len(names) == 1 else count(len(names), "name")
     return f"{text} over IPv6" if all(key.endswith("/AAAA") for key in keys) else text
+
+
+def _clients(changes: Sequence[AnswerChange]) -> str:
+    summaries = dict.fromkeys(change.regions for change in changes if change.regions)
+    parts = [str(summary) for summary in summaries]
+    if lines := list(dict.fromkeys(change.line for change in changes if not change.regions)):
+        parts.append(_lines(lines))
+    return "; ".join(parts[:MAX_NAMED]) + ("; …" if parts[MAX_NAMED:] else "")
 
 
 def _lines(lines: Sequence[str]) -> str:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from functools import partial
+from operator import attrgetter
 from typing import TYPE_CHECKING, Any
 
 from rich.console import RenderableType
@@ -27,6 +28,8 @@ def _with_team(name: str, team: str | None) -> str:
 
 
 def _access_domains(rows: Iterable[DomainStatus]) -> RenderableType:
+    from trunkline.documents.line_summary import merge_regions  # slow to import
+
     result = output.table("access domain", "state", "line", "answer", "reason")
     for row in rows:
         name = _with_team(f"{row.name}/{row.type}", row.team)
@@ -34,10 +37,9 @@ def _access_domains(rows: Iterable[DomainStatus]) -> RenderableType:
         if not row.answers:
             result.add_row(name, state, "", Text("records of the zone", "dim"), row.because)
         reason_above = ""
-        for answer in row.answers:
-            result.add_row(
-                name, state, answer.line, ", ".join(answer.answer), output.ditto(answer.because, reason_above)
-            )
+        for answer, regions in merge_regions(row.answers, attrgetter("line"), attrgetter("answer", "because")):
+            clients = str(regions or answer.line)
+            result.add_row(name, state, clients, ", ".join(answer.answer), output.ditto(answer.because, reason_above))
             name = ""  # only the first row of an access domain shows its name and state
             state = Text()
             reason_above = answer.because

@@ -25,7 +25,8 @@ MAX_TIME_APART = 1.0
 class AnswerGroup(Generic[R]):
     """Simultaneous changes with the same cause, line, old answer and new answer.
 
-    `row` is the first of the changes, and `access_domains` has the keys of all of them.
+    `row` is the first of the changes, and `access_domains` has the keys of all of them. Lines with a common
+    summary count as one.
     """
 
     row: R
@@ -86,7 +87,7 @@ def answer_text(
 
 
 def _frozen(groups: Iterable[tuple[R, list[str]]]) -> tuple[AnswerGroup[R], ...]:
-    return tuple(AnswerGroup(row, tuple(access_domains)) for row, access_domains in groups)
+    return tuple(AnswerGroup(row, tuple(dict.fromkeys(access_domains))) for row, access_domains in groups)
 
 
 def _time(row: AnswerChange | Fallback | LostLine | LoggedSwitch) -> float:
@@ -99,4 +100,5 @@ def _key(row: AnswerChange | Fallback | LostLine | LoggedSwitch) -> Hashable:
     before = row.before if isinstance(row, results.answers.AnswerChange | results.logs.LoggedSwitch) else ()
     ttls = (row.ttl_before, row.ttl_after) if isinstance(row, results.answers.AnswerChange) else ()
     shares = (row.shares_before, row.shares_after) if isinstance(row, results.answers.AnswerChange) else ()
-    return line, before, row.after, ttls, shares, frozenset(causes_in(row.reason))
+    regions = row.regions if isinstance(row, results.answers.AnswerChange | results.logs.LoggedSwitch) else None
+    return regions or line, before, row.after, ttls, shares, frozenset(causes_in(row.reason))

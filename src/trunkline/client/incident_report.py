@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterator, Sequence
+from operator import attrgetter
 
 from trunkline.reasons.durations import duration
 from trunkline.reasons.reason import Reason
-from trunkline.results.incidents import Bounds, LoggedIncident, Timeline
+from trunkline.results.incidents import Bounds, LineAvailability, LoggedIncident, NameAvailability, Timeline
 from trunkline.results.incidents import length_of as length_of
 
 
@@ -15,7 +16,7 @@ def report_of(incident: LoggedIncident) -> Reason:
     """The whole report, with one fact in each line."""
     more_names = incident.name_count - len(incident.names)
     names = incident.typed_names or incident.names
-    timelines = _distinct_timelines(incident.timelines)
+    timelines = _distinct_timelines(merged_timelines(incident))
     sentences = (
         Reason("report_title", id=incident.id, summary=incident.summary_reason),
         Reason("report_names", names=tuple(names), more=more_names or None),
@@ -69,9 +70,24 @@ def course_of(incident: LoggedIncident) -> Iterator[Reason]:
         yield Reason(code, length=duration(abs(incident.clock_step)))
 
 
+def merged_timelines(incident: LoggedIncident) -> list[Timeline]:
+    """The timelines, with one for all regions that share a summary."""
+    merged = {(timeline.regions or timeline.line, timeline.periods): timeline for timeline in incident.timelines}
+    return list(merged.values())
+
+
+def availability_rows(availability: NameAvailability) -> list[tuple[LineAvailability, Reason | None]]:
+    """The availability of each line. Regions with the same figures share a row, which has their summary."""
+    from trunkline.documents.line_summary import merge_regions  # slow to import
+
+    return merge_regions(availability.lines, attrgetter("line"), attrgetter("seconds", "interrupted", "unknown"))
+
+
 def users_of(timeline: Timeline) -> Reason:
     """Whose timeline this is."""
     is_partial = all(period.is_partial for period in timeline.periods)
+    if timeline.regions:
+        return Reason("some_users_in" if is_partial else "users_in", regions=timeline.regions)
     if timeline.line == "any":
         return Reason("some_users" if is_partial else "all_users")
     if timeline.line == "default":

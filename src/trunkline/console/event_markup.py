@@ -140,7 +140,7 @@ def changed_answers(t: Translator, change: ChangedAnswers, moment: LoggedMoment)
     before = shorten_list(change.before) or "–"
     after = shorten_list(change.after) or "–"
     or_more = "" if moment.is_complete else t(" or more")
-    suffix = f"{or_more} · {t.line(change.line)}: {before} → {after}"
+    suffix = f"{or_more} · {t.clients(change.line, change.regions)}: {before} → {after}"
     return domain_list(t, change.access_domains, suffix, change.count)
 
 

@@ -102,6 +102,13 @@ class Translator:
             return self("Everyone") if code == ANY_LINE else code
         return line.zh if self.language == "zh" else line.name
 
+    def clients(self, line: str, regions: Reason | None) -> str:
+        """The title of a row: the summary of its regions if it has one, or else the name of its line."""
+        if regions is None:
+            return self.line(line)
+        summary = self.reason(regions)
+        return summary[:1].upper() + summary[1:]
+
     def location(self, name: str) -> str:
         """The name of a location. A single node's own location is named `here` unless the user chose a name."""
         return self("this node") if name == "here" else name

@@ -49,6 +49,8 @@ def grid_title(t: Translator, grid: Grid) -> str:
             lines = [row.line for row in rows]
             is_everyone = len(lines) == len(grid.rows) and not grid.more_lines and {"any", "default"} & set(lines)
             users = t.reason(Reason("all_users") if is_everyone else _users_on(lines))
+            if grid.regions:
+                users = t.reason(Reason("users_in", regions=grid.regions))
             versions = {row.version for row in rows}
             version = versions.pop() if len(versions) == 1 else ""
             return t(title, users=t("{users} over {version}", users=users, version=version) if version else users)
@@ -77,7 +79,7 @@ def _column_path(address: str, title: str) -> str:
 
 
 def _row(t: Translator, row: GridRow) -> Markup:
-    title = span(line_users(t, row.line) + ("" if row.is_checked else " *"), "name")
+    title = span(line_users(t, row.line, row.regions) + ("" if row.is_checked else " *"), "name")
     servers = t.reason(row.answered_reason) if row.answered_reason else ", ".join(row.answer)
     answer = span(join_markup(t("Answer:"), " ", span(servers or "–")), "quiet row-answer")
     heading = html_tag("th", {"scope": "row"}, title, chip(t, BY_EFFECT.get(row.effect, UNKNOWN)), answer)

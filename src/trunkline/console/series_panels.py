@@ -9,6 +9,7 @@ from itertools import groupby
 from nicegui import ui
 
 from trunkline.client import Client
+from trunkline.client.answer_groups import group_answers
 from trunkline.console.charts import Curve, Mark, Values, chart_element, line_color, nth_color, time_chart
 from trunkline.console.console_state import DocumentId
 from trunkline.console.drafts.session import DraftSession
@@ -309,11 +310,12 @@ def failures(log: Sequence[LoggedStatus], t: Translator) -> list[Mark]:
 
 def changes(log: Iterable[LoggedSwitch], t: Translator) -> list[Mark]:
     """Marks for the changed answers of an access domain. The first answer on a line does not count as a change."""
-    return [
-        Mark(row.at, f"{t.line(row.line)}: {shorten_list(row.before)} → {shorten_list(row.after) or '–'}")
-        for row in log
-        if row.before
-    ]
+    marks = []
+    for group in group_answers(row for row in log if row.before).groups:
+        row = group.row
+        change = f"{shorten_list(row.before)} → {shorten_list(row.after) or '–'}"
+        marks.append(Mark(row.at, f"{t.clients(row.line, row.regions)}: {change}"))
+    return marks
 
 
 def uptime_strip(t: Translator, uptime: Values) -> tuple[Markup, ...]:

@@ -24,7 +24,7 @@ from trunkline.documents.token import identity_ending
 from trunkline.documents.zones.zone import Zone
 from trunkline.node.events.moments import moment_entry
 from trunkline.node.store_session import StoreSession
-from trunkline.reasons.reason import read_reason
+from trunkline.reasons.reason import Reason, read_reason
 from trunkline.results.answers import AnswerChange
 from trunkline.results.documents import ChangeGroup, HistoryEntry, RecordedChange
 from trunkline.results.logs import (
@@ -101,6 +101,8 @@ def _fields(log: _Log, entry: LogEntry) -> dict[str, Any]:
         fields[reason_field] = read_reason(entry.body.get(reason_field), entry.body[sentence_field])
     if not_sent := entry.body.get("not_sent"):
         fields["not_sent"] = read_reason(not_sent, not_sent["code"])
+    if regions := _regions_in(entry.body):
+        fields["regions"] = regions
     return fields
 
 
@@ -168,7 +170,12 @@ def _changed_answers(group: Mapping[str, Any], preferred_text: str, max_names: i
         reason=read_reason(group["reason"], group["because"]),
         count=len(names),
         access_domains=tuple(names[:max_names]),
+        regions=_regions_in(group),
     )
+
+
+def _regions_in(body: Mapping[str, Any]) -> Reason | None:
+    return read_reason(body["regions"], body["line"]) if "regions" in body else None
 
 
 async def history(

@@ -262,7 +262,8 @@ class Language:
         if isinstance(value, tuple):
             separator = style or ", "
             return separator.join([self._format(name, member, "", in_brackets) for member in value])
-        if name in self.shown:
+        is_summary = name == "lines" and isinstance(value, Reason)
+        if name in self.shown and not is_summary:
             return self.shown[name](value)
         if isinstance(value, str):
             return value
@@ -314,7 +315,6 @@ _WORDS = (
     "kind",
     "kinds",
     "line",
-    "lines",
     "location",
     "noun",
     "places",
@@ -332,7 +332,11 @@ _TYPES: Mapping[str, type | UnionType] = {
 }
 """The parameters that a language formats, or that code computes with, each with the type that it must have."""
 
-_MEMBER_TYPES: Mapping[str, type | UnionType] = {**dict.fromkeys(_WORDS, str), "error": str | Reason}
+_MEMBER_TYPES: Mapping[str, type | UnionType] = {
+    **dict.fromkeys(_WORDS, str),
+    "error": str | Reason,
+    "lines": str | Reason,
+}
 """The parameters that a language formats one member at a time, each with the type of its value or its members."""
 
 

@@ -23,6 +23,8 @@ class AnswerChange:
 
     `shares_before` and `shares_after` are empty unless spill-over divides the clients. Previews also list a change of
     the shares or weights alone; `before` and `after` are then equal.
+
+    If the name has many lines that are regions, `regions` sums up all those with the same change.
     """
 
     access_domain: str
@@ -35,6 +37,7 @@ class AnswerChange:
     ttl_after: int | None = None
     shares_before: tuple[ClientShare, ...] = ()
     shares_after: tuple[ClientShare, ...] = ()
+    regions: Reason | None = None
 
 
 @dataclass(frozen=True)

@@ -101,6 +101,7 @@ class ProbeRow:
     """The answer that a client on one line gets. `asker` is the IP address of that client.
 
     `milliseconds` is the time that the engine needs for the answer, plus the duration of a query to the DNS port.
+    If the name has many regions, `regions` sums up all whose clients are answered like this one.
     """
 
     line: str
@@ -114,6 +115,7 @@ class ProbeRow:
     reason: Reason
     milliseconds: float | None
     rule_name: str | None = None
+    regions: Reason | None = None
 
 
 @dataclass(frozen=True)

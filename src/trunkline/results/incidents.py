@@ -61,12 +61,14 @@ class Period:
 class Timeline:
     """For how many seconds the users on a line had no service, and the last of these periods.
 
-    The line "any" stands for all users, and "default" for those on no other line.
+    The line "any" stands for all users, and "default" for those on no other line. With `regions`, only the users in
+    that summary are meant, which all timelines with the same periods share.
     """
 
     line: str
     seconds: Bounds
     periods: tuple[Period, ...]
+    regions: Reason | None = None
 
 
 @dataclass(frozen=True)

@@ -55,18 +55,22 @@ class LoggedDelivery(Logged):
 
 @dataclass(frozen=True)
 class LoggedSwitch(Logged):
-    """The old and the new answer for clients of one line, and why it changed."""
+    """The old and the new answer for clients of one line, and why it changed. `regions` is as in AnswerChange."""
 
     line: str
     before: tuple[str, ...]
     after: tuple[str, ...]
     because: str
     reason: Reason
+    regions: Reason | None = None
 
 
 @dataclass(frozen=True)
 class ChangedAnswers:
-    """A change on one line that `count` access domains have in common. `access_domains` names the first few."""
+    """A change on one line that `count` access domains have in common. `access_domains` names the first few.
+
+    With `regions`, it stands for all lines in that summary, and `line` is one of them.
+    """
 
     line: str
     before: tuple[str, ...]
@@ -75,6 +79,7 @@ class ChangedAnswers:
     reason: Reason
     count: int
     access_domains: tuple[str, ...]
+    regions: Reason | None = None
 
 
 @dataclass(frozen=True)

@@ -34,6 +34,7 @@ class GridRow:
     false if no location on their line reports, so that the cells have the results of other locations. `answered`
     names the servers in their answers. `version` is IPv4 or IPv6 if the other version has a milder effect.
     `has_other_cause` is true if they have lost a server, but would get the same answers without this problem.
+    With `regions`, the row stands for all lines in that summary, and `line` is one of them.
     """
 
     line: str
@@ -45,6 +46,7 @@ class GridRow:
     answered_reason: Reason | None = None
     version: str = ""
     has_other_cause: bool = False
+    regions: Reason | None = None
 
 
 @dataclass(frozen=True)
@@ -52,7 +54,8 @@ class Grid:
     """Lines against servers, with the answers of one name: the busiest of those that are hit hardest.
 
     `typed_name` is what its users type. Each row has a cell for each server. `servers` has an address of each, and
-    `titles` its name. `more_servers` and `more_lines` count the addresses and lines that are left out.
+    `titles` its name. `more_servers` and `more_lines` count the addresses and lines that are left out. If the name has
+    many regions, `regions` sums up those that the problem hurts most.
     """
 
     access_domain: str
@@ -62,6 +65,7 @@ class Grid:
     more_servers: int = 0
     more_lines: int = 0
     titles: tuple[str, ...] = ()
+    regions: Reason | None = None
 
 
 @dataclass(frozen=True)

@@ -2,12 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Iterable, Sequence, Set
+from collections.abc import Hashable, Iterable, Mapping, Sequence, Set
 from functools import cache, cached_property, lru_cache
 from typing import NamedTuple
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.containers.large_sort import sorted_in_steps
+from trunkline.documents.line_summary import (
+    summarise_clients,
+)
+from trunkline.documents.regions import (
+    has_many_regions,
+)
 from trunkline.health.availability import NO_ENABLED_ADDRESS
 from trunkline.health.by_line import category_of
 from trunkline.health.status import DISABLED
@@ -84,6 +90,7 @@ class _Switch(NamedTuple):
     new_addresses: tuple[str, ...]
     old_shares: tuple[ClientShare, ...] = ()
     new_shares: tuple[ClientShare, ...] = ()
+    regions: Reason | None = None
 
 
 class _Side:
@@ -160,6 +167,7 @@ class Comparison:
                 ttl_after=new_ttl if switch.new else None,
                 shares_before=switch.old_shares,
                 shares_after=switch.new_shares,
+                regions=switch.regions,
             )
             changes.append(change)
         if _has_repeated_line(changes):
@@ -191,7 +199,9 @@ class Comparison:
         has_new_ttl = has_ttls and self._before.ttl(before.key) != self._after.ttl(after.key)
         other_lines = DEFAULT if any(before.choices) or any(after.choices) else "any"
         switches: dict[tuple[str, int, int], _Switch] = {}  # several views may have the same line and choices
-        for old_view, new_view in self._view_pairs(before, after):
+        view_pairs = self._view_pairs(before, after)
+        clients: dict[View, _Switch] = {}
+        for old_view, new_view in view_pairs:
             old = before.choices.get(old_view)
             new = after.choices.get(new_view)
             old_addresses = old.answers if old else ()
@@ -203,9 +213,12 @@ class Comparison:
                 has_new_shares = True
             if has_new_ttl or has_new_shares or old_addresses != new_addresses:
                 line = _narrowest_line(old_view, new_view) or other_lines
-                switches[line, id(old), id(new)] = _Switch(line, old, new, old_addresses, new_addresses, *shares)
+                switch = _Switch(line, old, new, old_addresses, new_addresses, *shares)
+                switches[line, id(old), id(new)] = switch
+                clients[old_view + new_view] = switch
         left_out = self._following_regions(key, {switch.line for switch in switches.values()})
-        return [switch for switch in switches.values() if switch.line not in left_out]
+        visible = [switch for switch in switches.values() if switch.line not in left_out]
+        return _with_regions(visible, clients, view_pairs) if visible else visible
 
     def _following_regions(self, key: str, lines: Set[str]) -> Set[str]:
         """The regions of mainland China among these lines that an access domain for carriers does not use. Their health
@@ -260,6 +273,25 @@ class Comparison:
     @cached_property
     def _client_classes(self) -> Iterable[Labels]:
         return dict.fromkeys([*self._before.compiler.table.classes, *self._after.compiler.table.classes])
+
+
+def _with_regions(
+    switches: list[_Switch], clients: Mapping[View, _Switch], view_pairs: Iterable[tuple[View, View]]
+) -> list[_Switch]:
+    """If the name has many regions, the switches that differ only in their line get a common summary."""
+    among = frozenset(old_view + new_view for old_view, new_view in view_pairs)
+    if not has_many_regions(frozenset().union(*among)):
+        return switches
+
+    def content(switch: _Switch) -> Hashable:
+        new_steps = switch.new.steps if switch.new else ()
+        return switch.old_addresses, switch.new_addresses, switch.old_shares, switch.new_shares, new_steps
+
+    groups: dict[Hashable, list[View]] = {}
+    for client, switch in clients.items():
+        groups.setdefault(content(switch), []).append(client)
+    summaries = {key: summarise_clients(group, among) for key, group in groups.items()}
+    return [switch._replace(regions=summaries[content(switch)]) for switch in switches]
 
 
 def _with_records(switches: list[_Switch], old: Source, new: Source) -> list[_Switch]:

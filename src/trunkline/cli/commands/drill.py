@@ -6,6 +6,7 @@ import time
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
+from operator import attrgetter
 from typing import Annotated
 
 import typer
@@ -127,7 +128,7 @@ def drill(
     except Unreachable as error:
         end = format_time(started + seconds)
         raise Unreachable(Reason("drill_contact_lost", cause=reason_of(error), name=server, end=end)) from None
-    session.print(report, _render(report))
+    session.print(report, _render(report, before.answers))
     if report.outcome != "completed":
         raise typer.Exit(INTERRUPTED if report.outcome == "interrupted" else TEST_FAILED)
 
@@ -191,8 +192,9 @@ def _follow(client: Client, before: Situation, end: float) -> tuple[str, str, tu
             now_moved = changed_answers(before.answers, situation.answers)
             if now_moved != moved:
                 moved = now_moved
-                for (line, old_answer, new_answer), names in _grouped(moved).items():
-                    print_error(f"  clients on {line}: {old_answer} → {new_answer} ({count(len(names), 'name')})")
+                for (line, old_answer, new_answer), names in _grouped(moved, before.answers).items():
+                    clients = f"on {line}" if isinstance(line, str) else f"in {line}"
+                    print_error(f"  clients {clients}: {old_answer} → {new_answer} ({count(len(names), 'name')})")
     except KeyboardInterrupt:
         return "interrupted", "Ctrl-C", moved
     return "completed", "", moved
@@ -294,10 +296,10 @@ def changed_answers(before: Answers, now: Answers) -> tuple[Moved, ...]:
     return tuple(move for move in moves if move.before != move.after)
 
 
-def _render(report: Report) -> Output:
+def _render(report: Report, answers: Answers) -> Output:
     """The report as text: which clients got other answers, how quickly, and whether the server has recovered."""
     if report.moved:
-        yield _table(report.moved)
+        yield _table(report.moved, answers)
         yield ""
     outcome = Text(report.outcome, STYLES[report.outcome])
     if report.because:
@@ -324,19 +326,28 @@ def _render(report: Report) -> Output:
     if report.not_restored:
         yield ""
         yield Text("These answers are not as before the drill:", "yellow")
-        yield _table(report.not_restored)
+        yield _table(report.not_restored, answers)
 
 
-def _table(moved: Sequence[Moved]) -> RenderableType:
-    rows = [(line, old, new, first_names(names, limit=3)) for (line, old, new), names in _grouped(moved).items()]
+def _table(moved: Sequence[Moved], answers: Answers) -> RenderableType:
+    groups = _grouped(moved, answers)
+    rows = [(str(line), old, new, first_names(names, limit=3)) for (line, old, new), names in groups.items()]
     return table("line", "before", "after", "access domains", rows=rows[:MAX_ROWS])
 
 
-def _grouped(moved: Sequence[Moved]) -> Mapping[tuple[str, str, str], list[str]]:
-    """The access domains, grouped by line, old answer and new answer."""
-    groups: dict[tuple[str, str, str], list[str]] = {}
-    for move in moved:
-        before = ", ".join(move.before) or "not steered"
-        after = ", ".join(move.after) or "not steered"
-        groups.setdefault((move.line, before, after), []).append(move.access_domain)
+def _grouped(moved: Sequence[Moved], answers: Answers) -> Mapping[tuple[str | Reason, str, str], list[str]]:
+    """The access domains, grouped by line or summary of regions, old answer and new answer. `answers` has all lines."""
+    from trunkline.documents.line_summary import merge_regions  # slow to import
+
+    by_domain: dict[str, dict[str, Moved]] = {}
+    unmoved = (Moved(access_domain, line, before=(), after=()) for access_domain, line in sorted(answers))
+    for move in (*unmoved, *moved):
+        by_domain.setdefault(move.access_domain, {})[move.line] = move
+    groups: dict[tuple[str | Reason, str, str], list[str]] = {}
+    for moves in by_domain.values():
+        for move, regions in merge_regions([*moves.values()], attrgetter("line"), attrgetter("before", "after")):
+            if move.before != move.after:
+                before = ", ".join(move.before) or "not steered"
+                after = ", ".join(move.after) or "not steered"
+                groups.setdefault((regions or move.line, before, after), []).append(move.access_domain)
     return groups

@@ -112,7 +112,8 @@ def _alert(alert: LoggedAlert) -> Text:
 def _answers(group: AnswerGroup[LoggedSwitch]) -> Text:
     switch = group.row
     domains = output.first_names(group.access_domains)
-    return Text(f"{domains} on {switch.line}: {_endpoints(switch.before)} → {_endpoints(switch.after)}")
+    clients = f"in {switch.regions}" if switch.regions else f"on {switch.line}"
+    return Text(f"{domains} {clients}: {_endpoints(switch.before)} → {_endpoints(switch.after)}")
 
 
 def _endpoints(endpoints: Iterable[str]) -> str:

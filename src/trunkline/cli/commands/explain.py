@@ -90,10 +90,13 @@ def _explain_ipv6(session: Session, name: str, client: str, at: float | None = N
 def _render_probe(answers: Sequence[ProbeRow]) -> Output:
     rows = table("line", "client", "answer", "ttl", "scope", "reason")
     reason_above = ""
+    first_rows: dict[str, ProbeRow] = {}
     for row in answers:
+        first_rows.setdefault(str(row.regions or row.line), row)
+    for clients, row in first_rows.items():
         scope = "" if row.scope is None else f"/{row.scope}"
         reason = ditto(row.because, reason_above)
-        rows.add_row(row.line, row.asker, _answer(row), format_seconds(row.ttl), scope, reason)
+        rows.add_row(clients, row.asker, _answer(row), format_seconds(row.ttl), scope, reason)
         reason_above = row.because
     yield rows
 

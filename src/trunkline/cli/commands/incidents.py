@@ -117,14 +117,15 @@ def _render(
 
 
 def _render_availability(availability: NameAvailability) -> output.Output:
-    from trunkline.client.incident_report import length_of, percent_text  # slow to import
+    from trunkline.client.incident_report import availability_rows, length_of, percent_text  # slow to import
 
     since = output.format_time(availability.since)
     yield f"{availability.name} since {since}, until {output.format_time(availability.until)}"
     rows = output.table("line", "available at least", "without service", "unknown")
-    for line in availability.lines:
+    for line, regions in availability_rows(availability):
+        clients = str(regions or line.line)
         unknown = str(duration(math.ceil(line.unknown_seconds)))
-        rows.add_row(line.line, percent_text(line.percent.low), str(length_of(line.seconds)), unknown)
+        rows.add_row(clients, percent_text(line.percent.low), str(length_of(line.seconds)), unknown)
     yield rows
     if unknown_seconds := math.ceil(availability.unknown_seconds):
         yield f"unknown for up to {duration(unknown_seconds)}, in which this node was not running or kept no record"

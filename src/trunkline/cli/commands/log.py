@@ -166,19 +166,20 @@ def answers(
     switches = merge(*logs, key=lambda switch: -switch.number)
     if list_all or session.as_json:
         entries = list(islice(switches, limit))
-        session.print(entries, _render_answers(groups_of(entries, list_all=True)))
+        session.print(entries, _render_answers(groups_of(entries, list_all=True), list_all=True))
     else:
         groups = group_answers(switches, limit).groups
         session.print(groups, _render_answers(groups))
 
 
-def _render_answers(groups: Iterable[AnswerGroup[LoggedSwitch]]) -> output.Output:
+def _render_answers(groups: Iterable[AnswerGroup[LoggedSwitch]], *, list_all: bool = False) -> output.Output:
     rows = output.table(output.time_column("time"), "access domain", "line", "before", "after", "reason")
     for group in groups:
         switch = group.row
         time = output.time_cell(switch.at)
         domains = output.first_names(group.access_domains)
-        rows.add_row(time, domains, switch.line, _answer(switch.before), _answer(switch.after), switch.because)
+        clients = switch.line if list_all else str(switch.regions or switch.line)
+        rows.add_row(time, domains, clients, _answer(switch.before), _answer(switch.after), switch.because)
     yield rows
 
 

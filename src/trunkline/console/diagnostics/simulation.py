@@ -208,7 +208,7 @@ def _with_display_names(t: Translator, group: AnswerGroup[AnswerChange], state: 
     names = names_by_endpoint(state, name, type_)
     before = tuple(names.get(endpoint, endpoint) for endpoint in group.row.before)
     after = tuple(names.get(endpoint, endpoint) for endpoint in group.row.after)
-    line = t.line(group.row.line)
+    line = t.clients(group.row.line, group.row.regions)
     return replace(
         group.row, access_domain=_first_and_count(group.access_domains), line=line, before=before, after=after
     )

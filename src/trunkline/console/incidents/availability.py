@@ -7,7 +7,7 @@ from urllib.parse import quote
 
 from nicegui import ui
 
-from trunkline.client.incident_report import length_of, percent_text
+from trunkline.client.incident_report import availability_rows, length_of, percent_text
 from trunkline.console.i18n import Translator
 from trunkline.console.incidents.periods import CSV_TIME, SECONDS_TITLES, PeriodControls, Row
 from trunkline.console.page import PageContext
@@ -16,6 +16,7 @@ from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, join
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.widgets import title_row
 from trunkline.reasons.durations import duration
+from trunkline.reasons.reason import Reason
 from trunkline.results.incidents import LineAvailability, NameAvailability
 
 UPDATE_INTERVAL = 5.0
@@ -64,22 +65,22 @@ class AvailabilityPanel(RefreshTask):
         period = (t.time(at, CSV_TIME) for at in (availability.since, availability.until))
         subject = availability.name, *period
         rows: list[Row] = [[*map(t, titles)]]
-        for line in availability.lines:
+        for line, regions in availability_rows(availability):
             percent = math.floor(line.percent.low * 1000) / 1000
             seconds = math.floor(line.seconds.low), math.ceil(line.seconds.high), math.ceil(line.unknown_seconds)
-            rows.append([*subject, line_users(t, line.line), percent, *seconds])
+            rows.append([*subject, line_users(t, line.line, regions), percent, *seconds])
         return rows
 
 
 def _table(t: Translator, availability: NameAvailability) -> Markup:
     titles = (t("Line"), t("Available at least"), t("Without service"), t("Unknown"))
     head = html_tag("tr", {}, *(html_tag("th", {"scope": "col"}, title) for title in titles))
-    rows = (_row(t, line) for line in availability.lines)
+    rows = (_row(t, line, regions) for line, regions in availability_rows(availability))
     return html_tag("table", {}, html_tag("thead", {}, head), html_tag("tbody", {}, *rows))
 
 
-def _row(t: Translator, line: LineAvailability) -> Markup:
-    name = line_users(t, line.line)
+def _row(t: Translator, line: LineAvailability, regions: Reason | None) -> Markup:
+    name = line_users(t, line.line, regions)
     unknown = duration(math.ceil(line.unknown_seconds))
     cells = (percent_text(line.percent.low), t.reason(length_of(line.seconds)), t.reason(unknown))
     return html_tag("tr", {}, html_tag("th", {"scope": "row"}, name), *(html_tag("td", {}, cell) for cell in cells))

@@ -8,7 +8,7 @@ from urllib.parse import quote
 
 from nicegui import ui
 
-from trunkline.client.incident_report import percent_text
+from trunkline.client.incident_report import availability_rows, percent_text
 from trunkline.console.i18n import Translator
 from trunkline.console.incidents.timelines import Axis
 from trunkline.console.page import PageContext
@@ -19,6 +19,7 @@ from trunkline.console.parts.relative_time import DAY
 from trunkline.console.parts.widgets import title_row
 from trunkline.console.readers import BusyName
 from trunkline.reasons.durations import duration
+from trunkline.reasons.reason import Reason
 from trunkline.results.incidents import Bounds, LineAvailability, NameAvailability
 from trunkline.results.traffic import rate_text
 
@@ -77,10 +78,11 @@ def name_markup(t: Translator, name: BusyName) -> Markup:
     if availability.incidents:
         path = f"/incidents?name={quote(availability.name, safe='')}"
         facts.append(html_tag("a", {"href": path}, t("Incidents: {count}", count=availability.incidents)))
-    lowest = sorted(availability.lines, key=lambda line: line.percent.low)[:MAX_LINES]
-    if left_out := len(availability.lines) - len(lowest):
+    merged = dict(availability_rows(availability))
+    lowest = sorted(merged, key=lambda line: line.percent.low)[:MAX_LINES]
+    if left_out := len(merged) - len(lowest):
         facts.append(span(t("Lines not shown: {count}", count=left_out), "quiet"))
-    rows = (_row(t, line, availability) for line in availability.lines if line in lowest)
+    rows = (_row(t, line, regions, availability) for line, regions in merged.items() if line in lowest)
     return item(html_tag("div", {"class": "name-facts"}, link, *facts), html_tag("div", {"class": "month"}, *rows))
 
 
@@ -89,7 +91,7 @@ def _is_young(availability: NameAvailability) -> bool:
     return availability.until - availability.since < PERIOD - 1
 
 
-def _row(t: Translator, line: LineAvailability, availability: NameAvailability) -> Markup:
+def _row(t: Translator, line: LineAvailability, regions: Reason | None, availability: NameAvailability) -> Markup:
     axis = Axis(availability.until - PERIOD, availability.until)
     before_record = (
         [Bounds(axis.start, min(availability.since, axis.end - MIN_VISIBLE))] if _is_young(availability) else []
@@ -103,7 +105,7 @@ def _row(t: Translator, line: LineAvailability, availability: NameAvailability) 
     description = t("; ").join(notes) or t("Available")
     attributes = {"class": "track", "role": "img", "aria-label": description, "title": description}
     track = html_tag("div", attributes, *unknown, *interrupted)
-    return join_markup(span(line_users(t, line.line)), track, span(percent_text(line.percent.low), "number"))
+    return join_markup(span(line_users(t, line.line, regions)), track, span(percent_text(line.percent.low), "number"))
 
 
 def _joined(periods: Iterable[Bounds]) -> list[tuple[float, float]]:

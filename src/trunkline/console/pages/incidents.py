@@ -10,7 +10,7 @@ from contextlib import suppress
 from nicegui import ui
 
 from trunkline.client import Client
-from trunkline.client.incident_report import course_of, report_of
+from trunkline.client.incident_report import course_of, merged_timelines, report_of
 from trunkline.console import event_markup
 from trunkline.console.diagnostics.query_form import page_url
 from trunkline.console.i18n import LANGUAGES, Translator
@@ -82,10 +82,11 @@ class _IncidentList(RefreshTask):
             ended = t.time(incident.ended.high, CSV_TIME) if incident.ended else ""
             names = _listed(t, incident.typed_names or incident.names, incident.name_count)
             causes = _listed(t, [cause.name for cause in incident.causes], incident.cause_count)
-            for timeline in incident.timelines:
+            for timeline in merged_timelines(incident):
+                users = line_users(t, timeline.line, timeline.regions)
                 most = "" if incident.partial_reason else math.ceil(timeline.seconds.high)
                 seconds = math.floor(timeline.seconds.low), most
-                rows.append([incident.id, began, ended, names, causes, line_users(t, timeline.line), *seconds])
+                rows.append([incident.id, began, ended, names, causes, users, *seconds])
         if len(incidents) == MAX_LISTED:
             rows.append([t("Only the newest {count} incidents are listed.", count=MAX_LISTED)])
         return rows

@@ -201,6 +201,7 @@ class LineTable:
         words = (
             *names_of_line(row.line),
             self._t.line(row.line),
+            self._t.clients(row.line, row.regions),
             row.asker,
             answer_text(row),
             self._t.reason(row.reason),
@@ -220,8 +221,10 @@ class LineTable:
         max_milliseconds = max(
             (member.milliseconds for member in rows if member.milliseconds is not None), default=None
         )
+        lines = [member.line for member in rows]
+        title = span(t.clients(row.line, row.regions)) if row.regions else _line_names(t, lines)
         return (
-            Cell(_line_names(t, [member.line for member in rows]), tag="th"),
+            Cell(title, tag="th"),
             Cell("" if len(rows) > 1 else row.asker, "mono", title=t("Client")),
             Cell(answer, "answer-cell"),
             Cell(join_markup(t.reason(row.reason), " ", _explain_link(t, question, row)), "because"),
@@ -286,7 +289,7 @@ def same_answers(rows: Iterable[ProbeRow], before: Mapping[str, str | None]) -> 
     groups: dict[Hashable, list[ProbeRow]] = {}
     for row in rows:
         group_key = (answer_text(row), row.reason, row.ttl, before.get(row.line))
-        groups.setdefault(group_key, []).append(row)
+        groups.setdefault(row.regions or group_key, []).append(row)
     return list(groups.values())
 
 

@@ -8,6 +8,7 @@ from urllib.parse import quote, unquote
 from trunkline.console.i18n import KINDS, Translator
 from trunkline.console.parts.markup import Markup, html_tag, item, span
 from trunkline.documents.sites import find_site
+from trunkline.reasons.reason import Reason
 
 MAX_LISTED = 4
 """How many items a shortened list shows."""
@@ -162,9 +163,9 @@ def line_title(t: Translator, code: str) -> str:
     return code if title == code else f"{title} ({code})"
 
 
-def line_users(t: Translator, code: str) -> str:
+def line_users(t: Translator, code: str, regions: Reason | None = None) -> str:
     """The title of a line beside other lines, where `default` stands for the users on none of them."""
-    return t("Other lines") if code == "default" else t.line(code)
+    return t("Other lines") if code == "default" and not regions else t.clients(code, regions)
 
 
 def percent_failed(t: Translator, share: float) -> str:

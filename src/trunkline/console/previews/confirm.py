@@ -261,5 +261,5 @@ def draw_answer_rows(
         before = answer_text(group.row, after=False, servers=servers, language=t.reason) or t("no records")
         after = answer_text(group.row, after=True, servers=servers, language=t.reason) or t("no records")
         domains = domain_list(t, group.access_domains)
-        line = t.line(group.row.line)
+        line = t.clients(group.row.line, group.row.regions)
         draw_row(domains, line, Cell(before, "answer"), Cell(after, "answer"), t.reason(group.row.reason))

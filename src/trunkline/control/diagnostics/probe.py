@@ -9,6 +9,7 @@ from __future__ import annotations
 import asyncio
 import time
 from collections.abc import Sequence
+from dataclasses import replace
 from heapq import nsmallest
 from time import monotonic
 
@@ -23,6 +24,7 @@ import dns.rcode
 from trunkline.control.diagnostics.client_answer import answer_for
 from trunkline.control.diagnostics.decision import DecisionState, keys_of
 from trunkline.control.diagnostics.engine_query import normalize_query, query_engine
+from trunkline.control.diagnostics.region_groups import RegionGroups
 from trunkline.control.lookup import line_code, queried_name
 from trunkline.documents.config import Config
 from trunkline.errors import NotFound, NotReady
@@ -61,7 +63,9 @@ async def probe(node: Node, name: str, type_: str = "A", lines: Sequence[str] | 
         raise NotReady(node.reason)
     name = queried_name(node.answering, name)
     lines = [line_code(node.answering, line) for line in lines or ()]
-    probed_lines = lines or _default_lines(node, name, type_)
+    key = "" if lines else _answering_key(node, name, type_)
+    regions = RegionGroups(node.published.compiled.choices.get(key, {}))
+    probed_lines = lines or _default_lines(node.answering, key, regions.typical_lines)
     clients = await asyncio.to_thread(node.answers.publisher.compiler.clients_on, probed_lines)
     for line in lines:
         if line not in clients:
@@ -72,20 +76,22 @@ async def probe(node: Node, name: str, type_: str = "A", lines: Sequence[str] | 
         for line in probed_lines
         if line in clients
     ]
+    if regions.typical_lines:
+        return tuple(replace(row, regions=regions.summary_for(node.table.find(row.asker).lines)) for row in rows)
     return tuple(rows)
 
 
-def _default_lines(node: Node, name: str, type_: str) -> list[str]:
-    """The lines to show if the user specifies no lines, with `default` last.
-
-    They include the lines of the access domain that answers the name. That access domain may be at the end of a CNAME
-    chain.
-    """
+def _answering_key(node: Node, name: str, type_: str) -> str:
+    """The access domain that answers the name, perhaps at the end of a CNAME chain; empty if none does."""
     config = node.answering
     names = query_engine(node.engine, name, type_, UNKNOWN_CLIENT).names
-    keys = [key for key in keys_of(config, names, type_) if key in config.access_domains]
-    refs = config.access_domains[keys[0]].pools if keys else ()
-    lines = list(config.lines)
+    return next((key for key in keys_of(config, names, type_) if key in config.access_domains), "")
+
+
+def _default_lines(config: Config, key: str, regions: Sequence[str]) -> list[str]:
+    """The lines to show for an access domain if the user specifies no lines, with `default` last."""
+    refs = config.access_domains[key].pools if key else ()
+    lines = [*regions, *config.lines]
     for pool_ref in refs:
         lines += pool_ref.lines
         for address_ref in config.pools[pool_ref.pool].addresses:

@@ -7,7 +7,7 @@ from hashlib import sha256
 from heapq import nsmallest
 
 from trunkline.impact.changes.forecast import Transition
-from trunkline.impact.changes.losses import Loss, Losses, find_losses
+from trunkline.impact.changes.losses import Loss, Losses, find_losses, lines_to_name
 from trunkline.impact.changes.safeguards import Safeguards
 from trunkline.impact.changes.services import Service
 from trunkline.impact.load.counted import Counted
@@ -137,6 +137,7 @@ def _group(
     is_lower_bound = steered_count < len(losses) or may_be_left_out or bool(counted.missing)
 
     is_only_partial = len(partial_names) == len(names)
+    named = lines_to_name(set(losses.values())) if is_only_partial else ()
     is_one_name = len(names) == 1
     single_code, plural_code = _TRIAL_CODES[effect] if cause else _CODES[effect]
     reason = Reason(
@@ -144,8 +145,8 @@ def _group(
         name=min(names) if is_one_name else None,
         count=None if is_one_name else len(names),
         types=tuple(sorted({key.rpartition("/")[2] for key in losses})) if lists_types else None,
-        lines=lines[:MAX_LINES] if is_only_partial else None,
-        more=len(lines) - MAX_LINES if is_only_partial and len(lines) > MAX_LINES else None,
+        lines=named[:MAX_LINES] or None,
+        more=len(named[MAX_LINES:]) or None,
         partly=len(partial_names) if partial_names and not is_only_partial else None,
         rate=rate_text(rate) if rate is not None and not is_lower_bound else None,
         least_rate=rate_text(rate) if rate and is_lower_bound else None,

@@ -20,6 +20,9 @@ from dns.rdatatype import RdataType
 
 from trunkline.documents.access_domain import ANSWERS_WITH
 from trunkline.documents.config import Config
+from trunkline.documents.line_summary import (
+    summarise_clients,
+)
 from trunkline.impact.changes.affected_queries import (
     CHALLENGE_PREFIX,
     IndirectChange,
@@ -33,6 +36,8 @@ from trunkline.impact.changes.affected_queries import (
 from trunkline.impact.changes.services import UNANSWERED, WORKING, Outcome, Outcomes, Service, Services
 from trunkline.impact.changes.unresolved_hosts import may_change_hosts, new_uses, unresolved_hosts
 from trunkline.impact.name_counts import names_of
+from trunkline.impact.problems.object_problems import widest_lines
+from trunkline.reasons.reason import Reason
 from trunkline.snapshot.sources import IP_TYPES
 from trunkline.snapshot.state import EngineState
 from trunkline.snapshot.views import View, view_of
@@ -40,11 +45,19 @@ from trunkline.snapshot.views import View, view_of
 
 class Loss(NamedTuple):
     """What clients get after the change. If only some clients are worse off, `views` has their views before the
-    change, and `lines` has their lines."""
+    change, and `lines` has their lines. `regions` sums those up if the name has many."""
 
     service: Service
     views: frozenset[View] = frozenset()
     lines: frozenset[str] = frozenset()
+    regions: Reason | None = None
+
+
+def lines_to_name(losses: Collection[Loss]) -> tuple[str | Reason, ...]:
+    """Who has these losses, for a sentence: summaries of regions, and the codes of other lines."""
+    summaries = {loss.regions for loss in losses if loss.regions}
+    codes = widest_lines(line for loss in losses if not loss.regions for line in loss.lines)
+    return *codes, *sorted(summaries, key=str)
 
 
 TOTAL_LOSS = Loss(Service.NO_ANSWER)
@@ -166,7 +179,8 @@ class _Search:
             return Loss(worst)
         worse_off = [view for view, loss in losses.items() if loss is worst]
         lines = frozenset(view[0] if view else "default" for view in worse_off)
-        return Loss(worst, frozenset(view_of(view, old_lines) for view in worse_off), lines)
+        old_views = frozenset(view_of(view, old_lines) for view in worse_off)
+        return Loss(worst, old_views, lines, summarise_clients(worse_off, views))
 
     def _common_views(self, lines: frozenset[str]) -> Sequence[View]:
         """The views of both line tables, which differ if custom lines change."""

@@ -7,10 +7,9 @@ from collections.abc import Iterable
 from trunkline.documents.pool import Override
 from trunkline.health.demand import NO_DEMAND
 from trunkline.impact.changes.harm import MAX_LINES
-from trunkline.impact.changes.losses import find_losses
+from trunkline.impact.changes.losses import find_losses, lines_to_name
 from trunkline.impact.changes.services import Service
 from trunkline.impact.name_counts import names_of
-from trunkline.impact.problems.object_problems import widest_lines
 from trunkline.reasons.reason import Reason
 from trunkline.snapshot.advance import advance, settle
 from trunkline.snapshot.state import EngineState
@@ -30,7 +29,7 @@ def outage_while_drained(state: EngineState, addresses: Iterable[str]) -> Reason
         return None
     names = names_of(losses)
     distinct_losses = set(losses.values())
-    lines = widest_lines(line for loss in distinct_losses for line in loss.lines)
+    lines = lines_to_name(distinct_losses)
     names_lines = all(loss.lines for loss in distinct_losses) and len(lines) <= MAX_LINES
     return Reason(
         "no_working_server", name=min(names), more=len(names) - 1 or None, lines=lines if names_lines else None

@@ -5,6 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 
+from trunkline.documents.regions import (
+    subregions,
+)
 from trunkline.health.by_line import category_of
 from trunkline.impact.history.failures import Interruption
 from trunkline.impact.history.incident import Incident
@@ -56,6 +59,7 @@ def availability_of(
     unknown = [time for time in unknown if time.since < until and since < (time.until or now)]
     configured = frozenset(lines)
     recorded = {*(part.audience.line for part in interruptions), *(time.line for time in unknown)}
+    recorded.update(*(part.audience.excluded or () for part in interruptions))
     named = sorted({*configured, *watched, *recorded} - {ANY, DEFAULT})
     window = _Window(since, until, now)
     rows = [_of_line(line, configured, interruptions, unknown, window) for line in (*named, DEFAULT if named else ANY)]
@@ -73,7 +77,12 @@ def _of_line(
     """What concerned only some users of the line counts towards the upper bound of the seconds, not the lower one."""
     since, until, now = window
     wider_lines = {ANY, line, *(set(ancestors(line)) - {DEFAULT})}
+    in_region: list[Interruption] = []
+    if line in subregions():
+        in_region = [period for period in interruptions if line in period.audience.regions]
+        interruptions = [period for period in interruptions if not period.audience.regions]
     on_line = [period for period in interruptions if line == ANY or period.audience.line in wider_lines]
+    on_line += in_region
     other_lines = {period.audience.line for period in interruptions} - wider_lines
     overlapping = {other for other in other_lines if _may_share_users(line, other, configured)}
     of_some = [period for period in interruptions if period.audience.line in overlapping]

@@ -10,6 +10,17 @@ from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, Key
 from trunkline.documents.kind_names import ACCESS_DOMAIN_TYPES
 from trunkline.documents.line_names import lines_in
+from trunkline.documents.line_summary import (
+    origin_of,
+)
+from trunkline.documents.regions import (
+    Covered,
+    Territory,
+    covered_regions,
+    has_many_regions,
+    subregions,
+    territories,
+)
 from trunkline.health.by_line import category_of, main_lines
 from trunkline.health.status import Health, Rank, Status
 from trunkline.impact.changes.dead_ends import DeadEnds
@@ -31,11 +42,20 @@ Statuses = Mapping[str, Status]
 
 
 class Audience(NamedTuple):
-    """The users on a line, and why they have no service; see `results.incidents.Period`."""
+    """The users on a line, and why they have no service; see `results.incidents.Period`.
+
+    For a name with many regions, `excluded` has those within the line whose users are not meant.
+    """
 
     level: Level
     line: str
     is_partial: bool = False
+    excluded: tuple[str, ...] | None = None
+
+    @property
+    def regions(self) -> Covered:
+        """Empty unless the name has many regions."""
+        return frozenset() if self.excluded is None else Territory(self.line, self.excluded).covered
 
 
 class Exposure(NamedTuple):
@@ -243,8 +263,8 @@ def _given_failing(
         domain = config.access_domains[keys[0]]
         choices = state.compiled.choices[domain.key].values()
         for name in {address.name for choice in choices for address in _addresses(choice) if address.name in failing}:
-            for line, is_partial in _lines_that_get(name, failing[name], known.get(name), domain, state):
-                keys_by_effect[name, Audience(level, line, is_partial)] += keys
+            for line, is_partial, excluded in _lines_that_get(name, failing[name], known.get(name), domain, state):
+                keys_by_effect[name, Audience(level, line, is_partial, excluded)] += keys
     return [
         _Effect(audience, keys, frozenset({("address", name)})) for (name, audience), keys in keys_by_effect.items()
     ]
@@ -252,8 +272,8 @@ def _given_failing(
 
 def _lines_that_get(
     name: str, status: Status, known: Status | None, domain: AccessDomain, state: EngineState
-) -> Iterator[tuple[str, bool]]:
-    """The lines whose users get an address that fails for them, each with whether only a part of their answers do."""
+) -> Iterator[tuple[str, bool, tuple[str, ...] | None]]:
+    """The lines whose users get an address that fails for them, each with the other fields of its `Audience`."""
     choices = state.compiled.choices[domain.key]
     configured = configured_lines(domain, state.config)
     deciding = frozenset(line for view in choices for line in view)
@@ -266,11 +286,17 @@ def _lines_that_get(
             if failed - _failed_records(addresses, known, domain.type, client):
                 is_whole_by_client[client] = failed.issuperset(choice.endpoints) and not status.on(client).unsteady
     if len(is_whole_by_client) == len(clients):
-        yield ANY, not all(is_whole_by_client.values())
+        yield ANY, not all(is_whole_by_client.values()), None
         return
-    for line in widest_lines(_line_of(client, configured) for client in is_whole_by_client):
+    lines = {_line_of(client, configured) for client in is_whole_by_client}
+    if has_many_regions(configured):
+        spared = {origin_of(client).region for client in clients if not is_whole_by_client.get(client)}
+        for territory in territories(covered_regions(lines, deciding & configured)):
+            yield territory.line, not spared.isdisjoint(territory.covered), territory.excluded
+        lines -= subregions().keys()
+    for line in widest_lines(lines):
         on_line = [client for client in clients if line == _line_of(client, configured) or DEFAULT != line in client]
-        yield line, not all(is_whole_by_client.get(client) for client in on_line)
+        yield line, not all(is_whole_by_client.get(client) for client in on_line), None
 
 
 def _clients(

@@ -61,9 +61,10 @@ class Interruption:
 
     def overlap(self, earlier: Interruption, names: frozenset[str]) -> Interruption:
         """The part of this period that an earlier one shares, for all users on the narrower of their lines."""
-        line = earlier.audience.line if self.audience.line == ANY else self.audience.line
+        narrower = earlier.audience if self.audience.line == ANY else self.audience
+        audience = narrower._replace(level=self.audience.level, is_partial=False)
         began = Bounds(max(self.began.low, earlier.began.low), max(self.began.high, earlier.began.high))
-        period = Interruption(Audience(self.audience.level, line), names, earlier.ttl, began)
+        period = Interruption(audience, names, earlier.ttl, began)
         return period.end(earlier.cleared or began.high, earlier.cleared or began.high)
 
 

@@ -5,11 +5,18 @@ from __future__ import annotations
 import math
 from bisect import bisect_right
 from collections import Counter
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence, Set
 from dataclasses import replace
 from heapq import nsmallest
 
 from trunkline.documents.config import Config
+from trunkline.documents.line_summary import (
+    summarise_lines,
+)
+from trunkline.documents.regions import (
+    subregions,
+)
+from trunkline.documents.regions import within as within_region
 from trunkline.impact.history.exposure import Audience
 from trunkline.impact.history.failures import Failure, Interruption
 from trunkline.impact.history.incident import Incident, last_end
@@ -83,7 +90,7 @@ def described(incident: Incident, gaps: Iterable[ReportGap], now: float, naming:
         caches_expired=expiry.high if expiry else None,
         ended=incident.ended,
         down_seconds=total_length(outage_spans(interruptions, now)),
-        timelines=timelines,
+        timelines=_with_regions(timelines, interruptions),
         gaps=tuple(overlapping[-MAX_LISTED:]),
         typed_names=shown.typed,
         lines=incident.lines,
@@ -156,6 +163,8 @@ def users_in_words(audiences: Iterable[Audience]) -> Reason:
     named = sorted(lines - {ANY, DEFAULT})
     if ANY in whole_lines:
         return Reason("all_users")
+    if any(audience.regions for audience in distinct):
+        return _users_in_regions(distinct)
     if not named:
         return Reason("other_users" if DEFAULT in whole_lines else "some_users")
     others = None
@@ -163,6 +172,33 @@ def users_in_words(audiences: Iterable[Audience]) -> Reason:
         others = Reason("others" if DEFAULT in whole_lines else "some_others")
     code = "some_users_on" if whole_lines.isdisjoint(named) else "users_on"
     return Reason(code, lines=tuple(named[:MAX_NAMED_LINES]), others=others)
+
+
+def _users_in_regions(audiences: Set[Audience]) -> Reason:
+    named = {audience for audience in audiences if audience.regions or audience.line not in (ANY, DEFAULT)}
+    others = Reason("some_others") if audiences - named else None
+    is_partial = all(audience.is_partial for audience in named)
+    return Reason("some_users_in" if is_partial else "users_in", regions=_regions_of(named), others=others)
+
+
+def _regions_of(audiences: Iterable[Audience]) -> Reason:
+    lines = frozenset().union(*(audience.regions or within_region(audience.line) for audience in audiences))
+    return summarise_lines(lines, among=subregions())
+
+
+def _with_regions(timelines: Sequence[Timeline], interruptions: Sequence[Interruption]) -> tuple[Timeline, ...]:
+    """Gives the timelines of regions with the same periods a common summary."""
+    audiences = {period.audience for period in interruptions if period.audience.regions}
+    regional_lines = {audience.line for audience in audiences}
+    periods_of = {timeline.line: timeline.periods for timeline in timelines if timeline.line in regional_lines}
+    groups: dict[tuple[Period, ...], list[Audience]] = {}
+    for audience in audiences:
+        groups.setdefault(periods_of[audience.line], []).append(audience)
+    summaries = {periods: _regions_of(group) for periods, group in groups.items()}
+    return tuple(
+        replace(timeline, regions=summaries[timeline.periods]) if timeline.line in regional_lines else timeline
+        for timeline in timelines
+    )
 
 
 def _moves(failure: Failure) -> Iterator[float]:

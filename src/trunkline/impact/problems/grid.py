@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import cache
 from heapq import nlargest
@@ -12,7 +12,15 @@ from typing import NamedTuple
 
 from trunkline.documents.config import Config
 from trunkline.documents.kind_names import ACCESS_DOMAIN_TYPES
-from trunkline.documents.line_names import lines_in
+from trunkline.documents.line_names import combine, lines_in
+from trunkline.documents.line_summary import (
+    origin_of,
+    population_of_clients,
+    summarise_clients,
+)
+from trunkline.documents.regions import (
+    has_many_regions,
+)
 from trunkline.health.by_line import (
     category_of,
     deciding_locations,
@@ -29,6 +37,7 @@ from trunkline.impact.typed_names import typed_name
 from trunkline.lines.catalogue import DEFAULT, Category, ancestors, chain
 from trunkline.reasons.causes import spares_users
 from trunkline.reasons.line_effect import line_effect
+from trunkline.reasons.reason import Reason
 from trunkline.results.problems import Grid, GridCell, GridRow, ListedProblem
 from trunkline.snapshot.compile import Choices
 from trunkline.snapshot.state import EngineState
@@ -108,7 +117,12 @@ class GridMaker:
         rows = [self._row(line, by_type, columns, members) for line, by_type in answers.items()]
         if any(self._is_out(member) for member in members if not is_cause(member)):
             rows = self._with_other_causes(rows, keys, causes)
-        rows = _distinct(rows)
+        regions = None
+        if has_many_regions(answers):
+            regions = _worst_regions(rows)
+            rows = _merged(rows)
+        else:
+            rows = _distinct(rows)
         shown = sorted(rows, key=lambda row: EFFECTS.index(row.effect))[:MAX_LINES]
         on_servers = {address for server in servers for address in (*server.types, *failed.get(server, ()))}
         hidden_causes = max(problem.address_count - sum(map(is_cause, on_servers)), 0)
@@ -120,6 +134,7 @@ class GridMaker:
             more_servers=hidden_causes + sum(not is_cause(address) for address in answered.keys() - on_servers),
             more_lines=len(rows) - len(shown),
             titles=tuple(server.name for server in servers),
+            regions=regions,
         )
 
     def _answers(self, keys: Collection[str], addresses: Sequence[str]) -> dict[str, dict[str, Choice]]:
@@ -174,6 +189,9 @@ class GridMaker:
         """The lines of the name, those for which a server is down, and the carriers that check the servers."""
         config = self._config
         lines = {line for key in keys for line in configured_lines(config.access_domains[key], config)}
+        if has_many_regions(lines):
+            origins = {origin_of(view) for key in keys for view in self._state.compiled.choices[key]}
+            return sorted(combine(filter(None, origin)) for origin in origins)
         for name in servers:
             lines.update(main_lines(self._state.current.addresses[name].down_lines))
             for result in self._results_of(name):
@@ -273,6 +291,35 @@ def _choices_of(lines: Iterable[str], choices: Choices) -> Iterator[tuple[str, C
         narrower = (choice for other, choice in choices.items() if view and other[:1] == view[:1])
         if choice := choices.get(view) or next(narrower, None):
             yield line, choice
+
+
+def _worst_regions(rows: Sequence[GridRow]) -> Reason | None:
+    own_rows = [row for row in rows if not row.has_other_cause]
+    worst = min((row.effect for row in own_rows), key=EFFECTS.index, default=None)
+    worst_rows = [row for row in own_rows if row.effect == worst]
+    return summarise_clients(_clients_of(worst_rows), _clients_of(rows))
+
+
+def _merged(rows: Sequence[GridRow]) -> list[GridRow]:
+    """One row for all regions that fare alike: the worst first, and then the most populous."""
+    everyone = _clients_of(rows)
+    groups: dict[Hashable, list[GridRow]] = {}
+    for row in rows:
+        content = row.effect, row.cells, row.answered, row.version, row.has_other_cause
+        groups.setdefault(content, []).append(row)
+
+    def rank(group: Sequence[GridRow]) -> tuple[int, int]:
+        return EFFECTS.index(group[0].effect), -population_of_clients(_clients_of(group), everyone)
+
+    merged = []
+    for group in sorted(groups.values(), key=rank):
+        regions = summarise_clients(_clients_of(group), everyone)
+        merged.append(replace(group[0], regions=regions, is_checked=any(row.is_checked for row in group)))
+    return merged
+
+
+def _clients_of(rows: Iterable[GridRow]) -> list[tuple[str, ...]]:
+    return [tuple(lines_in(row.line)) for row in rows]
 
 
 def _distinct(rows: Sequence[GridRow]) -> list[GridRow]:

@@ -16,6 +16,10 @@ from typing import NamedTuple
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
+from trunkline.documents.line_summary import (
+    population_of_clients,
+    summarise_clients,
+)
 from trunkline.documents.node_documents import ActiveMember, Ranking
 from trunkline.health.availability import NO_ENABLED_ADDRESS, Availability, can_serve, domain_status, missed_pools
 from trunkline.health.status import DISABLED, Health, Status
@@ -27,6 +31,7 @@ from trunkline.results.answers import AnswerEffect, Incident, State
 from trunkline.results.shares import ClientShare
 from trunkline.snapshot.compile import Choices, Compiled
 from trunkline.snapshot.spill import SpillOver
+from trunkline.snapshot.views import View
 from trunkline.steering.candidates import AnswerKey, answer_key
 from trunkline.steering.choice import UNSTEADY_KEPT, Choice
 from trunkline.steering.choose import choose_for_each
@@ -272,7 +277,7 @@ class Effect:
             self.by_change[change].add(group.keys, group.types)
 
     def _most_frequent(self, count: int) -> list[tuple[_Change, _Domains]]:
-        return nsmallest(count, self.by_change.items(), key=lambda pair: (-pair[1].domain_count, pair[0]))
+        return nsmallest(count, self.by_change.items(), key=lambda pair: (-pair[1].domain_count, pair[0].order))
 
     @property
     def changes(self) -> tuple[AnswerEffect, ...]:
@@ -305,13 +310,18 @@ def _change_reason(change: _Change, count: int, affected: int) -> Reason:
     replacements = shares or change.servers or change.after
     after = replacements[:MAX_IN_SENTENCE]
     lines = change.lines[:MAX_IN_SENTENCE]
+    more = len(replacements) - len(after) or None
+    part = count if count < affected else None
+    if change.regions:
+        code = "regions_still_get" if when == "still" else "regions_now_get"
+        return Reason(code, regions=change.regions, after=after, more=more, count=part)
     return Reason(
         f"{clients}_{when}_get",
         lines=None if clients == "all" else lines,
         other_lines=len(change.lines) - len(lines) or None,
         after=after,
-        more=len(replacements) - len(after) or None,
-        count=count if count < affected else None,
+        more=more,
+        count=part,
     )
 
 
@@ -321,6 +331,22 @@ class _Change(NamedTuple):
     after: tuple[str, ...]
     servers: tuple[str, ...]
     shares: tuple[ClientShare, ...]
+    regions: Reason | None = None
+    population: int = 0
+
+    @property
+    def order(self) -> tuple[object, ...]:
+        return -self.population, self.lines, self.before, self.after, self.servers, self.shares
+
+    def of_clients(self, views: Collection[View], choices: Choices) -> _Change:
+        """The change with the lines of these clients."""
+        if len(views) == len(choices):
+            return self._replace(lines=(ANY,))
+        lines = {view[0] if view else DEFAULT for view in views}
+        if regions := summarise_clients(views, choices):
+            population = population_of_clients(views, choices)
+            return self._replace(lines=tuple(sorted(lines)), regions=regions, population=population)
+        return self._replace(lines=widest_lines(lines))
 
 
 @dataclass(frozen=True)
@@ -451,13 +477,13 @@ class EffectFinder:
         """Each changed answer of a group, with the addresses that cause the change. These are the failing addresses
         that the clients would get if all addresses were up, and those that they get now."""
         usual = self._usual(group.domain)
-        by_choice: dict[tuple[int, int], tuple[Choice, Choice, list[str]]] = {}
+        by_choice: dict[tuple[int, int], tuple[Choice, Choice, list[View]]] = {}
         for view, current in group.choices.items():
             choice_pair = id(usual[view]), id(current)
-            _, _, lines = by_choice.setdefault(choice_pair, (usual[view], current, []))
-            lines.append(view[0] if view else DEFAULT)
-        by_answers: dict[_Change, tuple[set[str], list[str]]] = {}
-        for before, current, lines in by_choice.values():
+            _, _, views = by_choice.setdefault(choice_pair, (usual[view], current, []))
+            views.append(view)
+        by_answers: dict[_Change, tuple[set[str], list[View]]] = {}
+        for before, current, views in by_choice.values():
             is_same = before.answers == current.answers and not current.lacks_server
             suspects = self._served if is_same else self._down
             names = set(_names(before)) & suspects
@@ -468,12 +494,11 @@ class EffectFinder:
                 names |= self._down.intersection(current.hold.servers, _names(current))
             if names:
                 change = _Change((), before.answers, current.answers, _names(current), current.spill_shares)
-                all_names, all_lines = by_answers.setdefault(change, (set(), []))
+                all_names, all_views = by_answers.setdefault(change, (set(), []))
                 all_names.update(names)
-                all_lines.extend(lines)
-        for change, (names, lines) in by_answers.items():
-            affected_lines = (ANY,) if len(lines) == len(group.choices) else widest_lines(lines)
-            yield names, change._replace(lines=affected_lines)
+                all_views.extend(views)
+        for change, (names, views) in by_answers.items():
+            yield names, change.of_clients(views, group.choices)
 
     @cached_property
     def _served(self) -> frozenset[str]:

@@ -156,6 +156,8 @@ def switch_entry(at: float, change: AnswerChange) -> LogEntry:
         "because": change.because,
         "reason": change.reason.as_json(),
     }
+    if change.regions:
+        body["regions"] = change.regions.as_json()
     return LogEntry(SWITCH, at, AccessDomain.kind, change.access_domain, body)
 
 

@@ -130,8 +130,12 @@ def failure_of(entry: LogEntry, names: Mapping[str, frozenset[str]]) -> Failure 
 
 
 def _interruption_json(interruption: Interruption, names_key: str) -> dict[str, Any]:
+    audience = interruption.audience._asdict()
+    excluded = audience.pop("excluded")
+    if excluded is not None:
+        audience["excluded"] = list(excluded)
     return {
-        **interruption.audience._asdict(),
+        **audience,
         "names": names_key,
         "ttl": interruption.ttl,
         "began": _json_of(interruption.began),
@@ -141,7 +145,8 @@ def _interruption_json(interruption: Interruption, names_key: str) -> dict[str, 
 
 
 def _interruption_of(body: Mapping[str, Any], names: frozenset[str]) -> Interruption:
-    audience = Audience(body["level"], body["line"], body["is_partial"])
+    excluded = tuple(body["excluded"]) if "excluded" in body else None
+    audience = Audience(body["level"], body["line"], body["is_partial"], excluded)
     began = Bounds(*body["began"])
     return Interruption(audience, names, body["ttl"], began, body["cleared"], _bounds_of(body["ended"]))
 

@@ -25,7 +25,7 @@ def moment_entry(at: float, changes: Sequence[AnswerChange]) -> LogEntry:
     causes = cache(lambda reason: frozenset(causes_in(reason)))
     groups: dict[Hashable, list[AnswerChange]] = {}
     for change in changes:
-        group_key = change.line, change.before, change.after, causes(change.reason)
+        group_key = change.regions or change.line, change.before, change.after, causes(change.reason)
         groups.setdefault(group_key, []).append(change)
     largest = sorted(groups.values(), key=lambda group: (-len(group), group[0].line))[:MAX_GROUPS]
     body = {
@@ -39,8 +39,10 @@ def moment_entry(at: float, changes: Sequence[AnswerChange]) -> LogEntry:
 
 def _group(changes: Sequence[AnswerChange]) -> dict[str, Any]:
     first = changes[0]
+    summary = {"regions": first.regions.as_json()} if first.regions else {}
     return {
         "line": first.line,
+        **summary,
         "before": list(first.before),
         "after": list(first.after),
         "because": first.because,

@@ -292,8 +292,12 @@ def log_answers(changes: Sequence[AnswerChange], others: int) -> None:
 
     `others` is the number of further changes, which are missing from `changes` and are only counted.
     """
+    merged = {(change.access_domain, change.regions or number): change for number, change in enumerate(changes)}
+    changes = list(merged.values())
     for change in changes[:MAX_LINES]:
         line = "all clients" if change.line == "any" else f"clients on {change.line}"
+        if change.regions:
+            line = f"clients in {change.regions}"
         now = f"now get {', '.join(change.after)}" if change.after else "are no longer steered"
         before = ", ".join(change.before) or "not steered"
         log.info(f"{change.access_domain}: {line} {now}, until now {before}: {change.because}")
