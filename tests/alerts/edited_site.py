@@ -1,6 +1,6 @@
 """A site whose documents are edited while a machine is dead: from checks to incidents and messages, without a clock."""
 
-from functools import cache
+from functools import cache, partial
 from unittest.mock import patch
 
 from tests.support import given
@@ -18,6 +18,7 @@ from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Observation, Report
 from trunkline.health.tally import Rules, Tally
 from trunkline.impact.history.news import IncidentNews
+from trunkline.impact.problems.incidents import find_effects
 from trunkline.node.engine_update import EngineUpdate
 from trunkline.node.events.incidents import IncidentRecord
 from trunkline.node.events.status_tracker import StatusTracker
@@ -40,7 +41,7 @@ def monitor(name, port):
 class EditedSite:
     """`dead` has the endpoints that fail their checks, and `messages` what the contacts have got."""
 
-    def __init__(self, documents, *, by_line=False):
+    def __init__(self, documents, *, by_line=False, table=None):
         self.now = 1_800_000_000.0
         self.dead = set()
         self.messages = []
@@ -48,7 +49,7 @@ class EditedSite:
         locations = [Location(name=name, lines=(name,)) for name in LOCATIONS]
         self.config = given.config(given.zone(), OPS, locations, Settings(alert_groups=("ops",), by_line=by_line))
         self._fixed = set(self.config.documents)
-        self._state = EngineState.empty(line_table())
+        self._state = EngineState.empty(table or line_table())
         self._health = HealthState()
         self._tallies = {}
         self._statuses = StatusTracker()
@@ -114,7 +115,10 @@ class EditedSite:
 
     def _send(self, changes):
         situation = Situation(
-            self.config, self._state.current, news=IncidentNews(self._record.tracker, self.now, self._record.naming())
+            self.config,
+            self._state.current,
+            effects=partial(find_effects, self._state.compiled, self._state.availability),
+            news=IncidentNews(self._record.tracker, self.now, self._record.naming()),
         )
         for alert in alerts_for(changes, situation, self.gate, self.now):
             if alert.groups:

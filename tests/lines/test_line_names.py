@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from tests.support.given import domain, pool
-from trunkline.documents.line_names import code_of_line
+from trunkline.documents.line_names import code_of_line, line_named, similar_line
 from trunkline.lines.catalogue import catalogue, find_line
 
 ROOT = Path(__file__).parents[2]
@@ -48,3 +48,17 @@ def test_the_default_line_is_found_by_its_former_name() -> None:
 def test_other_text_stays_unchanged() -> None:
     texts = ["office", "no line", "", "广东电信" * 100]
     assert [code_of_line(text) for text in texts] == texts
+
+
+@pytest.mark.parametrize(
+    ("text", "code"),
+    [("europe", "os_euro"), ("US", "os_namerica_us"), ("north-america", "os_namerica"), ("北美", "os_namerica")],
+)
+def test_a_usual_name_is_understood(text: str, code: str) -> None:
+    assert line_named(text) == code
+
+
+@pytest.mark.parametrize(("text", "code"), [("de", "os_euro_de"), ("germny", "os_euro_de"), ("na", "os_namerica")])
+def test_an_uncertain_name_is_only_suggested(text: str, code: str) -> None:
+    assert line_named(text) is None
+    assert similar_line(text) == code

@@ -97,6 +97,21 @@ def paragraph(reasons: AlertReasons, parts: Sequence[ServerPart], headline: Reas
     return AlertReasons(title, Reason("message", sentences=tuple(sentences)))
 
 
+def move_to_other_sites(reasons: AlertReasons) -> Hashable:
+    """Equal for the servers of a site that has failed: which regions get which servers now. None for other alerts."""
+    effect = next((sentence for sentence in sentences_of(reasons.body) if sentence.code == "effect"), None)
+    is_move = effect is not None and "regions_now_get" in effect.codes
+    return effect if is_move and fault_of(reasons.title) == ("address_fails", None) else None
+
+
+def common_body(bodies: Sequence[Reason]) -> Reason:
+    """What the paragraphs of several servers say, each sentence once, without the load and endpoint of each."""
+    sentences = dict.fromkeys(sentence for body in bodies for sentence in sentences_of(body))
+    common = [sentence for sentence in sentences if sentence.code not in (*_LOADS, "endpoint_is")]
+    common.sort(key=lambda sentence: sentence.code in _DETAILS)
+    return Reason("message", sentences=tuple(common))
+
+
 def _retitled(title: Reason, parts: Sequence[ServerPart], headline: Reason | None, without_server: int) -> Reason:
     parameters = dict(title.parameters)
     if title.code == "address_fails" and (fault := name_fault_of(parts)):

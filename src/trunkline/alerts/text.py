@@ -16,7 +16,15 @@ from zoneinfo import ZoneInfo
 
 from trunkline.alerts.language import alert_language
 from trunkline.alerts.limits import TextLimit
-from trunkline.alerts.servers import ServerPart, fault_of, name_fault_of, paragraph, subject_of
+from trunkline.alerts.servers import (
+    ServerPart,
+    common_body,
+    fault_of,
+    move_to_other_sites,
+    name_fault_of,
+    paragraph,
+    subject_of,
+)
 from trunkline.documents.contact_group import BAD, Event, LanguageCode, Severity
 from trunkline.health.events import AlertReasons, Message, StatusChange
 from trunkline.reasons.reason import Language, Reason
@@ -277,7 +285,7 @@ def _text_of_all(alerts: Sequence[Alert], limit: TextLimit, language_code: Langu
         title = language(common_title)
         server_ids = {alert.id for alert in servers}
         others = [alert for alert in alerts if alert.id not in server_ids]
-        alerts = [*_as_details(servers, common_title), *others]
+        alerts = [*_as_details(_by_site(servers), common_title), *others]
     alerts = [alert.written_in(language) for alert in alerts]
     footer = _footer(alerts, language)
     if len(alerts) == 1:
@@ -287,7 +295,7 @@ def _text_of_all(alerts: Sequence[Alert], limit: TextLimit, language_code: Langu
         full_text = f"{alert.body}\n{severity_and_time}"
         lines = [reason, severity_and_time, *details]  # by importance, in case the last lines must be cut
         compose_body = partial(_fit_lines, full_text, lines, language)
-        return fit_message(alert.title, limit, compose_body, footer)
+        return fit_message(title, limit, compose_body, footer)
     if others:
         title = language(Reason("title_of_several", title=title, count=len(others)))
     return fit_message(title, limit, partial(_fit_alerts, alerts, language), footer)
@@ -359,11 +367,28 @@ def _title_of_servers(servers: Sequence[Alert]) -> Reason:
     """Such as "www.example.com is down for all users (failure of a, b, c at the same time)"."""
     incidents = _incidents_of(servers)
     headline = next((incident.headline for incident in incidents if incident.headline), None)
+    title = next((incident.cause for incident in incidents if incident.cause), _listed(servers))
+    return Reason("users_first", headline=headline, title=title) if headline else title
+
+
+def _listed(servers: Sequence[Alert]) -> Reason:
     names = [subject_of(alert.parts) if alert.parts else alert.key for alert in servers]
     code = "servers_fail" if servers[0].event in BAD else "servers_pass"
-    listed = Reason(code, names=tuple(names[:MAX_IN_TITLE]), more=len(names[MAX_IN_TITLE:]) or None)
-    title = next((incident.cause for incident in incidents if incident.cause), listed)
-    return Reason("users_first", headline=headline, title=title) if headline else title
+    return Reason(code, names=tuple(names[:MAX_IN_TITLE]), more=len(names[MAX_IN_TITLE:]) or None)
+
+
+def _by_site(servers: Sequence[Alert]) -> list[Alert]:
+    """Joins the alerts about the servers of one site, which would each list the same regions."""
+    groups: dict[Hashable, list[Alert]] = {}
+    for alert in servers:
+        move = move_to_other_sites(alert.reasons) if alert.reasons else None
+        groups.setdefault(move or alert.id, []).append(alert)
+    return [_of_site(group) if len(group) > 1 else group[0] for group in groups.values()]
+
+
+def _of_site(servers: Sequence[Alert]) -> Alert:
+    body = common_body([alert.reasons.body for alert in servers if alert.reasons])
+    return replace(servers[0], reasons=AlertReasons(_listed(servers), body))
 
 
 def _incidents_of(alerts: Sequence[Alert]) -> list[IncidentTitle]:

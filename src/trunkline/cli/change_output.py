@@ -192,7 +192,8 @@ def changed_answers(
     if not list_all:
         yield from more(len(groups) - MAX_ROWS, "rows")
         if len(groups) < len(answers):
-            yield Text("  --all lists every access domain", "dim")
+            lines = " and line" if any(group.row.regions for group in groups) else ""
+            yield Text(f"  --all lists every access domain{lines}", "dim")
 
 
 def _answer_cell(answer: str) -> Text:

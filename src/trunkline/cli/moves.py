@@ -23,15 +23,22 @@ MAX_NAMED = 3
 
 
 def move_lines(answers: Sequence[AnswerChange], plan: Plan) -> Output:
-    """Lines such as "telecom-1 → mobile-1, 20 names (line telecom)", those with the most answers first."""
+    """Lines such as "telecom-1 → mobile-1, 20 names (line telecom)", the largest first."""
     titles = plan.server_titles
     moves: dict[str, list[AnswerChange]] = {}
     for change in answers:
         moves.setdefault(_move(change, titles, plan.server_of), []).append(change)
-    for move, changes in sorted(moves.items(), key=lambda pair: -len(pair[1]))[:MAX_MOVES]:
+    for move, changes in sorted(moves.items(), key=lambda pair: _size(pair[1]), reverse=True)[:MAX_MOVES]:
         names = _names({change.access_domain for change in changes})
         yield Text(f"{move}, {names} ({_clients(changes)})")
     yield from more(len(moves) - MAX_MOVES, "moves; --dry-run --json lists all")
+
+
+def _size(changes: Sequence[AnswerChange]) -> tuple[int, int]:
+    """The people in the summarised regions, and the number of answers."""
+    from trunkline.documents.regions import population_within  # slow to import
+
+    return sum(population_within(change.line) for change in changes if change.regions), len(changes)
 
 
 def _move(change: AnswerChange, titles: Mapping[str, str], server_of: Mapping[str, str]) -> str:

@@ -72,13 +72,13 @@ def covered_regions(lines: Collection[str], among: Container[str]) -> Covered:
 
 @lru_cache(256)
 def territories(covered: Covered) -> tuple[Territory, ...]:
-    """The same clients in a short form. Only complete territories are wider than a continent."""
+    """The same clients in a short form. Continents and mainland China are never part of a wider territory."""
     found = []
     remaining = set(covered)
-    for region, children in subregions().items():
+    unlocated = covered & {WORLD, OVERSEAS}
+    for region in subregions():
         if region in remaining:
-            is_too_wide = region == WORLD or (region == OVERSEAS and not within(region) <= covered)
-            territory = Territory(region, tuple(children if is_too_wide else _gaps(region, covered)))
+            territory = Territory(region, tuple(_gaps(region, unlocated if region in unlocated else covered)))
             found.append(territory)
             remaining -= territory.covered
     return tuple(found)
@@ -88,6 +88,12 @@ def population_of(covered: Iterable[str]) -> int:
     """How many people live there. Those of China are counted in their provinces."""
     centres = population_centres()
     return sum(centres[region].population for region in covered if region in centres and region != CHINA)
+
+
+@cache
+def population_within(line: str) -> int:
+    """How many people live in a region. 0 for other lines, and for `default`, which is for unknown regions."""
+    return 0 if line == WORLD else population_of(within(line))
 
 
 def _gaps(region: str, covered: Covered) -> Iterator[str]:

@@ -50,12 +50,19 @@ class Loss(NamedTuple):
     service: Service
     views: frozenset[View] = frozenset()
     lines: frozenset[str] = frozenset()
-    regions: Reason | None = None
+    regions: frozenset[Reason] = frozenset()
+
+    def of_some(self, views: Collection[View], among: Collection[View], old_lines: frozenset[str]) -> Loss:
+        """This loss for only these clients. `old_lines` are the lines of the name before the change."""
+        old_views = frozenset(view_of(view, old_lines) for view in views)
+        lines = frozenset(view[0] if view else "default" for view in views)
+        summary = summarise_clients(views, among)
+        return Loss(self.service, old_views, lines, frozenset([summary] if summary else ()))
 
 
 def lines_to_name(losses: Collection[Loss]) -> tuple[str | Reason, ...]:
     """Who has these losses, for a sentence: summaries of regions, and the codes of other lines."""
-    summaries = {loss.regions for loss in losses if loss.regions}
+    summaries = {summary for loss in losses for summary in loss.regions}
     codes = widest_lines(line for loss in losses if not loss.regions for line in loss.lines)
     return *codes, *sorted(summaries, key=str)
 
@@ -178,9 +185,7 @@ class _Search:
         if all(_loss_of_client(Outcome(), outcome) is worst for outcome in new.by_view.values()):
             return Loss(worst)
         worse_off = [view for view, loss in losses.items() if loss is worst]
-        lines = frozenset(view[0] if view else "default" for view in worse_off)
-        old_views = frozenset(view_of(view, old_lines) for view in worse_off)
-        return Loss(worst, old_views, lines, summarise_clients(worse_off, views))
+        return Loss(worst).of_some(worse_off, views, old_lines)
 
     def _common_views(self, lines: frozenset[str]) -> Sequence[View]:
         """The views of both line tables, which differ if custom lines change."""

@@ -306,7 +306,8 @@ def _periods(interruptions: Iterable[Interruption]) -> tuple[Period, ...]:
     periods: list[Period] = []
     last_index: dict[tuple[str, bool], int] = {}
     for period in sorted(interruptions, key=lambda period: period.began.high):
-        level, _, is_partial = period.audience
+        level = period.audience.level
+        is_partial = period.audience.is_partial
         index = last_index.get((level, is_partial))
         last = periods[index] if index is not None else None
         if index is not None and last and (last.ended is None or period.began.high <= last.ended.low):

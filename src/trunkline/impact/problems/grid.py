@@ -20,6 +20,7 @@ from trunkline.documents.line_summary import (
 )
 from trunkline.documents.regions import (
     has_many_regions,
+    population_within,
 )
 from trunkline.health.by_line import (
     category_of,
@@ -191,7 +192,8 @@ class GridMaker:
         lines = {line for key in keys for line in configured_lines(config.access_domains[key], config)}
         if has_many_regions(lines):
             origins = {origin_of(view) for key in keys for view in self._state.compiled.choices[key]}
-            return sorted(combine(filter(None, origin)) for origin in origins)
+            by_population = sorted(origins, key=lambda origin: (-population_within(origin.region), origin))
+            return [combine(filter(None, origin)) for origin in by_population]
         for name in servers:
             lines.update(main_lines(self._state.current.addresses[name].down_lines))
             for result in self._results_of(name):
@@ -314,7 +316,8 @@ def _merged(rows: Sequence[GridRow]) -> list[GridRow]:
     merged = []
     for group in sorted(groups.values(), key=rank):
         regions = summarise_clients(_clients_of(group), everyone)
-        merged.append(replace(group[0], regions=regions, is_checked=any(row.is_checked for row in group)))
+        located = [row for row in group if row.line != DEFAULT] or group
+        merged.append(replace(located[0], regions=regions, is_checked=any(row.is_checked for row in located)))
     return merged
 
 

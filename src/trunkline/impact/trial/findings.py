@@ -101,7 +101,7 @@ def _joined(loss: Loss, other: Loss) -> Loss:
     if loss.service is not other.service:
         return loss if loss.service > other.service else other
     if loss.lines and other.lines:
-        return Loss(loss.service, loss.views | other.views, loss.lines | other.lines)
+        return Loss(loss.service, loss.views | other.views, loss.lines | other.lines, loss.regions | other.regions)
     return Loss(loss.service)
 
 

@@ -7,9 +7,6 @@ from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
 from trunkline.documents.config import Config
-from trunkline.documents.line_summary import (
-    summarise_clients,
-)
 from trunkline.impact.changes.losses import Loss
 from trunkline.impact.changes.services import Service
 from trunkline.snapshot.compile import Choices
@@ -72,9 +69,7 @@ def _moves_between(keys: tuple[str, ...], old: Choices, new: Choices, before: Co
     for (origins, target), views in views_by_way.items():
         loss = Loss(Service.DEAD_SERVER if target else Service.NO_SERVER)
         if len(views) < len(all_views):
-            lines = frozenset(view[0] if view else "default" for view in views)
-            loss = loss._replace(views=frozenset(view_of(view, old_lines) for view in views), lines=lines)
-            loss = loss._replace(regions=summarise_clients(views, all_views))
+            loss = loss.of_some(views, all_views, old_lines)
         moves.append(Move(keys, origins, target, loss))
     return moves
 
