@@ -18,7 +18,7 @@ from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Observation, Report
 from trunkline.health.tally import Rules, Tally
 from trunkline.impact.history.news import IncidentNews
-from trunkline.impact.problems.incidents import find_effects
+from trunkline.impact.problems.object_problems import find_effects
 from trunkline.node.engine_update import EngineUpdate
 from trunkline.node.events.incidents import IncidentRecord
 from trunkline.node.events.status_tracker import StatusTracker

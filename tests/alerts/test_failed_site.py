@@ -26,9 +26,9 @@ def documents(servers, versions):
             yield given.domain(f"w{number}.example.com", pools, policy="proximity", type=record_type)
 
 
-@pytest.mark.parametrize(("servers", "versions"), [(1, 1), (2, 2), (5, 1)])
-def test_the_failure_of_a_site_sends_one_message_of_a_few_lines(servers, versions) -> None:
-    site = EditedSite(list(documents(servers, versions)), table=embedded())
+@pytest.mark.parametrize(("servers", "versions", "by_line"), [(1, 1, True), (2, 2, False), (5, 1, False)])
+def test_the_failure_of_a_site_sends_one_message_of_a_few_lines(servers, versions, by_line) -> None:
+    site = EditedSite(list(documents(servers, versions)), by_line=by_line, table=embedded())
     site.dead = {address.endpoint for name, address in site.config.addresses.items() if name.startswith("sin")}
     site.run(120)
 
@@ -39,5 +39,6 @@ def test_the_failure_of_a_site_sends_one_message_of_a_few_lines(servers, version
     assert len(message.body) < 900
     assert "os_" not in message.body
     (incident,) = site.incidents()
-    (timeline,) = merged_timelines(incident)
-    assert str(timeline.regions) == "most of Asia, mainland China and most of Oceania"
+    if not by_line:  # or else the carriers have their own times
+        (timeline,) = merged_timelines(incident)
+        assert str(timeline.regions) == "most of Asia, mainland China and most of Oceania"

@@ -7,7 +7,7 @@ from itertools import cycle
 
 from tests.support import given
 from trunkline.console.i18n import Translator
-from trunkline.console.problem_grid import grid_title
+from trunkline.console.problem_grid import grid_markup, grid_title
 from trunkline.documents.config import Config
 from trunkline.documents.document import Document
 from trunkline.documents.monitors.monitor import Location
@@ -16,6 +16,7 @@ from trunkline.health.verdict import Verdict
 from trunkline.impact.analyses import object_problems_of, outages_of
 from trunkline.impact.problems.grid import GridMaker, LocationResult
 from trunkline.impact.problems.server_problems import OpenIncident, server_problems
+from trunkline.lines.embedded import embedded
 from trunkline.reasons.reason import text
 from trunkline.results.checks import TaskState
 from trunkline.results.problem_kinds import NOTICE, rank
@@ -88,6 +89,22 @@ def drawn(grid: Grid) -> list[str]:
         cells = [f"[{cell.state}]" if cell.is_answered else cell.state for cell in row.cells]
         rows.append(" ".join([row.line, row.effect, *cells]))
     return rows
+
+
+def test_regions_that_fare_alike_share_a_row() -> None:
+    sites = {"fra": "Frankfurt", "iad": "Washington", "gru": "Sao Paulo"}
+    pools = [given.pool(city, [server], site=city) for server, city in sites.items()]
+    name = given.domain(pools=sites.values(), policy="proximity")
+    config = installation([*given.addresses(*sites, monitors=["web"]), *pools, name])
+    inputs = Inputs(config=config, verdicts=given.verdicts(config, ["gru"]))
+    state = advance(EngineState.empty(embedded()), inputs).state
+    (problem,) = problems(state, {})
+    grid = GridMaker(state, {}, lambda name: []).grid(problem, "gru".__eq__)
+    assert grid
+    effects = [(row.effect, row.answered) for row in grid.rows]
+    assert effects == [("failed_over", "iad"), ("normal", "fra"), ("normal", "iad")]
+    assert grid_title(Translator("en"), grid) == "Other servers have taken over for users in most of South America"
+    assert "南美洲大部分地区" in grid_markup(Translator("zh"), grid)
 
 
 def test_a_card_does_not_claim_the_users_of_a_drained_server() -> None:

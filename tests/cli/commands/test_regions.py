@@ -6,7 +6,7 @@ import pytest
 
 from tests.cli.conftest import Run
 from tests.support.given import addresses, domain, pool, zone
-from tests.support.waiting import wait_until
+from tests.support.waiting import eventually
 from trunkline.client import Client
 from trunkline.documents.line import CustomLine
 
@@ -44,4 +44,4 @@ def test_the_regions_of_a_site_share_a_row_in_all_output(run: Run, gtm: Client) 
         assert output.count("North America") == 1, output
         assert "os_" not in output
     assert "os_namerica" in shown("drain iad --dry-run --reason disks --json")
-    wait_until(lambda: "North America, South America" in shown("log answers"))
+    eventually(lambda: "North America, South America" in shown("log answers"))

@@ -17,6 +17,8 @@ from trunkline.documents.regions import (
     subregions,
 )
 from trunkline.documents.regions import within as within_region
+from trunkline.documents.sites import CHINA
+from trunkline.health.by_line import category_of
 from trunkline.impact.history.exposure import Audience
 from trunkline.impact.history.failures import Failure, Interruption
 from trunkline.impact.history.incident import Incident, last_end
@@ -24,7 +26,7 @@ from trunkline.impact.problems.faults import Faults
 from trunkline.impact.problems.object_problems import ANY
 from trunkline.impact.problems.server_problems import first_names
 from trunkline.impact.typed_names import Naming
-from trunkline.lines.catalogue import DEFAULT
+from trunkline.lines.catalogue import DEFAULT, Category
 from trunkline.reasons.durations import duration
 from trunkline.reasons.reason import Reason
 from trunkline.results.incidents import (
@@ -175,8 +177,15 @@ def users_in_words(audiences: Iterable[Audience]) -> Reason:
 
 
 def _users_in_regions(audiences: Set[Audience]) -> Reason:
-    named = {audience for audience in audiences if audience.regions or audience.line not in (ANY, DEFAULT)}
-    others = Reason("some_others") if audiences - named else None
+    """Locations on carriers notice a failure first. A carrier is named only if the regions do not account for it."""
+    named = {audience for audience in audiences if audience.regions}
+    has_china = any(audience.line == CHINA and not audience.excluded for audience in named)
+    others = None
+    for audience in audiences - named:
+        if audience.line in (ANY, DEFAULT):
+            others = Reason("some_others")
+        elif category_of(audience.line) is not Category.ISP or not (audience.is_partial or has_china):
+            named.add(audience)
     is_partial = all(audience.is_partial for audience in named)
     return Reason("some_users_in" if is_partial else "users_in", regions=_regions_of(named), others=others)
 
