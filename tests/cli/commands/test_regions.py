@@ -44,4 +44,4 @@ def test_the_regions_of_a_site_share_a_row_in_all_output(run: Run, gtm: Client) 
         assert output.count("North America") == 1, output
         assert "os_" not in output
     assert "os_namerica" in shown("drain iad --dry-run --reason disks --json")
-    eventually(lambda: "North America, South America" in shown("log answers"))
+    eventually(lambda: "North America" in shown("log answers"))

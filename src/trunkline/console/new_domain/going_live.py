@@ -135,7 +135,7 @@ class GoingLive:
 
     def _answer_cells(self, row: ProbeRow) -> tuple[str | Cell, ...]:
         answer = ", ".join(row.answer) or row.rcode
-        return Cell(self._t.line(row.line), tag="th"), Cell(row.asker, "mono"), Cell(answer, "answer")
+        return Cell(self._t.clients(row.line, row.regions), tag="th"), Cell(row.asker, "mono"), Cell(answer, "answer")
 
     async def _enable(self) -> None:
         """Enables the access domain. If a check is doubtful, asks before that."""
@@ -156,7 +156,9 @@ class GoingLive:
         rows_by_line: dict[str, ProbeRow] = {}
         for of_type in self._domains:
             rows = await self._ctx.call(self._ctx.client.probe, self._queried_name, of_type.type)
-            rows_by_line |= {f"{row.line} {of_type.type}": row for row in rows if row.line in lines}
+            for row in rows:
+                if row.regions or row.line in lines:
+                    rows_by_line.setdefault(f"{row.regions or row.line} {of_type.type}", row)
         self._answers.show(rows_by_line)
         status = self._ctx.state.status
         if status and status.dns and rows_by_line:
