@@ -6,11 +6,11 @@ from textwrap import dedent
 
 from trunkline.checks import reach
 from trunkline.checks.agent_protocol import CheckReport, previous_tallies
-from trunkline.checks.check_state import CheckState
 from trunkline.checks.reach import Reach, ReferenceTests
 from trunkline.checks.scheduler import CheckScheduler
 from trunkline.health import arrivals, counting, voting
 from trunkline.health.arrivals import Arrivals
+from trunkline.health.health_state import HealthState
 from trunkline.health.steadiness import Steadiness
 from trunkline.health.tally import Tally
 from trunkline.health.voting import Voting
@@ -58,9 +58,13 @@ EXCEPTIONS = {
         (Tally.interrupted, "failures=0, ", ""),
         "two checks are lost, one before and one after a loss of the uplink",
     ),
-    "an old up is not reported while checks fail": (
-        (CheckState.report, "self._has_old_up", "False"),
-        "an agent starts again after a server has died",
+    "a failed check continues an up, but never begins one": (
+        (arrivals._is_undecided, " and now < deadlines.valid_until(last)", ""),
+        "the first failed checks of a dead server are reported late",
+    ),
+    "an IP address that gains a line keeps its passed checks": (
+        (HealthState._take_over, " | passed", ""),
+        "a flattened host recovers with new IP addresses",
     ),
     "an up that an older node has withdrawn is no result": (
         (CheckReport.report, "state = TaskState.NO_DATA", "pass"),
@@ -100,7 +104,11 @@ EXCEPTIONS = {
     ),
     "but not if this node has found it": (
         (Arrivals._must_be_repeated, "report.place == self._location or ", ""),
-        "a node starts again after a server has died",
+        "a node wakes from a pause after a server has died",
+    ),
+    "nor if it was this node that was away": (
+        (Arrivals._must_be_repeated, "self.started_at", "0"),
+        "a node starts after the others have found a server dead",
     ),
     "nor if the checks of its location are merely late": (
         (Arrivals._must_be_repeated, " + report.late", ""),
@@ -138,6 +146,14 @@ EXCEPTIONS = {
         (Voting._of_line, "voter.place in heard", "True"),
         "a site is lost with its agent",
     ),
+    "it keeps the rank of a sidelined server": (
+        (voting._corrected_if_stale, "of_line.rank_while_out", "Rank.DOWN"),
+        "an agent stops while it sidelines a server, and the other server restarts and dies",
+    ),
+    "unless the other locations give a worse one": (
+        (voting._corrected_if_stale, "overall.rank", "Rank.UP"),
+        "the same, but the sidelined server dies",
+    ),
     "locations that find a server shaky count with one that finds it unsteady": (
         (Voting._why_unsteady, "voter.steadiness.grade is not Grade.STEADY", "self._is_unsteady(voter)"),
         "a server refuses 15 % of its connections, and five locations vote",
@@ -153,6 +169,10 @@ EXCEPTIONS = {
     "reference addresses break a tie": (
         (Voting._keeps_tie, "report.has_references", "False"),
         "the same, but that node has reference addresses",
+    ),
+    "also after a restart": (
+        (CheckScheduler.last_reports, "tally.has_references", "False"),
+        "a node restarts whose reference addresses have broken a tie",
     ),
     "a sidelined server keeps its users while their replacement has failed lately too": (
         (sidelined.tolerated_rank, "return rank", "return Rank.UP"),

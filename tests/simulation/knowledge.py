@@ -207,10 +207,25 @@ class Knowledge:
         if self.installation.avoid_unsteady and doubt is Doubt.BY_MEMORY:
             doubters |= self.may_avoid(position, server)
         for name in self._locations.keys() - views.keys():
-            heard = [earlier for earlier in range(position) if name in self.views(earlier, node, server)]
-            if heard and name in self.doubters(self._last_of(heard[-1]), node, server, max(doubt, Doubt.BY_CHANCE)):
-                doubters.add(name)
+            for heard_at, hearer in self._last_hearings(position, node, server, name):
+                if name in self.doubters(self._last_of(heard_at), hearer, server, max(doubt, Doubt.BY_CHANCE)):
+                    doubters.add(name)
         return doubters
+
+    def _last_hearings(self, position, node, server, name):
+        """The last state in which the node has heard a silent location. With health by line, also that of each node
+        which has heard it later, and has been in contact with this node since. Each comes with its node."""
+
+        def last_heard(hearer, before):
+            return next((at for at in reversed(range(before)) if name in self.views(at, hearer, server)), -1)
+
+        own = last_heard(node, position)
+        if own >= 0:
+            yield own, node
+        last_contacts = {peer: at for at in range(own + 1, position + 1) for peer in self.circle(at, node)}
+        for peer, contact in last_contacts.items() if self.installation.by_line else ():
+            if (heard_at := last_heard(peer, contact)) > own:
+                yield heard_at, peer
 
     def doubters(self, positions, node, server, doubt=Doubt.BY_MEMORY):
         return set().union(*(self._doubters(position, node, server, doubt) for position in positions))

@@ -12,6 +12,7 @@ from trunkline.checks.check_state import CheckState
 from trunkline.checks.prober import NetworkProber
 from trunkline.checks.scheduler import MAX_CONCURRENT_CHECKS
 from trunkline.control import agents
+from trunkline.health.steadiness import UNMEASURED
 from trunkline.line_tables.tables import LineTables
 from trunkline.node.cluster import Alone
 from trunkline.node.loops.blind_spots import BlindSpotWatch
@@ -63,7 +64,7 @@ def report_by_release(installation):
     def report(state, location, *arguments):
         made = present_report(state, location, *arguments)
         if location in older and state.is_remembered and state.is_unconfirmed and state.tally.state is TaskState.OK:
-            return replace(made, state=TaskState.OK, expires=0.0)
+            return replace(made, state=TaskState.OK, expires=0.0, steadiness=UNMEASURED)
         return made
 
     return report

@@ -6,9 +6,14 @@ import pytest
 
 from tests.simulation.drawing import draw_story
 from tests.simulation.exceptions import EXCEPTIONS, edited
-from tests.simulation.judge import judge
+from tests.simulation.judge import judge, play_and_judge
+from tests.simulation.old_evidence import EXAMPLES, SWEEPS
 from tests.simulation.play import play
-from tests.simulation.written_stories import STORIES
+from tests.simulation.regret import lost_seconds
+from tests.simulation.story import Story, loses_uplink, refuses_some
+from tests.simulation.written_stories import MOBILE, ONE_NODE, STORIES
+
+WRITTEN = STORIES | EXAMPLES
 
 
 def faults_of(written):
@@ -29,15 +34,38 @@ def faults_of(written):
     return faults
 
 
-@pytest.mark.parametrize("title", STORIES)
+@pytest.mark.parametrize("title", WRITTEN)
 def test_a_written_story_ends_well(title):
-    assert faults_of(STORIES[title]) == [], str(STORIES[title].story)
+    assert faults_of(WRITTEN[title]) == [], str(WRITTEN[title].story)
 
 
 @pytest.mark.parametrize("seed", [238, 413, 470, 515, 591, 814, 1579, 1626, 1899])
 def test_a_random_story_breaks_no_property(seed):
     story = draw_story(seed)
     assert list(map(str, judge(story, play(story)))) == [], f"`make simulation SEED={seed}` shows the logs\n{story}"
+
+
+@pytest.mark.slow
+@pytest.mark.repeated
+@pytest.mark.parametrize("title", SWEEPS)
+def test_a_story_ends_well_whatever_its_timing(title):
+    sweep = SWEEPS[title]
+    assert [(time, fault) for time in sweep.times for fault in faults_of(sweep.story_with(time))] == []
+
+
+@pytest.mark.slow
+@pytest.mark.repeated
+@pytest.mark.parametrize("seed", [820072, 960288, 960335, 960576, 960665, 960733, 960752, 960928, 980973])
+def test_a_random_story_with_old_evidence_breaks_no_property(seed):
+    assert list(map(str, play_and_judge(draw_story(seed)).violations)) == []
+
+
+def test_users_who_reach_no_node_count_for_no_regret():
+    half_dead = refuses_some(MOBILE, 0.5).at(10, 20)
+    connected = Story(ONE_NODE, (half_dead,), 30)
+    cut_off = Story(ONE_NODE, (half_dead, loses_uplink("ns1").at(10, 20)), 30)
+    assert lost_seconds(connected, play(connected))
+    assert not lost_seconds(cut_off, play(cut_off))
 
 
 def test_a_story_is_the_same_each_time():
@@ -49,6 +77,6 @@ def test_a_story_is_the_same_each_time():
 def test_a_story_fails_without_this_exception(exception):
     edit, title = EXCEPTIONS[exception]
     with edited(*edit):
-        faults = faults_of(STORIES[title])
+        faults = faults_of(WRITTEN[title])
     assert faults
     assert not any("property 0" in fault for fault in faults)

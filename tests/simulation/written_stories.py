@@ -179,6 +179,12 @@ STORIES = {
         loses_power(MOBILE).at(20, 70),
         users_get=("mobile", TELECOM, 80, 90),
     ),
+    "a node wakes from a pause after a server has died": story(
+        Installation((on("", "ns1"),), within=90),
+        freezes("ns1").at(15, 40),
+        stops(MOBILE).at(20, 50),
+        users_get=("mobile", TELECOM, 60, 70),
+    ),
     "the checks of a dead server move to an agent that does not run yet": story(
         Installation((on("", "ns1"),), AGENTS[:1]),
         stops("mobile").at(0, 30),

@@ -65,7 +65,7 @@ class CheckState:
     @property
     def _has_old_up(self) -> bool:
         """Whether the state is from before a time without checks, and all checks since have failed. Reported as new,
-        it would bring back a server that has died meanwhile."""
+        it would make nodes of earlier releases bring back a server that has died meanwhile."""
         return self.is_remembered and self.is_unconfirmed
 
     @property
@@ -136,7 +136,7 @@ class CheckState:
         """Records that a check was not possible. The state of the last check stays."""
         tally = self.tally or Tally()
         if reason.codes & TURNED_AWAY:  # the row continues, or a limit on every second check would hide a death
-            self.tally = replace(tally, reason=reason)
+            self.tally = replace(tally, reason=reason, has_references=False)
         else:
             self.tally = tally.interrupted(reason)
             self.is_remembered = True
@@ -156,7 +156,7 @@ class CheckState:
             expires=now + lasts(monitor),
             unable=self.is_unable,
             checked=tally.checked if observation else 0.0,
-            has_references=observation is not None and observation.has_references,
+            has_references=tally.has_references,
             latency=observation.latency if observation else None,
             load=self.load,
             late=late,

@@ -161,9 +161,18 @@ class CheckScheduler:
         reports = []
         for task, check in self._assigned.items():
             if tally := check.state.tally:
-                expires = tally.checked + lasts(check.assignment.monitor)
-                fields = task, self._location, tally.state, tally.reason, tally.since, expires
-                reports.append(Report(*fields, checked=tally.checked, steadiness=tally.steadiness))
+                report = Report(
+                    task,
+                    self._location,
+                    tally.state,
+                    tally.reason,
+                    since=tally.since,
+                    expires=tally.checked + lasts(check.assignment.monitor),
+                    checked=tally.checked,
+                    has_references=tally.has_references,
+                    steadiness=tally.steadiness,
+                )
+                reports.append(report)
         return reports
 
     @asynccontextmanager

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import replace
+from math import inf
 from typing import NamedTuple
 
 from trunkline.health.counting import Deadlines
@@ -38,6 +39,8 @@ class Arrivals:
 
     def __init__(self, location: str) -> None:
         self._location = location
+        self.started_at = -inf
+        """When this node began to take reports, in seconds since the epoch."""
         self._returns: dict[Task, dict[str, _Span]] = {}
         self._twins: dict[Task, dict[str, Report]] = {}
         """For a location with two processes: the last report of the one that does not stand for the location."""
@@ -60,10 +63,8 @@ class Arrivals:
         if is_overtaken or (gap is not None and gap <= 0):
             return None
         if last and last.state is not TaskState.NO_DATA:
-            is_up_without_pass = report.state is TaskState.OK and report.steadiness.last_failed
-            is_undecided = report.state is TaskState.NO_DATA or (is_up_without_pass and last.state is TaskState.ALERT)
-            if is_undecided and not report.unable:
-                return None  # it has seen failures, but too few to decide
+            if _is_undecided(report, last, deadlines, now) and not report.unable:
+                return None
             if report.unable and not report.checked:
                 report = replace(report, state=last.state, since=last.since, checked=deadlines.checked_at(last))
             due = self._due_at(report, last, deadlines)
@@ -83,6 +84,7 @@ class Arrivals:
 
     def follow_clock(self, step: float) -> None:
         """Shifts all times after the clock has jumped by `step` seconds."""
+        self.started_at += step
         for by_location in (self._overlaps, *self._returns.values()):
             by_location.update({location: span.shifted(step) for location, span in by_location.items()})
         for twins in self._twins.values():
@@ -123,6 +125,8 @@ class Arrivals:
         back = self._returns.get(report.task, {}).pop(report.place, None)
         if report.place == self._location or last.state is not TaskState.OK or not report.checked:
             return False
+        if deadlines.checked_at(last) < self.started_at:  # it was this node that was away
+            return False
         is_in_time = now < (back.until if back else due) + report.late
         if is_in_time and back is None:
             return False
@@ -133,6 +137,14 @@ class Arrivals:
             since, now + deadlines.report_gap, report=report
         )
         return report.state is TaskState.ALERT
+
+
+def _is_undecided(report: Report, last: Report, deadlines: Deadlines, now: float) -> bool:
+    """Whether the location has seen failures, but too few to decide. A failed check continues an "up" that still
+    counts, but never begins one: a late report would bring a dead server back."""
+    is_up_without_pass = report.state is TaskState.OK and report.steadiness.last_failed
+    has_up = last.state is TaskState.OK and now < deadlines.valid_until(last)
+    return report.state is TaskState.NO_DATA or (is_up_without_pass and not has_up)
 
 
 def _after_silence_of_all(

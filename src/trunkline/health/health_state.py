@@ -125,8 +125,8 @@ class HealthState:
             self.reports.pop(task, None)
             self._reviews.pop(task, None)
             self.arrivals.forget(task)
-        changed = [task for task, rules in expected.items() if task in self.reports and former_tasks.get(task) != rules]
-        rejudged = {task.address for task in changed if self._judge(task, now)}
+        changed = [task for task, rules in expected.items() if task in taken_over or former_tasks.get(task) != rules]
+        rejudged = {task.address for task in changed if task in self.reports and self._judge(task, now)}
         early = [report for task in self._early.keys() & expected.keys() for report in self._early.pop(task).values()]
         return removed, rejudged | self.add_reports([report for report in early if report.expires > now], now)
 
@@ -137,13 +137,18 @@ class HealthState:
         return _Results(task, self.reports.get(task, {}), self.verdicts.get(task, UNKNOWN), task in self.pending)
 
     def _take_over(self, task: Task, results: _Results) -> None:
+        """An IP address that only gains a line keeps the checks that it has passed itself, as its locations do."""
         if results.reports:
             self.verdicts[task] = results.verdict
-            self.reports[task] = {location: replace(report, task=task) for location, report in results.reports.items()}
+            inherited = {location: replace(report, task=task) for location, report in results.reports.items()}
+            own_results = (own for own in self.reports.get(task, {}).values() if own.state is not TaskState.NO_DATA)
+            passed = {own.place: own for own in own_results if not own.steadiness.last_failed}
+            self.reports[task] = inherited | passed
         self.arrivals.pass_on(results.task, task)
 
     def restore(self, reports: Sequence[Report], now: float) -> None:
         """Continues with the reports of an earlier process. Their verdicts stand until there are new results."""
+        self.arrivals.started_at = now
         step = min(0.0, now - max((report.checked for report in reports), default=now))  # the clock may have gone back
         for report in (report.shifted(step) for report in reports):
             self._note_contact(report.place, report.checked, now)

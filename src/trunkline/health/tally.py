@@ -53,6 +53,8 @@ class Tally:
     good_since: float = 0.0
     checked: float = 0.0
     steadiness: Steadiness = field(default=UNMEASURED, compare=False)
+    has_references: bool = field(default=False, compare=False)
+    """As in the Observation of the last check. It decides ties, so it must outlast a restart."""
 
     def add(self, observation: Observation, rules: Rules, at: float) -> Tally:
         """The tally after one more check.
@@ -60,18 +62,19 @@ class Tally:
         Only a task that is down has to wait for several successes. The first success of a new task counts at once.
         """
         if not observation.ok:
-            return self._after_failure(observation.reason, rules, at)
+            return self._after_failure(observation, rules, at)
         successes, good_since = self._success_streak(rules, at)
         delay = _recovery_delay(successes, at - good_since, rules) if self.state is TaskState.ALERT else None
         state = TaskState.ALERT if delay else TaskState.OK
         since = self.since if state is self.state else at
         steadiness = self.steadiness.after_pass(at)
-        return Tally(state, 0, since, delay or observation.reason, successes, good_since, at, steadiness)
+        reason = delay or observation.reason
+        return Tally(state, 0, since, reason, successes, good_since, at, steadiness, observation.has_references)
 
     def interrupted(self, reason: Reason) -> Tally:
         """The tally after a check that says nothing. The state stays, and the counts begin again."""
         steadiness = self.steadiness.interrupted(self.failures)
-        return replace(self, failures=0, successes=0, reason=reason, steadiness=steadiness)
+        return replace(self, failures=0, successes=0, reason=reason, steadiness=steadiness, has_references=False)
 
     def shifted(self, step: float) -> Tally:
         """The tally after the clock has jumped by `step` seconds."""
@@ -79,11 +82,20 @@ class Tally:
         shifted = replace(self, since=self.since + step, good_since=self.good_since + step, checked=checked)
         return replace(shifted, steadiness=self.steadiness.shifted(step))
 
-    def _after_failure(self, reason: Reason, rules: Rules, at: float) -> Tally:
+    def _after_failure(self, observation: Observation, rules: Rules, at: float) -> Tally:
         failures = self.failures + 1
         state = TaskState.ALERT if failures >= rules.evaluation_count else self.state
         since = self.since if state is self.state else at
-        return Tally(state, failures, since, reason, checked=at, steadiness=self.steadiness.after_failure(reason, at))
+        steadiness = self.steadiness.after_failure(observation.reason, at)
+        return Tally(
+            state,
+            failures,
+            since,
+            observation.reason,
+            checked=at,
+            steadiness=steadiness,
+            has_references=observation.has_references,
+        )
 
     def _success_streak(self, rules: Rules, at: float) -> tuple[int, float]:
         """The number of successes in a row, including the new success, and the time of the first.

@@ -74,6 +74,7 @@ class Voting:
         if not self.lines or all(self._is_plain(report, overall) for report in reports):
             return overall
         lines = self._verdicts_of_lines(reports, {voter.place for voter in voters}, now)
+        lines = tuple((line, _corrected_if_stale(of_line, overall)) for line, of_line in lines)
         do_lines_differ = any(of_line.rank is not overall.rank for _, of_line in lines)
         return replace(overall, lines=lines) if do_lines_differ else overall
 
@@ -200,9 +201,14 @@ class Voting:
         last_check = max(map(self.deadlines.checked_at, voters))
         if now - last_check >= self.stale_seconds:
             return None
-        return replace(
-            verdict, reason=Reason("stale_verdict", cause=verdict.reason, at=last_check), rank_while_out=Rank.DOWN
-        )
+        return replace(verdict, reason=Reason("stale_verdict", cause=verdict.reason, at=last_check))
+
+
+def _corrected_if_stale(of_line: Verdict, overall: Verdict) -> Verdict:
+    """A silent line keeps the rank that it gave a server, unless the locations that still check give a worse one."""
+    if not of_line.stale:
+        return of_line
+    return replace(of_line, rank_while_out=max(of_line.rank_while_out, overall.rank))
 
 
 def _finding_down(voters: Sequence[Report]) -> list[Report]:
