@@ -16,8 +16,12 @@ AFTERMATH = 120
 
 WHOLE_STORY = 3600
 
+REQUEST_TIMEOUT = 5
+"""Seconds after which an agent gives up a request, and sends the next."""
+
 
 def draw_story(seed):
+    """Tests name some seeds. New kinds of faults are drawn last and for other seeds, so that those stories stay."""
     chance = Random(seed)
     installation = replace(_installation(chance), avoid_unsteady=seed % 2 == 0)
     # Faults that meet are the interesting ones, so one server and one location get more than their share.
@@ -30,7 +34,12 @@ def draw_story(seed):
         faults += _faults(chance, installation, servers, locations)
     repaired = max(ends for fault in faults for _, ends in fault.spans if ends < WHOLE_STORY)
     seconds = round(repaired + (MAX_RETURN + 1 if installation.avoid_unsteady else AFTERMATH))
-    return story.Story(installation, (*faults, *_closed_paths(chance, installation)), seconds, seed)
+    faults += _closed_paths(chance, installation)
+    if seed % 11 in (3, 5):
+        installation = replace(installation, fail_back_delay=chance.choice([10, 30, 60]))
+    if seed % 13 in (3, 5, 9) and installation.agents:
+        faults += _stuck_requests(chance, installation, faults)
+    return story.Story(installation, tuple(faults), seconds + installation.fail_back_delay, seed)
 
 
 def _pick(chance, weights):
@@ -81,6 +90,15 @@ def _closed_paths(chance, installation):
     """Agents that reach only some nodes, so that the nodes must relay their reports."""
     for agent in installation.agents if len(installation.nodes) > 1 and chance.random() < 0.3 else ():
         yield story.firewall_blocks(agent.name, chance.choice(installation.nodes).name).at(0, WHOLE_STORY)
+
+
+def _stuck_requests(chance, installation, faults):
+    """An agent loses the nodes when another fault begins. Its requests of that time arrive after the repair."""
+    agent = chance.choice(installation.agents).name
+    begins = chance.choice([begins for fault in faults for begins, _ in fault.spans if begins])
+    delay = chance.randint(REQUEST_TIMEOUT + 3, 25)
+    yield story.path_breaks(agent, *(node.name for node in installation.nodes)).at(begins, delay)
+    yield story.requests_are_stuck(agent, delay).at(begins, delay - REQUEST_TIMEOUT)
 
 
 def _time(chance, earliest, latest):
