@@ -21,6 +21,7 @@ from trunkline.impact.analyses import object_problems_of, outages_of
 from trunkline.impact.problems.server_problems import server_problems
 from trunkline.lines.catalogue import DEFAULT, canonical
 from trunkline.node.disk.saved_state import SavedState, rows_of, state_of
+from trunkline.results.problem_kinds import MAX_LISTED_ADDRESSES
 from trunkline.snapshot.advance import advance, advance_health
 from trunkline.snapshot.braking import with_moves_noted
 from trunkline.snapshot.state import EngineState
@@ -170,6 +171,20 @@ def test_a_held_standby_that_users_get_is_critical() -> None:
     assert "b down, held by the brake" in row.summary
 
 
+def test_a_server_that_dies_during_a_large_hold_is_counted_in_the_critical_problem() -> None:
+    """A problem names only its first addresses."""
+    servers = [f"s{number:02}" for number in range(MAX_LISTED_ADDRESSES + 3)]
+    domains = [given.domain(f"*.{name}.example.com", [name, "spare"], policy="sequence") for name in servers]
+    settings = Settings(by_line=True, spill_over=True, brake=Brake(per_cent=5))
+    world = World(given.config(sites(dict.fromkeys([*servers, "spare"], 160)), domains, settings))
+    for name in servers:
+        world.fail(name)
+    (row,) = world.problems()
+    assert world.gets(f"*.{servers[-1]}") == {servers[-1]}
+    assert (row.severity, row.address_count, row.access_domains) == ("critical", len(servers), len(servers))
+    assert list(row.addresses) == servers[:-3]
+
+
 def test_a_failing_standby_that_stays_active_is_critical_without_a_brake() -> None:
     shop = given.domain("shop.example.com", "ab", policy="sequence", sequence_mode="non_preemptive")
     documents = shop, given.active_member(shop, "b"), given.override("b", "up")
@@ -260,13 +275,13 @@ def test_the_rule_holds_in_any_series_of_steps(by_line: bool, spill_over: bool) 
             for client, choice in new.items():
                 case = seed, number, kind, client
                 _, lines = client
+                failing = {name for name in servers_of(choice) if not after.current.addresses[name].on(lines).available}
+                assert failing <= critical, ("a failing server that users get is critical", case)
                 if not choice.hold:
                     assert choice.answers == free[client].answers, ("nobody is moved to a failing server", case)
                     continue
                 seen.update(held=1)
                 assert choice.answers == old[client].answers, ("held clients stay where they were", case)
-                failing = {name for name in servers_of(choice) if not after.current.addresses[name].on(lines).available}
-                assert failing <= critical, ("a failing server that users get is critical", case)
                 assert "down, held by the brake" in str(choice.reason), case
                 if not (old[client].hold or spill_over) and world.now < WINDOW:
                     assert choice.answers == window_start[client].answers, ("clients that have moved follow", case)
