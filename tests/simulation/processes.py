@@ -52,7 +52,7 @@ class Timeline:
             if process is not self.current:
                 self.enter(process)
             handle.context.run(handle.callback, *handle.arguments)
-        self.now = until
+        self.now = max(self.now, until)
 
     def enter(self, process):
         """Makes the code that follows a part of this process."""
@@ -116,6 +116,10 @@ class Process(asyncio.AbstractEventLoop):
         self.is_halted = False
         self._timeline.ready.extend(self.postponed)
         self.postponed.clear()
+
+    def work_for(self, seconds):
+        """Lets time pass within a callback. All processes wait, as on one busy core."""
+        self._timeline.now += seconds
 
     def _note_end(self, task):
         if not task.cancelled():

@@ -88,7 +88,8 @@ async def _json(assignments: Assignments) -> bytes:
 @router.add("POST /reports", AGENTS | REPLICAS, "Send the results of a location", body=_body, audit=None)
 async def take_reports(request: Request, response: Response, node: ThisNode, caller: Caller) -> AcceptedReports:
     """Each report replaces the previous one on the same check. Reports on checks that the location does not run are
-    counted and ignored. The body may be compressed with gzip."""
+    counted and ignored. The body may be compressed with gzip. For a second after the node was paused, the status is
+    503 with the reason `reports_after_pause`: wait a second, and send the current reports with their new ages."""
     await accept_gzip(request, response)
     try:
         reports = await read_parsed(request, _parse_reports)

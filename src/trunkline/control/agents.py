@@ -11,11 +11,11 @@ from trunkline.documents.failover_time import lasts
 from trunkline.documents.monitors.monitor import Location
 from trunkline.errors import DocumentError, NotFound, NotReady, Problem
 from trunkline.health.address_status import tasks_of
-from trunkline.health.assignment import assignment_of, assignments_of, runs_at
+from trunkline.health.assignment import Assignment, assignment_of, assignments_of, runs_at
 from trunkline.health.by_line import lines_of_location
 from trunkline.health.lookup import HostNews, SerialOffset
 from trunkline.health.observation import Report
-from trunkline.health.report_order import is_new_report
+from trunkline.health.report_order import is_new_report, sequence_gap
 from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import AcceptedReports, CheckedTask, LocationStatus, TaskState
@@ -68,11 +68,12 @@ def accept_reports(node: Node, message: Reports) -> AcceptedReports:
     """
     _require_agent(node, message.place)
     _require_awake(node)
-    reports = list(_reports(node, message, node.monitoring.checks.now()))
+    assigned = list(_assigned(node, message))
+    reports = _read(node, message.place, assigned, node.monitoring.checks.now())
     node.monitoring.checks.take([report for report in reports if not report.sequence or _is_new(node, report)])
     node.monitoring.hosts.take(_host_news(node, message, time.time()))
     note_contact(node, message.place)
-    return AcceptedReports(taken=len(reports), ignored=len(message.reports) - len(reports))
+    return AcceptedReports(taken=len(assigned), ignored=len(message.reports) - len(assigned))
 
 
 def accept_relayed(node: Node, messages: Iterable[Reports], sender: str) -> None:
@@ -85,7 +86,8 @@ def accept_relayed(node: Node, messages: Iterable[Reports], sender: str) -> None
         if message.place == node.place or message.place not in node.stored.locations:
             continue
         now = node.monitoring.checks.now()
-        reports = [report for report in _reports(node, message, now) if _is_new(node, report)]
+        received = _read(node, message.place, _assigned(node, message), now)
+        reports = [report for report in received if _is_new(node, report)]
         delay = node.monitoring.health.relay_delay(reports, now)
         node.monitoring.checks.take(reports, pass_on=False)
         host_news = node.monitoring.hosts.take(
@@ -156,11 +158,24 @@ def _require_agent(node: Node, location: str) -> None:
         raise NotFound(Reason("location_not_found", name=location))
 
 
-def _reports(node: Node, message: Reports, now: float) -> Iterable[Report]:
+def _assigned(node: Node, message: Reports) -> Iterator[tuple[CheckReport, Assignment]]:
+    """The reports on checks that the location runs now."""
     for report in message.reports:
         assignment = assignment_of(report.task, node.allowed, message.place)
         if assignment and assignment.endpoint == report.endpoint:
-            yield report.report(message.place, now, lasts(assignment.monitor))
+            yield report, assignment
+
+
+def _read(
+    node: Node, location: str, assigned: Iterable[tuple[CheckReport, Assignment]], now: float
+) -> Iterator[Report]:
+    """Skips the reports that their numbers show to be known. After an error a sender repeats all, and on an
+    overloaded node reading them again would cause the next error."""
+    for report, assignment in assigned:
+        known = node.monitoring.health.reports.get(report.task, {}).get(location)
+        gap = sequence_gap(report, known) if known else None
+        if gap is None or gap > 0:
+            yield report.report(location, now, lasts(assignment.monitor))
 
 
 def _host_news(node: Node, message: Reports, now: float) -> Iterator[HostNews]:

@@ -9,6 +9,7 @@ earlier releases, which have no numbers.
 from __future__ import annotations
 
 from math import isclose
+from typing import Protocol
 
 from trunkline.health.lookup import Lookup
 from trunkline.health.observation import Report
@@ -26,7 +27,14 @@ ROUNDING_TOLERANCE = 1e-4
 """Seconds by which a duration may change when it is converted to ages and back."""
 
 
-def sequence_gap(new: Report | Lookup, known: Report | Lookup) -> int | None:
+class Numbered(Protocol):
+    """A report or a lookup, also as a message."""
+
+    @property
+    def sequence(self) -> int: ...
+
+
+def sequence_gap(new: Numbered, known: Numbered) -> int | None:
     """Positive if `new` was made after `known`, 0 if they are the same, and None if their numbers do not tell."""
     gap = new.sequence - known.sequence
     return gap if new.sequence and known.sequence and abs(gap) < MAX_SEQUENCE_GAP else None
