@@ -116,12 +116,20 @@ def test_a_carrier_reaches_no_server():
     assert messages[-1].type == "success"
 
 
-@pytest.mark.parametrize("server", [TELECOM, UNICOM], ids=["with the node that sends", "with the other node"])
-def test_a_site_is_lost(server):
+@pytest.mark.parametrize(
+    ("server", "expected"),
+    [
+        (TELECOM, [("ns2", "failure"), ("ns1", "success"), ("ns2", "success")]),
+        (UNICOM, [("ns1", "failure"), ("ns1", "success")]),
+    ],
+    ids=["with the node that sends", "with the other node"],
+)
+def test_a_site_is_lost(server, expected):
+    """A sender that returns while the locations still find the server down tells of its recovery too."""
     messages = messages_of(GOING_LIVE, site_loses_power(server).at(10, 90), seconds=160)
     assert servers_in(messages[0]) == {server}
     assert "cannot be reached" in messages[0].body
-    assert types_of(messages) == ["failure", "success"]
+    assert [(message.node, message.type) for message in messages] == expected
 
 
 def test_the_brake_is_part_of_the_failure_that_it_holds():
