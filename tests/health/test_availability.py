@@ -248,8 +248,8 @@ def test_a_partial_update_gives_the_same_as_a_full_one() -> None:
     before = availability(found, ["c"])
     after = availability(found, ["b", "c"])
     keys = [("address", "b"), ("pool", "P"), ("pool", "R")]
-    assert before.with_new_documents(found, verdicts(found, ["b", "c"]), keys) == after
-    assert after.with_new_documents(found, verdicts(found, ["c"]), keys) == before
+    assert before.reevaluated(found, verdicts(found, ["b", "c"]), keys) == after
+    assert after.reevaluated(found, verdicts(found, ["c"]), keys) == before
 
 
 def test_a_pool_with_ten_thousand_addresses_has_a_status() -> None:
@@ -274,7 +274,7 @@ def test_updating_the_affected_documents_gives_the_same_as_a_full_update(
     for revision, document in enumerate(story, start=2):
         following = found.changed([document], [], revision)
         verdicts_then = verdicts(following, {name for name in down if following.addresses[name].monitors})
-        judged = judged.with_new_documents(following, verdicts_then, affected_keys(found, following))
+        judged = judged.reevaluated(following, verdicts_then, affected_keys(found, following))
         assert judged == Availability.of(following, verdicts_then)
         found = following
 
@@ -282,7 +282,7 @@ def test_updating_the_affected_documents_gives_the_same_as_a_full_update(
 def test_deleted_documents_have_no_status() -> None:
     before = config(address("a"), pool("P", ["a"]))
     after = before.changed([], [("pool", "P"), ("address", "a")], 2)
-    assert availability(before).with_new_documents(after, {}, affected_keys(before, after)) == Availability()
+    assert availability(before).reevaluated(after, {}, affected_keys(before, after)) == Availability()
 
 
 def test_the_statuses_for_some_clients_and_those_of_access_domains_are_complete_mappings() -> None:

@@ -58,11 +58,11 @@ def test_any_series_of_steps_gives_the_answers_of_a_new_compilation() -> None:
 
 
 def test_an_undecided_verdict_changes_no_answer_until_the_brake_has_judged_it() -> None:
-    state = advance(given.state(WITH_BRAKE), Inputs(verdicts=LEFT_DOWN, undecided=["left"])).state
+    state = advance(given.state(WITH_BRAKE), Inputs(verdicts=LEFT_DOWN, awaiting_brake=["left"])).state
     state = advance(state, Inputs(table=TABLES[1])).state
     assert (answer(state), state.held) == (LEFT, None)
     state = left_fails(state)
-    assert (answer(state), [*state.held.statuses], state.undecided) == (LEFT, ["left"], frozenset())
+    assert (answer(state), [*state.held.statuses], state.awaiting_brake) == (LEFT, ["left"], frozenset())
     assert answer(advance(state, Inputs(), release=True).state) == RIGHT
 
 

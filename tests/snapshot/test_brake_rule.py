@@ -199,7 +199,7 @@ def test_a_hold_that_an_earlier_release_saved_continues() -> None:
     world.fail("a")
     world.fail("b")
     held = replace(world.state.held, answers={}, per_cent=None)
-    empty = replace(EngineState.empty(world.state.table), held=held, availability=up, undecided=frozenset("b"))
+    empty = replace(EngineState.empty(world.state.table), held=held, availability=up, awaiting_brake=frozenset("b"))
     world.state = advance(empty, Inputs(config=world.state.config, verdicts=world.verdicts()), anew=True).state
     world.judge()
     assert (world.gets("shop"), world.gets("blog"), [*world.state.held.statuses]) == ({"c"}, {"b"}, ["b"])

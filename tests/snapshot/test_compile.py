@@ -228,7 +228,7 @@ def test_updates_after_health_changes_equal_a_full_compilation(
         reached = situation.config.dependents(("address", name) for name in flipped)
         failing = {name for name in now if situation.config.addresses[name].monitors}
         changed = [*(("address", name) for name in flipped), *reached]
-        availability = availability.with_new_documents(situation.config, verdicts(situation.config, failing), changed)
+        availability = availability.reevaluated(situation.config, verdicts(situation.config, failing), changed)
         before = compiled.snapshot
         keys = {key for kind, key in reached if kind == "access_domain"}
         compiled = compiler.recompile(compiled, situation.config, availability, keys)

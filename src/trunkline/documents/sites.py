@@ -39,7 +39,7 @@ _COORDINATES = re.compile(rf"{_NUMBER}[\s,]+{_NUMBER}[\s,]*(\D*)")
 
 
 class Site(NamedTuple):
-    """A point with its English and Chinese name, and the ISO code of its country. A city's names include it."""
+    """A point with its English and Chinese name, and the ISO code of its country."""
 
     name: str
     zh: str

@@ -84,8 +84,8 @@ class Availability:
     def _view(self, select: Callable[[Status], Status]) -> Availability:
         return Availability(_StatusView(self.addresses, select), _StatusView(self.pools, select), self.resolutions)
 
-    def with_new_documents(self, config: Config, verdicts: Verdicts, keys: Collection[Key]) -> Availability:
-        """Updates or removes the addresses and pools among `keys` after a change of the configuration.
+    def reevaluated(self, config: Config, verdicts: Verdicts, keys: Collection[Key]) -> Availability:
+        """Updates or removes the addresses and pools among `keys`, after new documents, verdicts or resolutions.
 
         `keys` must contain all objects that changed, and all objects that refer to a changed object.
         """

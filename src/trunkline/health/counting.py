@@ -1,4 +1,4 @@
-"""Step 2 of the rule: which reports count.
+"""Step 2 of docs/health.md: which reports count.
 
 Reports age by each other's times, not by the clock. So when all locations fall silent, those that counted last still
 do, and the last verdict stands. A report that had stopped counting before then never counts again.

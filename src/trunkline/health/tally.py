@@ -1,4 +1,4 @@
-"""Step 1 of the rule: a location measures. Each check passes, fails, or says nothing.
+"""Step 1 of docs/health.md: a location measures. Each check passes, fails, or says nothing.
 
 Each location keeps a tally for each task (a monitor on an address), whose state changes after a number of successes or
 failures in a row. `checks.reach` finds out whether a check says nothing because the location is cut off.

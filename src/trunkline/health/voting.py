@@ -1,4 +1,4 @@
-"""Step 3 of the rule: the locations that represent a client decide whether a task is up or down for that client.
+"""Step 3 of docs/health.md: the locations that represent a client decide whether a task is up or down for that client.
 
 A verdict follows from the reports and the time alone, so nodes that have the same reports give the same answers.
 `Voting._vote` is the rule. It is applied to all locations, and with health by line also to those of each line.

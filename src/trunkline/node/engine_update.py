@@ -23,7 +23,7 @@ class EngineUpdate:
     held: Collection[str]
     """The failing addresses that the brake keeps in answers."""
     changes: tuple[AnswerChange, ...]
-    """The changed answers, at most `advance.MAX_CHANGES` of them."""
+    """The changed answers, at most `step.MAX_CHANGES` of them."""
     keys: Collection[str]
     """The keys of the access domains that were recompiled."""
     reevaluated: Collection[Key]

@@ -114,7 +114,7 @@ class Publisher:
         self.published = replace(self.published, held=held)
         if held and not held.answers:  # an earlier release has saved it
             availability = Availability(held.statuses)
-            self.published = replace(self.published, availability=availability, undecided=frozenset(held.statuses))
+            self.published = replace(self.published, availability=availability, awaiting_brake=frozenset(held.statuses))
 
     async def publish_documents(
         self, config: Config, verdicts: Verdicts, changed: Collection[str] = (), *, replace_all: bool = False
@@ -130,7 +130,11 @@ class Publisher:
 
         def publish() -> Step:
             inputs = Inputs(
-                config=config, verdicts=verdicts, undecided=changed, resolutions=self.resolutions, demand=self.demand
+                config=config,
+                verdicts=verdicts,
+                awaiting_brake=changed,
+                resolutions=self.resolutions,
+                demand=self.demand,
             )
             step = advance(self.published, inputs, anew=replace_all)
             step = with_moves_noted(step, time.monotonic())

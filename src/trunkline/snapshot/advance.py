@@ -68,7 +68,7 @@ def advance(state: EngineState, inputs: Inputs, *, release: bool = False, anew: 
 
     # The brake, which keeps some former statuses and answers
     kept = kept_by_brake(state, inputs, scope.config, current, release=release)
-    availability = current.with_statuses(scope.config, kept.undecided)
+    availability = current.with_statuses(scope.config, kept.awaiting_brake)
 
     # The answers
     compile_answers = _all_answers if scope.is_whole else _affected_answers
@@ -81,7 +81,7 @@ def advance(state: EngineState, inputs: Inputs, *, release: bool = False, anew: 
         availability=availability,
         current=current,
         held=kept.remaining_hold(answers.compiled.held),
-        undecided=frozenset(kept.undecided),
+        awaiting_brake=frozenset(kept.awaiting_brake),
         moves=state.moves if scope.config.settings.brake.per_cent else Moves(),
     )
     return Step(state, after, answers.keys, reevaluated + _changed_by_brake(state, after), scope.is_whole)
@@ -106,7 +106,7 @@ def advance_health(
     """
     per_cent = state.config.settings.brake.per_cent
     held = state.held
-    changed = {*changed, *state.undecided} if state.undecided else changed
+    changed = {*changed, *state.awaiting_brake} if state.awaiting_brake else changed
     inputs = Inputs(verdicts=verdicts, changed=changed, resolutions=resolutions)
     if per_cent is None:
         return advance(state, inputs, release=True)
@@ -148,7 +148,7 @@ def _scope_of(state: EngineState, inputs: Inputs, *, anew: bool) -> _Scope:
     is_whole = anew or (config is not state.config and config.lines != state.config.lines)
     documents = {} if is_whole or config is state.config else affected_names(state.config, config)
     newly_resolved = config.addresses_with(resolutions.changed_since(state.current.resolutions))
-    return _Scope(config, resolutions, is_whole, documents, {*inputs.changed, *inputs.undecided, *newly_resolved})
+    return _Scope(config, resolutions, is_whole, documents, {*inputs.changed, *inputs.awaiting_brake, *newly_resolved})
 
 
 def _statuses(state: EngineState, verdicts: Verdicts, scope: _Scope) -> tuple[Availability, list[Key]]:
@@ -159,7 +159,7 @@ def _statuses(state: EngineState, verdicts: Verdicts, scope: _Scope) -> tuple[Av
     keys = [*_address_and_pool_keys(scope.documents), *_status_keys(scope.addresses, scope.config)]
     current = state.current.with_resolutions(scope.resolutions)
     if keys:
-        current = current.with_new_documents(scope.config, verdicts, keys)
+        current = current.reevaluated(scope.config, verdicts, keys)
     return current, keys
 
 
@@ -177,9 +177,9 @@ def _affected_answers(
     state: EngineState, inputs: Inputs, scope: _Scope, availability: Availability, kept: Kept
 ) -> _Answers:
     config = scope.config
-    decided = state.undecided.difference(kept.undecided)
+    judged = state.awaiting_brake.difference(kept.awaiting_brake)
     keys = {**scope.documents.get(AccessDomain.kind, {})}
-    keys |= _domains_with_other_status(scope.addresses | decided, config, state.availability, availability)
+    keys |= _domains_with_other_status(scope.addresses | judged, config, state.availability, availability)
     compiler = state.compiler
     if inputs.table is not None:
         compiler = compiler.with_table(apply_custom_lines(inputs.table, config.lines.values()))
@@ -191,9 +191,9 @@ def _affected_answers(
 
 def _changed_by_brake(before: EngineState, after: EngineState) -> list[Key]:
     """The addresses that the brake has judged, or has begun or ceased to hold, and their pools."""
-    decided = before.undecided - after.undecided
+    judged = before.awaiting_brake - after.awaiting_brake
     held_or_released = held_addresses(before.held) ^ held_addresses(after.held)
-    return [*_status_keys(decided, after.config), *_status_keys(held_or_released, after.config)]
+    return [*_status_keys(judged, after.config), *_status_keys(held_or_released, after.config)]
 
 
 def _changes_health(step: Step) -> bool:

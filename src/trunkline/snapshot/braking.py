@@ -20,7 +20,7 @@ class Kept(NamedTuple):
     """What the brake keeps from the last state, whatever the checks say now."""
 
     hold: BrakeHold | None
-    undecided: Mapping[str, Status]
+    awaiting_brake: Mapping[str, Status]
     """The published statuses of the addresses whose new verdicts it has not judged yet."""
 
     @property
@@ -31,7 +31,7 @@ class Kept(NamedTuple):
         """The hold, once the compiler has found that only these answers are still held."""
         if self.hold is None:
             return None
-        if self.undecided and not self.hold.answers:  # an earlier release has saved it, with statuses only
+        if self.awaiting_brake and not self.hold.answers:  # an earlier release has saved it, with statuses only
             return self.hold
         return _limited_to(answers, self.hold)
 
@@ -39,10 +39,10 @@ class Kept(NamedTuple):
 def kept_by_brake(state: EngineState, inputs: Inputs, config: Config, current: Availability, *, release: bool) -> Kept:
     """`config` is the configuration after the step, and `current` what the checks then say."""
     hold = None if release else _held_with(config, state.held)
-    undecided = {*state.undecided, *inputs.undecided}.difference(inputs.changed)
+    awaiting_brake = {*state.awaiting_brake, *inputs.awaiting_brake}.difference(inputs.changed)
     if hold is None:
-        undecided -= held_addresses(state.held)
-    return Kept(hold, holdable_statuses(config, current, _published_statuses(state, undecided)))
+        awaiting_brake -= held_addresses(state.held)
+    return Kept(hold, holdable_statuses(config, current, _published_statuses(state, awaiting_brake)))
 
 
 def brake_refusal(step: Step, monotonic: float) -> Reason | None:

@@ -26,10 +26,10 @@ class EngineState:
     availability: Availability = field(default_factory=Availability)
     """What the answers use."""
     current: Availability = field(default_factory=Availability)
-    """What the checks say. It differs from `availability` only for the `undecided` addresses."""
+    """What the checks say. It differs from `availability` only for the `awaiting_brake` addresses."""
     held: BrakeHold | None = None
     """The answers that the brake keeps."""
-    undecided: frozenset[str] = frozenset()
+    awaiting_brake: frozenset[str] = frozenset()
     """The addresses that keep their status because the brake has not judged their new verdicts yet."""
     moves: Moves = field(default_factory=Moves)
     """The changes of answers within the brake's window; empty without a brake."""

@@ -26,10 +26,10 @@ class Inputs:
     demand: Demand | None = None
     table: LineTable | None = None
     verdicts: Verdicts = field(default_factory=dict)
-    """Needed for the addresses that `changed`, `undecided`, `config` or `resolutions` affect."""
+    """Needed for the addresses that `changed`, `awaiting_brake`, `config` or `resolutions` affect."""
     changed: Collection[str] = ()
     """The addresses with new verdicts."""
-    undecided: Collection[str] = ()
+    awaiting_brake: Collection[str] = ()
     """Addresses with new verdicts that the brake has not judged yet. Each keeps its status until it is `changed`."""
 
 

@@ -1,4 +1,4 @@
-"""Step 4 of the rule: which sidelined servers the clients of an access domain get all the same.
+"""Step 4 of docs/health.md: which sidelined servers the clients of an access domain get all the same.
 
 A server is sidelined while it is unsteady, or waits for its `recovery_count` or `fail_back_delay`. That is a guess from
 earlier checks, and it helps users only while their replacement is better.

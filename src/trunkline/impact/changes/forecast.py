@@ -95,9 +95,11 @@ def _publish(present: Present, config: Config) -> Transition:
     resolutions = present.resolutions
     expected = expected_of(config, present.location, resolutions=resolutions)
     _, rejudged = health.expect(expected, present.now)
-    rejudged |= before.undecided
+    rejudged |= before.awaiting_brake
     demand = TtlEffect.of(before, config).on_demand(_demand_for(present, config))
-    inputs = Inputs(config=config, verdicts=health.verdicts, undecided=rejudged, resolutions=resolutions, demand=demand)
+    inputs = Inputs(
+        config=config, verdicts=health.verdicts, awaiting_brake=rejudged, resolutions=resolutions, demand=demand
+    )
     step = advance(before, inputs)
     step = with_moves_noted(step, present.monotonic)
     keys = step.keys

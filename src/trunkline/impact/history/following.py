@@ -117,7 +117,7 @@ class Follower:
 def _changed_addresses(before: EngineState, state: EngineState) -> set[str]:
     """The addresses that may have another status, or may have come into use or gone out of it."""
     names = _changed(before.current.addresses, state.current.addresses)
-    if before.undecided or state.undecided:
+    if before.awaiting_brake or state.awaiting_brake:
         names |= _changed(before.availability.addresses, state.availability.addresses)
     if before.held is not state.held:
         names.update(name for held in (before.held, state.held) if held for name in held.statuses)
