@@ -54,7 +54,7 @@ def _pools(rows: Iterable[PoolStatus]) -> RenderableType:
         if row.sticky:
             policy += ", sticky"
         reason = "" if row.health == "ok" else row.because
-        name = _with_team(row.name, row.team)
+        name = _with_team(f"{row.name} ({row.site})" if row.site else row.name, row.team)
         result.add_row(name, _state(row), output.health_text(row.health), policy, ", ".join(row.addresses), reason)
     return result
 

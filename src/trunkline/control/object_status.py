@@ -20,6 +20,7 @@ from trunkline.documents.failover_time import address_failover, domain_failover,
 from trunkline.documents.kind_names import ACCESS_DOMAIN_TYPES
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.pool import Address, Pool
+from trunkline.documents.sites import find_site
 from trunkline.health.address_status import Verdicts, checked_endpoints, tasks_of
 from trunkline.health.observation import Report, Task
 from trunkline.health.status import Health, Status
@@ -155,6 +156,7 @@ def pool(node: Node, name: str) -> PoolStatus:
         team=document.team,
         lines=_lines(status),
         unsteady=status.unsteady,
+        site=find_site(document.site).name if document.site else None,
     )
 
 

@@ -317,6 +317,7 @@ class PoolStatus:
     sticky: bool = False
     team: str | None = None
     unsteady: bool = False
+    site: str | None = None
 
 
 @dataclass(frozen=True)
