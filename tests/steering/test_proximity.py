@@ -5,8 +5,17 @@ from hashlib import sha256
 import pytest
 
 from tests.support import given
+from tests.support.line_table import table
+from trunkline.documents.settings import Brake, Settings
 from trunkline.documents.sites import find_site, known_sites, population_centres
+from trunkline.health.assignment import expected_of
+from trunkline.health.health_state import HealthState
+from trunkline.impact.present import Present
+from trunkline.impact.simulation import simulate_failures
 from trunkline.lines.catalogue import catalogue, chain, country_line
+from trunkline.snapshot.advance import advance, advance_health
+from trunkline.snapshot.state import EngineState
+from trunkline.snapshot.step import Inputs
 from trunkline.steering.choose import configured_lines
 from trunkline.steering.client_groups import LineUse
 from trunkline.steering.site_orders import orders_by_line, orders_of_centres
@@ -149,6 +158,40 @@ def test_lines_are_left_out_grouped_and_counted_together_only_if_they_have_one_o
         assert kept[use.counted_under(chain(line))] == order
         assert orders_of_groups.setdefault(use.group_of(chain(line)), order) == order
     assert len(kept) < len(population_centres())
+
+
+def test_a_left_over_default_line_joins_no_groups():
+    config = at_sites(WORLD, {"Virginia": ["default", "os_euro_de"]})
+    use = LineUse.of(config.access_domains[KEY], config, ())
+    assert use.group_of(chain("os_euro_de")) != use.group_of(chain("os_euro_fr"))
+
+
+def state_of_the_world(config):
+    """The answers with a client in each country."""
+    lines = table({f"10.{n // 256}.{n % 256}.0/24": [line] for n, line in enumerate(population_centres())})
+    return advance(EngineState.empty(lines), Inputs(config=config, verdicts=given.verdicts(config, []))).state
+
+
+@pytest.mark.parametrize("first", ["Frankfurt", "Virginia"])
+def test_the_brake_counts_each_site_as_one_answer(first):
+    config = at_sites(WORLD).changed([Settings(brake=Brake(per_cent=34))], (), 2)
+    state = state_of_the_world(config)
+    assert state.compiled.count == 3
+    state = advance_health(state, given.verdicts(config, [first]), [first], now=0, monotonic=0).state
+    assert state.held is None
+    state = advance_health(state, given.verdicts(config, [first, "Singapore"]), ["Singapore"], now=1, monotonic=1).state
+    assert [*state.held.statuses] == ["Singapore"]
+
+
+@pytest.mark.parametrize(
+    ("failing", "lost"), [(["Singapore"], []), (["Frankfurt"], ["os_asia_in"]), (WORLD, ["os_asia_in"])]
+)
+def test_only_the_lines_of_pools_can_be_lost(failing, lost):
+    state = state_of_the_world(at_sites(WORLD, {"Frankfurt": ["India"]}))
+    health = HealthState()
+    health.expect(expected_of(state.config, "here"), 0)
+    simulation = simulate_failures(Present(state, health, "here"), failing)
+    assert [row.line for row in simulation.own_lines_lost] == lost
 
 
 def test_all_builds_compute_the_same_orders():

@@ -11,6 +11,7 @@ from trunkline.health.status import Health, Status
 from trunkline.impact.assumed_checks import Cut
 from trunkline.impact.load.loads import changed_loads
 from trunkline.impact.present import Present
+from trunkline.policies import find_policy
 from trunkline.results.diagnostics import Fallback, LostLine, Simulation
 from trunkline.snapshot.advance import advance, settle
 from trunkline.snapshot.braking import brake_refusal
@@ -123,7 +124,11 @@ def _lost_lines(before: Compiled, after: Compiled, keys: Iterable[str]) -> Itera
             if old is None:
                 continue
             is_on_own_line = old.line not in (None, "default") and old.rule not in OTHER_LINE_RULES
-            if is_on_own_line and new.rule in OTHER_LINE_RULES:
+            leaves_line = new.rule in OTHER_LINE_RULES
+            if find_policy(before.config.access_domains[key].policy).by_distance:  # a site is nobody's own line
+                is_on_own_line &= old.served == old.line
+                leaves_line |= new.served != old.served
+            if is_on_own_line and leaves_line:
                 yield LostLine(key, old.line or "", new.endpoints, new.rule, new.rule_name, str(new.reason), new.reason)
 
 

@@ -53,7 +53,7 @@ def brake_refusal(step: Step, monotonic: float) -> Reason | None:
 
 
 def refusal_of(step: Step, change: MovesAfterStep) -> Reason | None:
-    """Each line of each access domain is one answer. With health by line, the lines are those after the step."""
+    """With health by line, the lines that `answer_count` counts are those after the step."""
     if not change.holdable_count:
         return None
     compiled = step.state.compiled

@@ -40,7 +40,7 @@ from trunkline.snapshot.server_options import NO_IDENTITY, ServerIdentity, limit
 from trunkline.snapshot.snapshot import Answer, Plan, Snapshot, Steered, SteeredKey
 from trunkline.snapshot.spill import SpillOver, SpillState
 from trunkline.snapshot.views import Grouping, View, Views, view_of
-from trunkline.steering.brake import HeldAnswers, still_held
+from trunkline.steering.brake import HeldAnswers, answer_count, still_held
 from trunkline.steering.candidates import AnswerKey, answer_key
 from trunkline.steering.choice import Choice, Draw
 from trunkline.steering.choose import choose_for_each, configured_lines, split_lines
@@ -70,7 +70,7 @@ class Compiled:
     snapshot: Snapshot
     choices: Mapping[str, Choices] = field(default_factory=dict)
     count: int = 0
-    """The number of choices of all access domains together."""
+    """The number of answers of all access domains together, as the brake counts them."""
     copied: Mapping[str, int] = field(default_factory=dict)
     """See `copied_revisions`."""
     failures: Mapping[Key, Reason] = field(default_factory=dict)
@@ -173,8 +173,8 @@ class Compiler:
             limits_of(config.settings.rate_limit),
             before.snapshot.steps_with((*steered, *removed_names)),
         )
-        count = before.count + sum(map(len, choices.values()))
-        count -= sum(len(before.choices.get(key, ())) for key in (*choices, *removed))
+        count = before.count + _count_answers(choices, choices, config)
+        count -= _count_answers((*choices, *removed), before.choices, before.config)
         all_choices = with_changes(before.choices, choices, removed)
         held = {key: choices[key] for key in held if any(choice.hold for choice in choices.get(key, {}).values())}
         return Compiled(
@@ -405,6 +405,17 @@ def steered_key(key: str) -> SteeredKey:
     """Name and type of an access domain, as the engine stores them."""
     name, _, type_ = key.rpartition("/")
     return text_to_wire(name), _TYPES[type_]
+
+
+def _count_answers(keys: Iterable[str], choices: Mapping[str, Choices], config: Config) -> int:
+    total = 0
+    counts: dict[int, int] = {}  # by the id() of choices, which access domains with the same settings share
+    for key in keys:
+        if own := choices.get(key):
+            if id(own) not in counts:
+                counts[id(own)] = answer_count(config.access_domains[key], config, own)
+            total += counts[id(own)]
+    return total
 
 
 def _joined(keys: Collection[str], further_keys: Collection[str]) -> Collection[str]:

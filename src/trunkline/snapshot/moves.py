@@ -13,7 +13,7 @@ from typing import Generic, NamedTuple, TypeVar
 from trunkline.health.availability import Availability
 from trunkline.snapshot.compile import Choices, Compiled, Compiler
 from trunkline.snapshot.views import View, view_of
-from trunkline.steering.brake import HeldAnswers, History, Move, still_held, with_hold
+from trunkline.steering.brake import HeldAnswers, History, Move, answer_count, still_held, with_hold
 from trunkline.steering.choice import Choice
 
 T = TypeVar("T")
@@ -46,12 +46,12 @@ class Moves:
     def failover_count(self, compiled: Compiled) -> int:
         """The number of answers in `compiled` that failures have changed, and that are not back where they began."""
         counts: Counter[tuple[int, int]] = Counter()
-        examples: dict[tuple[int, int], tuple[History, Choices]] = {}
+        examples: dict[tuple[int, int], tuple[History, str]] = {}
         for key, history in self.by_key.items():
             if choices := compiled.choices.get(key):
                 counts[id(history), id(choices)] += 1
-                examples[id(history), id(choices)] = history, choices
-        return sum(counts[identity] * _failover_count(*example) for identity, example in examples.items())
+                examples[id(history), id(choices)] = history, key
+        return sum(counts[identity] * _failover_count(*example, compiled) for identity, example in examples.items())
 
 
 class MovesAfterStep(NamedTuple):
@@ -126,7 +126,8 @@ class MoveFinder:
                         holdable_views.add(view_of(view, new_choices.lines))
                     moves += (Move(self.monotonic, old_choice.answers, new_choice.answers, held is not None),)
             new_history[view] = moves
-        return _DomainChange(new_history, former, len(holdable_views))
+        config = self.after.config
+        return _DomainChange(new_history, former, answer_count(config.access_domains[key], config, holdable_views))
 
     def _held(self, key: str, view: View, old: Choice, new: Choice) -> Choice | None:
         config = self.after.config
@@ -163,7 +164,8 @@ def _has_moved(moves: tuple[Move, ...]) -> bool:
     return bool(moves) and moves[0].before != moves[-1].after
 
 
-def _failover_count(history: History, choices: Choices) -> int:
-    lines = frozenset[str]().union(*choices)
+def _failover_count(history: History, key: str, compiled: Compiled) -> int:
+    config = compiled.config
+    lines = frozenset[str]().union(*compiled.choices[key])
     moved = (view for view, moves in history.items() if _has_moved(moves) and any(move.is_failover for move in moves))
-    return len({view_of(view, lines) for view in moved})
+    return answer_count(config.access_domains[key], config, {view_of(view, lines) for view in moved})

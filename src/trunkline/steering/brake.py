@@ -5,7 +5,7 @@ It holds answers, not servers. So all other clients avoid a failing server, also
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 
@@ -16,8 +16,10 @@ from trunkline.documents.settings import Brake
 from trunkline.health.availability import Availability, pool_status
 from trunkline.health.status import Health, Status
 from trunkline.reasons.reason import Reason
+from trunkline.steering.candidates import best_line
 from trunkline.steering.choice import Choice, Hold
-from trunkline.steering.choose import choose
+from trunkline.steering.choose import choose, named_lines
+from trunkline.steering.site_orders import orders_by_line, pools_at_sites, sites_of
 
 HeldAnswers = Mapping[str, Mapping[tuple[str, ...], Choice]]
 """The choices of access domains, by key and by the clients' lines. The brake keeps those that have a `hold`."""
@@ -54,6 +56,23 @@ class BrakeHold:
     answers: HeldAnswers = field(default_factory=dict)
     per_cent: int | None = None
     moves: Mapping[str, History] = field(default_factory=dict)
+
+
+def answer_count(domain: AccessDomain, config: Config, views: Collection[Sequence[str]]) -> int:
+    """How many answers the clients with these lines count as. Each line is one, but all lines with the same nearest
+    site count once: otherwise one name with sites would outweigh dozens of others."""
+    pools = pools_at_sites(domain, config)
+    if not pools:
+        return len(views)
+    orders = orders_by_line(sites_of(pools))
+    only_for_distance = orders.keys() - named_lines(domain, config)
+    answers = set()
+    for view in views:
+        origin = best_line(orders, view)
+        order = orders[origin] if origin else range(len(pools))
+        nearest = next((position for position in order if pools[position].enabled), None)
+        answers.add((nearest, frozenset(view) - only_for_distance))
+    return len(answers)
 
 
 def refusal(brake: Brake, changed: int, changing: int, total: int) -> Reason | None:

@@ -58,8 +58,11 @@ class LineUse:
         """How an access domain uses lines. `locations` comes from `location_lines`; the caller computes it once for all
         access domains."""
         lists: list[MemberLines] = []
-        if find_policy(domain.policy).uses_lines:
+        policy = find_policy(domain.policy)
+        if policy.by_line:
             lists.append(tuple([ref.lines for ref in domain.pools]))
+        elif policy.by_distance:
+            lists.append(tuple([tuple([line for line in ref.lines if line != DEFAULT]) for ref in domain.pools]))
         for ref in domain.pools:
             pool = config.pools[ref.pool]
             if find_policy(pool.policy).by_line:
