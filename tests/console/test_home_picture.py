@@ -138,4 +138,4 @@ def test_a_dead_machine_with_twenty_names_and_both_versions_is_one_column(
 )
 def test_the_title_of_a_card_says_who_is_hurt_most(effects: dict[str, str], version: str, title: str) -> None:
     rows = [GridRow(line, effect, (), True, (), version=version) for line, effect in effects.items()]
-    assert grid_title(Translator("en"), SimpleNamespace(rows=rows, more_lines=0)) == title
+    assert grid_title(Translator("en"), SimpleNamespace(rows=rows, more_lines=0, regions=None)) == title
