@@ -52,7 +52,7 @@ def test_lines_are_added_by_name_and_those_without_clients_are_marked(open_page:
     page.get_by_role("button", name="Edit", exact=True).click()
     form = page.get_by_role("dialog", name="Edit gtm.example.com/A")
     for entered, shown in (
-        ("中国移动北京", "China Mobile, Beijing (provinces known for 51 %)"),
+        ("中国移动北京", "China Mobile, Beijing (provinces known for 50 %)"),
         ("Search engines", "Search engines (no networks)"),
     ):
         form.get_by_role("combobox", name="Line for Telecom").fill(entered)
