@@ -6,6 +6,7 @@ import asyncio
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from functools import partial
+from weakref import WeakKeyDictionary
 
 from trunkline.control.documents.new_problems import check_again, work_for
 from trunkline.documents.node_documents import Promotion
@@ -45,6 +46,10 @@ MAX_KEYS = 2000
 MAX_IDLE_KEYS = 20
 """The most idempotency keys in one response without writes."""
 
+_confirmed: WeakKeyDictionary[Store, tuple[Write, str]] = WeakKeyDictionary()
+"""For each store: the summary and the digest of the last write of several objects that `is_known` has confirmed. Each
+replica asks again every two seconds, and an import may have thousands of objects."""
+
 
 async def copy_of(store: Store) -> Copy:
     """All current documents and the last write."""
@@ -75,14 +80,25 @@ async def is_known(store: Store, revision: Revision, digest: str) -> bool:
         raise older_source(newest, revision)
     if revision == 0:
         return True
-    writes = await store.history(limit=1, before=revision + 1)
-    if not writes or writes[0].revision != revision:
+    summary = await _write_of(store, revision, changes=1)
+    if summary is None:
         return False
-    stored_write = writes[0]
+    if _confirmed.get(store) == (summary, digest):
+        return True
+    stored_write = await _write_of(store, revision) if summary.left_out else summary
+    if stored_write is None:
+        return False
     stored_digest = await off_loop(partial(digest_of, stored_write), work_for(stored_write.changes))
     if stored_digest != digest:
         raise Conflict(Reason("source_has_others", revision=revision))
+    if summary.left_out:
+        _confirmed[store] = summary, digest
     return True
+
+
+async def _write_of(store: Store, revision: Revision, changes: int | None = None) -> Write | None:
+    writes = await store.history(limit=1, before=revision + 1, changes=changes)
+    return writes[0] if writes and writes[0].revision == revision else None
 
 
 async def earlier_writes(store: Store, before: Revision, *, diffs: bool = False) -> tuple[SentWrite, ...]:
