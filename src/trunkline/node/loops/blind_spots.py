@@ -17,7 +17,7 @@ from trunkline.health.observation import Report, Task
 from trunkline.health.verdict import UNKNOWN
 from trunkline.lines.catalogue import DEFAULT
 from trunkline.node.loops.check_problems import CLEAR_DELAY
-from trunkline.node.loops.loop import WATCH_CPU_SHARE, Loop, Now, Outcome
+from trunkline.node.loops.loop import WATCH_CPU_SHARE, Loop, Now, Outcome, watch_slowdown
 from trunkline.node.problems import Finding
 from trunkline.reasons.reason import Reason
 from trunkline.reasons.shell import shell_arguments
@@ -118,6 +118,7 @@ class BlindSpotWatch(Loop):
         expected = self._health.expected
         reports = self._health.reports
         config = self._config()
+        self.slowdown = watch_slowdown(len(expected))
         spots = await off_loop(lambda: find_blind_spots(expected, reports, config, now.wall), len(expected))
         self._durations.begin_step(now.monotonic)
         self._on_silent({name: self._health.last_contact.get(name, 0.0) for name in spots.silent}, now.wall)

@@ -28,6 +28,14 @@ STEP_TIMEOUT = 300.0
 WATCH_CPU_SHARE = 0.02
 """The share of a core that a loop may use to look for problems."""
 
+WATCHED_TASKS_PER_SECOND = 200
+MAX_WATCH_SLOWDOWN = 5.0
+
+
+def watch_slowdown(task_count: int) -> float:
+    """The `slowdown` of a loop that reads the reports on so many health tasks. Failovers need the time more."""
+    return min(max(1.0, task_count / WATCHED_TASKS_PER_SECOND), MAX_WATCH_SLOWDOWN)
+
 
 class Trigger(Enum):
     """An event after which loops take a step at once."""
@@ -89,6 +97,8 @@ class Loop(ABC):
     triggers: ClassVar[frozenset[Trigger]] = frozenset()
     interval: float | None = None
     """Maximum seconds between two steps."""
+    slowdown = 1.0
+    """The factor by which the last step has lengthened the `interval`."""
     max_cpu_share: ClassVar[float | None] = None
     """The interval grows if the steps would use more than this share of a core."""
     timeout: float = STEP_TIMEOUT

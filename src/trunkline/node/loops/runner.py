@@ -82,7 +82,7 @@ class LoopRunner:
         """Takes one step, and reports and writes its outcome. Returns the seconds until the next step, if any."""
         outcome = await self._outcome_of(loop, now)
         self._problems.replace(loop.name, outcome.findings)
-        delays = [] if loop.interval is None else [loop.interval]
+        delays = [] if loop.interval is None else [loop.interval * loop.slowdown]
         if outcome.due_in is not None:
             delays.append(min(outcome.due_in, CLOCK_CHECK_INTERVAL))
         if outcome.change and not await self._write(outcome.change):

@@ -19,7 +19,7 @@ from trunkline.health.name_faults import CERTIFICATE_TYPES, Grade, NameResult
 from trunkline.health.observation import Report, Task
 from trunkline.health.unexpected_status import passed_status, reports_of_up
 from trunkline.health.visits import Visit
-from trunkline.node.loops.loop import WATCH_CPU_SHARE, Loop, Now, Outcome
+from trunkline.node.loops.loop import WATCH_CPU_SHARE, Loop, Now, Outcome, watch_slowdown
 from trunkline.node.name_record import NameRecord
 from trunkline.reasons.reason import Reason
 from trunkline.runtime.threads import MAX_OBJECTS_IN_LOOP, off_loop
@@ -69,6 +69,7 @@ class ServerCertificateWatch(Loop):
         if self._accepted_at != faults.baselines.accepted_at:
             self._accepted_at = faults.baselines.accepted_at
             open_names = set(faults.visits_of_name)
+        self.slowdown = watch_slowdown(len(self._health.reports))
         reading = await off_loop(partial(self._read, visits, open_names, self._record.config, now.wall), len(visits))
         for count, (visit, result) in enumerate(reading.results.items(), start=1):
             if count % MAX_OBJECTS_IN_LOOP == 0:

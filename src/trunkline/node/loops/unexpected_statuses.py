@@ -17,7 +17,7 @@ from trunkline.health.symptoms import Baselines
 from trunkline.health.unexpected_status import reports_of_up, warning_of
 from trunkline.impact.problems.passed_faults import fault_in_passes
 from trunkline.node.disk.status_faults_file import read_status_faults, write_status_faults
-from trunkline.node.loops.loop import WATCH_CPU_SHARE, Loop, Now, Outcome
+from trunkline.node.loops.loop import WATCH_CPU_SHARE, Loop, Now, Outcome, watch_slowdown
 from trunkline.node.problems import Finding, NodeProblem
 from trunkline.results.problem_types import FAILED_SITE_PASSES, UNEXPECTED_STATUS
 from trunkline.runtime.threads import off_loop
@@ -66,6 +66,7 @@ class UnexpectedStatusWatch(Loop):
             self._is_restored = True
         before = self.faults.present
         tasks = tuple(self._health.reports)
+        self.slowdown = watch_slowdown(len(tasks))
         await off_loop(lambda: self.faults.update(tasks, self._health, config, now.wall), len(tasks))
         present = self.faults.present
         if changed := [task for task in {*present, *before} if present.get(task) != before.get(task)]:
