@@ -251,6 +251,6 @@ def test_a_copy_and_its_original_do_not_affect_each_other() -> None:
 
 def test_a_task_that_gets_another_port_before_its_first_result_has_no_verdict() -> None:
     health_state = expecting(LEFT)
-    moved = replace(LEFT, port=81)
+    moved = LEFT._replace(port=81)
     health_state.expect({moved: HERE}, 2.0)
     assert (health_state.verdicts, health_state.pending) == ({}, {moved})

@@ -100,6 +100,19 @@ async def test_report_at_one_node_reaches_all(tmp_path: Path, monkeypatch: pytes
         await wait_until(lambda: all(map(has_failure, nodes)))
 
 
+async def test_node_that_was_only_late_with_many_reports_does_not_get_them_twice_again(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(members, "USUAL_FETCH_INTERVAL", 0.0)
+    async with Cluster(tmp_path).running(*DOCUMENTS) as (member, *_):
+        for _ in range(2):
+            member.members.queue_for("ns2")
+        assert not member.members.is_fetching("ns2")
+        monkeypatch.setattr(members, "MANY_TASKS", 0)
+        member.members.queue_for("ns2")
+        assert member.members.is_fetching("ns2")
+
+
 async def test_report_of_a_clone_does_not_replace_one_that_waits_to_be_passed_on(tmp_path: Path) -> None:
     async with Cluster(tmp_path).running(*DOCUMENTS) as (member, *_):
         queue = member.members.queue_for("ns2")

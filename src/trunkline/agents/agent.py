@@ -14,7 +14,7 @@ import time
 from collections import deque
 from collections.abc import Callable, Iterable, Mapping, Sequence, Set
 from contextlib import ExitStack, suppress
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from functools import partial
 from itertools import islice
 from pathlib import Path
@@ -33,7 +33,6 @@ from trunkline.checks.agent_protocol import (
     decode_assignments,
     decode_hosts,
     previous_tallies,
-    sequence_numbers,
 )
 from trunkline.checks.host_query import HostResolver, Question, Resolve, ResolverAddress
 from trunkline.checks.local_cause import raise_descriptor_limit
@@ -47,7 +46,7 @@ from trunkline.health.assignment import Assignment
 from trunkline.health.counting import Deadlines
 from trunkline.health.lookup import Lookup
 from trunkline.health.observation import Report, Task
-from trunkline.health.report_delay import allowed_delay
+from trunkline.health.report_delay import allowed_delay, pause_after_message
 from trunkline.reasons.reason import text
 from trunkline.results.checks import TaskState
 from trunkline.runtime.destinations import Destinations, shown_url
@@ -166,7 +165,6 @@ class Agent:
         self._given_urls = {node.url for node in nodes}.difference(joined.urls if joined else ())
         self._unused_urls: set[str] = set()
         self._sending: dict[NodeLink, asyncio.Task[None]] = {}
-        self._sequence_numbers = sequence_numbers()
         self._location = location
         self._nodes = deque(nodes)
         self._scheduler = CheckScheduler(prober, location, self._put, at_once=checks_at_once)
@@ -195,7 +193,6 @@ class Agent:
         return [node.url for node in self._nodes]
 
     async def _put(self, report: Report) -> None:
-        report = replace(report, sequence=next(self._sequence_numbers))
         for node in self._nodes:
             node.outbox.put(report)
 
@@ -353,7 +350,7 @@ class Agent:
 
 
 def _without_ips(tasks: Iterable[Task]) -> set[Task]:
-    return {replace(task, ip="") for task in tasks}
+    return {task._replace(ip="") for task in tasks}
 
 
 class Outbox:
@@ -367,10 +364,15 @@ class Outbox:
         self.due = TimedEvent()
         self.with_reasons = False
         self._assignments: Mapping[Task, Assignment] = {}
+        self._deadlines: Mapping[str, Deadlines] = {}  # by monitor
         self._latest: dict[Task, Report] = {}
         self._unsent: set[Task] = set()
         self._lookups: dict[Host, Lookup] = {}
         self._unsent_hosts: set[Host] = set()
+
+    @property
+    def task_count(self) -> int:
+        return len(self._assignments)
 
     def keep(self, assignments: Mapping[Task, Assignment], hosts: Set[Host] = frozenset()) -> None:
         """Keeps only the reports on these assignments and hosts, and drops a report if its endpoint has changed."""
@@ -378,6 +380,8 @@ class Outbox:
         self._unsent_hosts &= hosts
         former = self._assignments
         self._assignments = assignments
+        monitors = {task.monitor: assignment.monitor for task, assignment in assignments.items()}
+        self._deadlines = {name: Deadlines.of(monitor) for name, monitor in monitors.items()}
         continued_tasks = former.keys() & assignments
         unchanged_tasks = {task for task in continued_tasks if former[task].endpoint == assignments[task].endpoint}
         self._latest = {task: report for task, report in self._latest.items() if task in unchanged_tasks}
@@ -386,6 +390,7 @@ class Outbox:
     def copy_from(self, other: Outbox) -> None:
         """Takes all reports and lookups of another outbox, as unsent."""
         self._assignments = other._assignments
+        self._deadlines = other._deadlines
         self._latest = other._latest.copy()
         self._lookups = other._lookups.copy()
         self.put_all_back()
@@ -397,7 +402,7 @@ class Outbox:
         """
         has_result = report.unable or report.state is not TaskState.NO_DATA
         if report.task in self._assignments and has_result:
-            deadlines = Deadlines.of(self._assignments[report.task].monitor)
+            deadlines = self._deadlines[report.task.monitor]
             delay = allowed_delay(report, self._latest.get(report.task), deadlines, time.time())
             self._latest[report.task] = report
             self._unsent.add(report.task)
@@ -490,7 +495,7 @@ class NodeLink:
                 await asyncio.sleep(RETRY_DELAY)
             else:
                 self.note_reachable()
-                await asyncio.sleep(REPORT_INTERVAL)
+                await asyncio.sleep(pause_after_message(REPORT_INTERVAL, self.outbox.task_count))
 
     def note_unreachable(self, error: TrunklineError, meanwhile: str = "checks continue") -> None:
         """Logs an error, unless the previous request failed too."""

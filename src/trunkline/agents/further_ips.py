@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Callable, Collection, Mapping
-from dataclasses import replace
 from typing import Protocol
 
 from trunkline.checks.agent_protocol import decode_assignments
@@ -44,11 +43,11 @@ class FurtherIps:
 
     def added_to(self, assigned: Mapping[Task, Assignment]) -> dict[Task, Assignment]:
         """These tasks, and the same checks of further IP addresses. A node with other documents adds nothing."""
-        of_hosts = {replace(task, ip=""): assignment for task, assignment in assigned.items() if task.ip}
+        of_hosts = {task._replace(ip=""): assignment for task, assignment in assigned.items() if task.ip}
         combined = dict(assigned)
         for of_node in self._assignments.values():
             for task, assignment in of_node.items():
-                if task not in combined and task.ip and of_hosts.get(replace(task, ip="")) == assignment:
+                if task not in combined and task.ip and of_hosts.get(task._replace(ip="")) == assignment:
                     combined[task] = assignment
         return combined
 

@@ -10,7 +10,16 @@ from fastapi import Depends, Query, Request, Response
 
 from trunkline.api.access import Caller, ThisNode
 from trunkline.api.activity import Wait, until_shutdown
-from trunkline.api.bodies import UNCHANGED, encode, json_response, matches_etag, not_modified, parse_json, read_parsed
+from trunkline.api.bodies import (
+    MAX_REPORT_BYTES_IN_LOOP,
+    UNCHANGED,
+    encode,
+    json_response,
+    matches_etag,
+    not_modified,
+    parse_json,
+    read_parsed,
+)
 from trunkline.api.compression import accept_gzip
 from trunkline.api.errors import client_address
 from trunkline.api.nodes import members_of
@@ -92,7 +101,7 @@ async def take_reports(request: Request, response: Response, node: ThisNode, cal
     503 with the reason `reports_after_pause`: wait a second, and send the current reports with their new ages."""
     await accept_gzip(request, response)
     try:
-        reports = await read_parsed(request, _parse_reports)
+        reports = await read_parsed(request, _parse_reports, MAX_REPORT_BYTES_IN_LOOP)
     except DocumentError as error:
         raise DocumentError(error.problems[:MAX_REPORTED_PROBLEMS]) from None
     require_location(caller, reports.place)
@@ -103,7 +112,10 @@ async def take_reports(request: Request, response: Response, node: ThisNode, cal
 
 
 def _parse_reports(body: bytes) -> Reports:
-    return read_document(Reports, parse_json(body), lambda path: "reports")
+    """The fields of reports have limits of their own, so only other content is searched for long values."""
+    data = parse_json(body)
+    has_only_reports = isinstance(data, dict) and data.keys() == {"place", "reports"}
+    return read_document(Reports, data, lambda path: "reports", is_short=has_only_reports)
 
 
 @router.add("GET /status/places", VIEWERS, "The status of every location", **list_of(LocationStatus))

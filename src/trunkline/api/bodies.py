@@ -31,6 +31,9 @@ T = TypeVar("T")
 MAX_BYTES_IN_LOOP = 8192
 """A body of up to this size is parsed in the event loop, because handing it to a thread would take longer."""
 
+MAX_REPORT_BYTES_IN_LOOP = 300_000
+"""The same for reports, which the event loop has to process anyway. A thread would only compete with it."""
+
 BATCH_SIZE = 200
 """How many elements of a long list are encoded in one step. A step takes less than a millisecond."""
 
@@ -93,10 +96,10 @@ async def read_json(request: Request) -> Any:
     return await read_parsed(request, parse_json)
 
 
-async def read_parsed(request: Request, parse: Callable[[bytes], T]) -> T:
+async def read_parsed(request: Request, parse: Callable[[bytes], T], max_in_loop: int = MAX_BYTES_IN_LOOP) -> T:
     """What `parse` makes of the body. It runs in a thread if the body is large."""
     body = await read_bytes(request)
-    return parse(body) if len(body) <= MAX_BYTES_IN_LOOP else await asyncio.to_thread(parse, body)
+    return parse(body) if len(body) <= max_in_loop else await asyncio.to_thread(parse, body)
 
 
 def is_zone_file(request: Request) -> bool:

@@ -13,7 +13,7 @@ from pydantic import TypeAdapter, ValidationError
 from trunkline.api.access import ThisNode
 from trunkline.api.activity import MAX_WAIT, until_shutdown
 from trunkline.api.audit import audit_secrets
-from trunkline.api.bodies import read_bytes, read_parsed, respond
+from trunkline.api.bodies import MAX_BYTES_IN_LOOP, MAX_REPORT_BYTES_IN_LOOP, read_bytes, read_parsed, respond
 from trunkline.api.compression import accept_gzip, compressed_response
 from trunkline.api.errors import client_address
 from trunkline.api.nodes import members_of
@@ -65,7 +65,7 @@ from trunkline.replication.schema import ACTIVE_MEMBERS
 from trunkline.replication.source import SENT_REQUEST, Copy, DiffRequest, SentWrite, Writes
 from trunkline.replication.unwritten_messages import changes_to_send, take_changes
 from trunkline.results.nodes import Member, NodeRole
-from trunkline.runtime.threads import is_set_within, off_loop
+from trunkline.runtime.threads import is_set_within
 from trunkline.store.contract import Edit, IdempotencyKey, Revision, Write
 from trunkline.store.document_codec import document_of
 from trunkline.store.edits import require_distinct
@@ -234,8 +234,10 @@ async def read_reports(
     if not queue.due.is_set():
         await until_shutdown(request, is_set_within(queue.due, wait))
     messages = queue.take(node.allowed, node.place)
-    count = sum(len(message.reports) + len(message.lookups) for message in messages)
-    return await off_loop(lambda: compressed_response(request, REPORTS.dump_json(messages)), count)
+    body = REPORTS.dump_json(messages)
+    if len(body) > MAX_REPORT_BYTES_IN_LOOP:
+        return await asyncio.to_thread(compressed_response, request, body)
+    return compressed_response(request, body)
 
 
 @router.add("POST /replication/reports", REPLICAS, "Send reports to a node that cannot fetch them", audit=None)
@@ -247,7 +249,7 @@ async def take_relayed_reports(
 ) -> None:
     """The body has one message for each location. This node passes on the reports that are new to it."""
     await accept_gzip(request, response)
-    accept_relayed(node, await _read(request, RELAYED), name)
+    accept_relayed(node, await _read(request, RELAYED, MAX_REPORT_BYTES_IN_LOOP), name)
 
 
 @router.add(
@@ -344,8 +346,8 @@ def _refuse_unreadable(edits: Sequence[Edit], config: Config) -> None:
         raise BadRequest(Reason("replica_write_invalid", cause=reason_of(error))) from None
 
 
-async def _read(request: Request, shape: TypeAdapter[T]) -> T:
+async def _read(request: Request, shape: TypeAdapter[T], max_in_loop: int = MAX_BYTES_IN_LOOP) -> T:
     try:
-        return await read_parsed(request, shape.validate_json)
+        return await read_parsed(request, shape.validate_json, max_in_loop)
     except ValidationError as error:
         raise BadRequest(Reason("replica_message_invalid", error=str(error))) from None

@@ -5,15 +5,15 @@ Times are sent relative to now, in seconds, because the clocks of the machines m
 
 from __future__ import annotations
 
-import json
 import secrets
 from collections.abc import Iterable, Iterator, Mapping
 from ipaddress import IPv4Address, IPv6Address
 from itertools import count
 from typing import Annotated, Any, Literal, Self
 
-from pydantic import AfterValidator, ConfigDict, Field, ValidationError, field_validator, model_validator
+from pydantic import ConfigDict, Field, ValidationError, field_validator, model_validator
 
+from trunkline.checks.sent_reasons import MAX_REASON_LENGTH, ReasonData, received_reason, sent_reason
 from trunkline.documents.document import Name, Part, Ttl
 from trunkline.documents.host import AddressType, Host
 from trunkline.documents.monitors.http import WebMonitor
@@ -26,7 +26,7 @@ from trunkline.health.observation import Report, Task
 from trunkline.health.steadiness import KEPT_RESULTS, MAX_STRIKES, Grade, Steadiness
 from trunkline.health.tally import Tally
 from trunkline.lines.catalogue import DEFAULT
-from trunkline.reasons.reason import Reason, read_reason, text
+from trunkline.reasons.reason import Reason, text
 from trunkline.results.checks import TaskState
 
 MAX_REPORTS = 100_000
@@ -34,9 +34,6 @@ MAX_REPORTS = 100_000
 
 MAX_SECONDS = 10_000_000_000
 """The maximum duration in seconds, about 300 years. It can still be added to a point in time without an overflow."""
-
-MAX_REASON_LENGTH = 10_000
-"""Maximum number of characters of a reason, as text or as JSON."""
 
 MAX_FIRST_SEQUENCE = 2**52
 """Each process begins its numbers at random, below this limit. JSON has exact integers up to twice the limit."""
@@ -58,20 +55,14 @@ def _age(at: float, now: float) -> float:
     return min(max(0.0, now - at), MAX_SECONDS)
 
 
-def _drop_if_too_long(reason: dict[str, Any] | None) -> dict[str, Any] | None:
-    """Replaces a structured reason that is too long with None. A report still has the reason as text, in `detail`."""
-    if reason is not None and len(json.dumps(reason)) > MAX_REASON_LENGTH:
-        return None
-    return reason
-
-
-ReasonData = Annotated[dict[str, Any] | None, AfterValidator(_drop_if_too_long)]
-
-
 class Message(Part):
     """The base class of all messages. Unknown fields are ignored, because the sender may be a newer release."""
 
     model_config = ConfigDict(extra="ignore")
+
+    def compact(self) -> Self:
+        """Does nothing, because messages are not kept."""
+        return self
 
 
 class AssignedCheck(Message):
@@ -107,12 +98,12 @@ class Strikes(Message):
     @classmethod
     def of(cls, steadiness: Steadiness, now: float) -> Strikes:
         """The message that is sent at `now`, in seconds since the epoch."""
-        return cls.model_construct(
+        return cls(
             count=steadiness.strikes,
             grade=steadiness.grade,
             first_failed=_age(steadiness.first_failed, now) if steadiness.first_failed else None,
             calm=_age(steadiness.calm_since, now) if steadiness.calm_since else None,
-            cause=steadiness.cause.as_json() if steadiness.cause else None,
+            cause=sent_reason(steadiness.cause).data if steadiness.cause else None,
         )
 
 
@@ -148,14 +139,15 @@ class CheckReport(AssignedCheck):
         """
         task = report.task
         steadiness = report.steadiness
-        return cls.model_construct(
+        reason = sent_reason(report.reason)
+        return cls(
             address=task.address,
             endpoint=endpoint,
             monitor=task.monitor,
             port=task.port,
             ip=task.ip,
             state=report.state.value,
-            detail=report.detail[:MAX_REASON_LENGTH],
+            detail=reason.sentence,
             ago=_age(report.since, now),
             lasts=max(0.0, report.expires - now),
             late=report.late if with_reason else 0,
@@ -164,7 +156,7 @@ class CheckReport(AssignedCheck):
             has_references=report.has_references,
             checked=_age(report.checked, now) if report.checked else None,
             latency=report.latency,
-            reason=report.reason.as_json() if with_reason else None,
+            reason=reason.data if with_reason else None,
             load=report.load,
             sequence=report.sequence,
             results=steadiness.results,
@@ -178,13 +170,13 @@ class CheckReport(AssignedCheck):
             return Steadiness(self.results)
         first_failed = 0.0 if strikes.first_failed is None else now - strikes.first_failed
         calm_since = 0.0 if strikes.calm is None else now - strikes.calm
-        cause = read_reason(strikes.cause, "") if strikes.cause else None
+        cause = received_reason(strikes.cause, "") if strikes.cause else None
         return Steadiness(self.results, strikes.count, strikes.grade, first_failed, calm_since, cause)
 
     def report(self, location: str, now: float, max_lifetime: float) -> Report:
         """The report in a message that was received at `now`. It expires after at most `max_lifetime` seconds."""
         state = TaskState(self.state)
-        reason = read_reason(self.reason, self.detail)
+        reason = received_reason(self.reason, self.detail)
         since = now - self.ago
         checked = 0.0 if self.checked is None else max(0.0, now - self.checked)
         expires = now + min(self.lasts, max_lifetime) if self.lasts else min(now, checked + max_lifetime)
@@ -274,7 +266,7 @@ class LookupReport(AssignedHost):
             canonical_name=self.canonical_name,
             ignores_subnet=self.ignores_subnet,
             denied=self.denied,
-            failure=read_reason(self.failure, "") if self.failure else None,
+            failure=received_reason(self.failure, "") if self.failure else None,
             resolved=0.0 if self.resolved is None else now - self.resolved,
             attempted=now - self.attempted,
             subnet=self.subnet,

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import dataclass
-from enum import Enum
+from enum import StrEnum
 from heapq import heappop, heappush
 from itertools import count
 from math import ceil, inf
@@ -68,7 +68,7 @@ LATE_SECONDS = 0.02
 """A check that has been due for longer than this is late."""
 
 
-class Turn(Enum):
+class Turn(StrEnum):
     """The priority of a check among those that are due."""
 
     CONFIRMS = "confirms a failure: before all others"
@@ -118,15 +118,17 @@ class CheckQueue(Generic[T]):
     @property
     def next_repetition_due(self) -> float:
         """When the next check is due that is not the first of a new task; infinity if none waits."""
-        return min((self._first_due(turn) for turn in self._ready_turns() if turn is not Turn.NEW), default=inf)
+        return min(self._first_due(Turn.CONFIRMS), self._first_due(Turn.REPEATS))
 
     def _first_due(self, turn: Turn) -> float:
+        if not self._waiting[turn]:
+            return inf
         due, _, _ = self._waiting[turn][0]
         return due
 
     def _ready_turns(self) -> Iterator[Turn]:
         """The turns that have checks and are not held back, the most urgent first."""
         for turn, queue in self._waiting.items():
-            is_held = turn is Turn.NEW and self.holds_new
+            is_held = self.holds_new and turn is Turn.NEW
             if queue and not is_held:
                 yield turn

@@ -12,7 +12,7 @@ from __future__ import annotations
 
 from collections import Counter, deque
 from collections.abc import Iterator
-from enum import Enum
+from enum import StrEnum
 from math import inf
 from typing import Generic, NamedTuple, TypeVar
 
@@ -35,7 +35,7 @@ DESCRIPTORS_PER_SLOT = 4
 T = TypeVar("T")
 
 
-class Pace(Enum):
+class Pace(StrEnum):
     """What the last check of a task suggests about the next one. Held checks resume in this order."""
 
     USUAL = "the check passed, or failed quickly"
@@ -118,7 +118,7 @@ class CheckSlots(Generic[T]):
     @property
     def can_resume(self) -> bool:
         """Whether a held check may begin."""
-        return any(self._resumable_lanes())
+        return any(self._held.values()) and any(self._resumable_lanes())
 
     def resume(self) -> T | None:
         """Removes and returns a held check that may begin; None if there is none."""
@@ -135,6 +135,8 @@ class CheckSlots(Generic[T]):
     @property
     def held_since(self) -> float:
         """Since when the oldest held check waits that a failover may need; infinity if there is none."""
+        if not any(self._held.values()):
+            return inf
         urgent = (lanes for pace, lanes in self._held.items() if pace is not Pace.HANGING_AND_DOWN)
         oldest_of_lanes = (checks[0] for lanes in urgent for checks in lanes.values())
         return min((since for since, _ in oldest_of_lanes), default=inf)

@@ -143,8 +143,8 @@ class CheckState:
         self._observation = None
         self.is_unable = True
 
-    def report(self, location: str, monitor: Monitor, now: float, late: float) -> Report:
-        """The report on the present state. For `late`, see Report."""
+    def report(self, location: str, monitor: Monitor, now: float, late: float, sequence: int = 0) -> Report:
+        """The report on the present state. For `late` and `sequence`, see Report."""
         tally = self.tally or Tally()
         observation = self._observation
         return Report(
@@ -159,6 +159,7 @@ class CheckState:
             has_references=tally.has_references,
             latency=observation.latency if observation else None,
             load=self.load,
+            sequence=sequence,
             late=late,
             retries=monitor.retry_interval is not None,
             steadiness=tally.steadiness,

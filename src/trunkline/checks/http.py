@@ -11,7 +11,7 @@ import os
 import re
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, replace
-from functools import partial
+from functools import lru_cache, partial
 from time import monotonic, time
 from urllib.parse import SplitResult, quote, unquote, urljoin, urlsplit
 
@@ -245,8 +245,14 @@ def _first_hop(request: HttpRequest, target: Target, address: str) -> _Hop:
         if target.port != DEFAULT_PORT[scheme]:
             host += f":{target.port}"
     else:
-        name = urlsplit(f"//{host}").hostname or name
+        name = _without_port(host) or name
     return _Hop(scheme, host, name, target.port, address, request)
+
+
+@lru_cache(4096)
+def _without_port(host: str) -> str | None:
+    """Cached, because the cache of `urlsplit` is too small for hundreds of sites."""
+    return urlsplit(f"//{host}").hostname
 
 
 def _next_hop(hop: _Hop, first: _Hop, reply: HttpReply) -> _Hop:

@@ -12,6 +12,7 @@ from dataclasses import dataclass
 from functools import partial
 from math import inf
 
+from trunkline.checks.agent_protocol import sequence_numbers
 from trunkline.checks.check_queue import CheckQueue, Tick, Turn, phase
 from trunkline.checks.check_slots import CheckSlots, Lane, Pace, spare_slots
 from trunkline.checks.check_state import CheckState
@@ -104,6 +105,7 @@ class CheckScheduler:
         self._prober = prober
         self._location = location
         self._report = report
+        self._sequence_numbers = sequence_numbers()
         self._chance = chance
         self._slots: CheckSlots[_Check] = CheckSlots(at_once, spare_slots(at_once, descriptor_limit()))
         self._assigned: dict[Task, _Check] = {}
@@ -420,7 +422,8 @@ class CheckScheduler:
             return
         lateness = self.lateness
         late = lateness if lateness > OVERLOAD_DELAY else 0.0
-        await self._report(check.state.report(self._location, check.assignment.monitor, self._now(), late))
+        sequence = next(self._sequence_numbers)
+        await self._report(check.state.report(self._location, check.assignment.monitor, self._now(), late, sequence))
 
     def _now(self) -> float:
         """The time in seconds since the epoch. If the clock has jumped, the times in all tallies are shifted first."""

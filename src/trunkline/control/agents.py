@@ -11,7 +11,7 @@ from trunkline.documents.failover_time import lasts
 from trunkline.documents.monitors.monitor import Location
 from trunkline.errors import DocumentError, NotFound, NotReady, Problem
 from trunkline.health.address_status import tasks_of
-from trunkline.health.assignment import Assignment, assignment_of, assignments_of, runs_at
+from trunkline.health.assignment import assignment_of, assignments_of, runs_at
 from trunkline.health.by_line import lines_of_location
 from trunkline.health.lookup import HostNews, SerialOffset
 from trunkline.health.observation import Report
@@ -68,12 +68,13 @@ def accept_reports(node: Node, message: Reports) -> AcceptedReports:
     """
     _require_agent(node, message.place)
     _require_awake(node)
-    assigned = list(_assigned(node, message))
-    reports = _read(node, message.place, assigned, node.monitoring.checks.now())
+    unknown = _unknown(node, message)
+    reports = list(_read(node, message.place, unknown, node.monitoring.checks.now()))
     node.monitoring.checks.take([report for report in reports if not report.sequence or _is_new(node, report)])
     node.monitoring.hosts.take(_host_news(node, message, time.time()))
     note_contact(node, message.place)
-    return AcceptedReports(taken=len(assigned), ignored=len(message.reports) - len(assigned))
+    ignored = len(unknown) - len(reports)
+    return AcceptedReports(taken=len(message.reports) - ignored, ignored=ignored)
 
 
 def accept_relayed(node: Node, messages: Iterable[Reports], sender: str) -> None:
@@ -86,7 +87,7 @@ def accept_relayed(node: Node, messages: Iterable[Reports], sender: str) -> None
         if message.place == node.place or message.place not in node.stored.locations:
             continue
         now = node.monitoring.checks.now()
-        received = _read(node, message.place, _assigned(node, message), now)
+        received = _read(node, message.place, _unknown(node, message), now)
         reports = [report for report in received if _is_new(node, report)]
         delay = node.monitoring.health.relay_delay(reports, now)
         node.monitoring.checks.take(reports, pass_on=False)
@@ -158,23 +159,25 @@ def _require_agent(node: Node, location: str) -> None:
         raise NotFound(Reason("location_not_found", name=location))
 
 
-def _assigned(node: Node, message: Reports) -> Iterator[tuple[CheckReport, Assignment]]:
-    """The reports on checks that the location runs now."""
+def _unknown(node: Node, message: Reports) -> list[CheckReport]:
+    """Skips the reports that their numbers show to be known. Most relayed reports have already come directly. And after
+    an error a sender repeats all, so on an overloaded node reading them again would cause the next error."""
+    stored = node.monitoring.health.reports
+    unknown = []
     for report in message.reports:
-        assignment = assignment_of(report.task, node.allowed, message.place)
-        if assignment and assignment.endpoint == report.endpoint:
-            yield report, assignment
-
-
-def _read(
-    node: Node, location: str, assigned: Iterable[tuple[CheckReport, Assignment]], now: float
-) -> Iterator[Report]:
-    """Skips the reports that their numbers show to be known. After an error a sender repeats all, and on an
-    overloaded node reading them again would cause the next error."""
-    for report, assignment in assigned:
-        known = node.monitoring.health.reports.get(report.task, {}).get(location)
+        known = stored.get(report.task, {}).get(message.place)
         gap = sequence_gap(report, known) if known else None
         if gap is None or gap > 0:
+            unknown.append(report)
+    return unknown
+
+
+def _read(node: Node, location: str, reports: Iterable[CheckReport], now: float) -> Iterator[Report]:
+    """The reports on checks that the location runs now."""
+    config = node.allowed
+    for report in reports:
+        assignment = assignment_of(report.task, config, location)
+        if assignment and assignment.endpoint == report.endpoint:
             yield report.report(location, now, lasts(assignment.monitor))
 
 

@@ -10,6 +10,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from math import inf
 
+from trunkline.health.all_well import verdict_if_all_well
 from trunkline.health.arrivals import Arrivals
 from trunkline.health.counting import next_review, with_lost_ups_expired
 from trunkline.health.observation import Report, Task, predecessors
@@ -176,6 +177,8 @@ class HealthState:
             expected = self._expected.get(report.task)
             previous = self.reports.get(report.task, {}).get(report.place)
             delays.append(allowed_delay(report, previous, expected.voting.deadlines, now) if expected else 0.0)
+            if not delays[-1]:
+                break
         return min(delays, default=0.0)
 
     def review(self, now: float) -> set[str]:
@@ -263,11 +266,7 @@ class HealthState:
         reports = [report for _, report in sorted(self.reports.get(task, {}).items())]
         if not expected:
             return tuple((report, False) for report in reports)
-        voting = expected.voting
-        counting = {report.place for report in voting.counting(reports, now)} & voting.places
-        return tuple(
-            (report, report.place in counting and voting.deadlines.valid_until(report) > now) for report in reports
-        )
+        return tuple([(report, _is_current(report, expected.voting, now)) for report in reports])
 
     def failed_shares(self, now: float) -> dict[tuple[str, str], float]:
         """By address and location: the share of failed checks of the worst task, if it is above 0. May be called from
@@ -325,17 +324,27 @@ class HealthState:
     def _judge(self, task: Task, now: float) -> bool:
         """Updates the verdict on a task. Returns whether the change must be published."""
         voting = self._expected[task].voting
+        before = self.verdicts.get(task, UNKNOWN)
+        self._reviews.pop(task, None)
+        verdict = verdict_if_all_well(self.reports[task], voting.places, now) or self._hold_vote(task, voting, now)
+        self.verdicts[task] = verdict
+        return verdict != before and _outline(verdict) != _outline(before)
+
+    def _hold_vote(self, task: Task, voting: Voting, now: float) -> Verdict:
+        """Also plans the next review of the task."""
         self.reports[task] = with_lost_ups_expired(self.reports[task], voting.deadlines, now)
         reports = tuple(self.reports[task].values())
         due = next_review(reports, voting.deadlines, now)
         if due < inf:
             self._reviews[task] = due
             self.review_at = min(self.review_at, due)
-        else:
-            self._reviews.pop(task, None)
-        before = self.verdicts.get(task, UNKNOWN)
-        self.verdicts[task] = verdict_with_responses(voting, reports, now)
-        return _outline(self.verdicts[task]) != _outline(before)
+        return verdict_with_responses(voting, reports, now)
+
+
+def _is_current(report: Report, voting: Voting, now: float) -> bool:
+    """Whether a report has a result that has not expired. Such a report always counts."""
+    has_result = report.place in voting.places and report.state is not TaskState.NO_DATA
+    return has_result and voting.deadlines.valid_until(report) > now
 
 
 def _shifted(reports: Mapping[str, Report], step: float) -> dict[str, Report]:

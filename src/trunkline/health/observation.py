@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
+from typing import NamedTuple
 
 from trunkline.documents.monitors.requests import CheckCost
 from trunkline.health.steadiness import UNMEASURED, Steadiness
@@ -11,11 +12,11 @@ from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
 
 
-@dataclass(frozen=True, slots=True, order=True)
-class Task:
+class Task(NamedTuple):
     """One thing to check: a monitor on an address. `port` is None for ping.
 
     A flattened address has a task for each `ip` that its host resolves to. For other addresses `ip` is empty.
+    It is a tuple because each report looks it up dozens of times, and a dataclass is slow to hash.
     """
 
     address: str

@@ -39,7 +39,7 @@ class CheckCounts(NamedTuple):
     latency: float = 0.0
     """The latencies of all responses, in seconds."""
 
-    def plus(self, other: CheckCounts) -> CheckCounts:
+    def plus(self, other: tuple[int, int, int, float]) -> CheckCounts:
         """The sum of these counts and `other`, field by field."""
         return CheckCounts(*map(add, self, other))
 
@@ -111,7 +111,7 @@ class _Checks:
         checked = round(1000 * seconds)
         up = 0 if state is TaskState.ALERT else checked
         answered = 0 if latency is None else 1
-        self.counts = self.counts.plus(CheckCounts(checked, up, answered, latency or 0.0))
+        self.counts = self.counts.plus((checked, up, answered, latency or 0.0))
         if len(self.at) == MAX_RECENT_CHECKS:
             del self.at[0], self.latencies[0], self.states[0]
         self.at.append(at)

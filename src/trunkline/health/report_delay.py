@@ -13,6 +13,16 @@ from trunkline.results.checks import TaskState
 MAX_DELAY = 1.0
 """Seconds for which an agent or a node holds a report at most."""
 
+MANY_TASKS = 300
+"""From this number of health tasks on, a large failure keeps a node busy with reports."""
+
+PAUSE_WITH_MANY_TASKS = 0.25
+
+
+def pause_after_message(usual: float, task_count: int) -> float:
+    """The least seconds until the next message. In a large failure, some report is always urgent."""
+    return usual if task_count < MANY_TASKS else PAUSE_WITH_MANY_TASKS
+
 
 def allowed_delay(report: Report, previous: Report | None, deadlines: Deadlines, now: float) -> float:
     """The seconds for which a report may wait. `previous` is the last report of the same location and task.
@@ -29,8 +39,9 @@ def allowed_delay(report: Report, previous: Report | None, deadlines: Deadlines,
 
 def _repeats_pass(report: Report, previous: Report) -> bool:
     is_same_process = sequence_gap(report, previous) is not None
-    says_the_same = report.load == previous.load and report.reason.codes == previous.reason.codes
-    return is_same_process and says_the_same and _is_plain_pass(report) and _is_plain_pass(previous)
+    if not (is_same_process and _is_plain_pass(report) and _is_plain_pass(previous)):
+        return False
+    return report.load == previous.load and report.reason.codes == previous.reason.codes
 
 
 def _is_plain_pass(report: Report) -> bool:

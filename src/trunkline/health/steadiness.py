@@ -55,6 +55,9 @@ class Grade(StrEnum):
     UNSTEADY = "unsteady"
 
 
+_FAILING_OFTEN = (Grade.ALIKE, Grade.UNSTEADY)
+
+
 @dataclass(frozen=True, slots=True)
 class Steadiness:
     """What the recent checks of a task at one location show. Times are in seconds since the epoch."""
@@ -85,7 +88,7 @@ class Steadiness:
 
     @property
     def last_failed(self) -> bool:
-        return self._failed_among(1) == 1
+        return self.results > 1 and self.results % 2 == 1
 
     @property
     def failed_in_a_row(self) -> int:
@@ -100,7 +103,7 @@ class Steadiness:
     @property
     def has_failed_lately(self) -> bool:
         """It lasts longer than a failing server needs to pass again, so that users do not move in between."""
-        return self._failed_among(CALM_CHECKS) > 0
+        return self.failed > 0 and self._failed_among(CALM_CHECKS) > 0
 
     @property
     def is_dead_now(self) -> bool:
@@ -108,7 +111,7 @@ class Steadiness:
 
     @property
     def fails_often(self) -> bool:
-        return self.grade in (Grade.ALIKE, Grade.UNSTEADY)
+        return self.grade in _FAILING_OFTEN
 
     @property
     def is_half_dead(self) -> bool:
@@ -131,8 +134,8 @@ class Steadiness:
         return self.calm_since + CALM_TIME if self.fails_often and not self.last_failed else None
 
     def after_pass(self, at: float) -> Steadiness:
-        if self.results == _ALL_PASSED and not (self.first_failed or self.calm_since):
-            return self
+        if not (self.strikes or self.calm_since or self.fails_often):
+            return Steadiness(self._with_result(failed=False))
         strikes = max(0.0, self.strikes - 1 / PASSES_PER_STRIKE)
         calm_since = min(self.calm_since, at)  # the clock may have been set back
         after = replace(self, results=self._with_result(failed=False), strikes=strikes, calm_since=calm_since)

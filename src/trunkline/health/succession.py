@@ -12,7 +12,6 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Mapping
-from dataclasses import replace
 from typing import Generic, NamedTuple, TypeVar
 
 from trunkline.documents.line_names import lines_in
@@ -185,7 +184,7 @@ class Succession(Generic[State]):
 
 
 def _host_of(task: Task) -> _Host:
-    return replace(task, ip=""), ":" in task.ip
+    return task._replace(ip=""), ":" in task.ip
 
 
 def _if_recent(entry: tuple[float, Known[State]] | None, now: float) -> Known[State] | None:

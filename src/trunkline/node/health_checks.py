@@ -5,12 +5,10 @@ from __future__ import annotations
 import asyncio
 import time
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
-from dataclasses import replace
 from functools import partial
 from math import inf
 from typing import NamedTuple
 
-from trunkline.checks.agent_protocol import sequence_numbers
 from trunkline.checks.prober import Prober
 from trunkline.checks.scheduler import MAX_CONCURRENT_CHECKS, CheckScheduler, Tallies
 from trunkline.documents.config import Config, count_changes
@@ -86,7 +84,6 @@ class HealthChecks:
         self.scheduler = CheckScheduler(prober, location, self._take_own, at_once=max_concurrent_checks)
         self.listeners: list[Callable[[Collection[News], str, float], None]] = []
         """The functions that receive the reports and lookup results that this node passes on; see `pass_on`."""
-        self._sequence_numbers = sequence_numbers()
         self._on_report = on_report
         self.location = location
         self._clock_steps = ClockSteps()
@@ -217,7 +214,7 @@ class HealthChecks:
         return tallies, self.health.reports_of_others(self.location, endpoints)
 
     async def _take_own(self, report: Report) -> None:
-        self.take([replace(report, sequence=next(self._sequence_numbers))])
+        self.take([report])
 
     def _plan_review(self) -> None:
         """Sets a timer for the moment at which a lost location stops counting: no report announces that."""

@@ -74,8 +74,9 @@ class Reason:
     def codes(self) -> frozenset[str]:
         """The code of this reason, and the codes of all reasons in it."""
         codes = {self.code}
-        for inner in reasons_among(value for _, value in self.parameters):
-            codes |= inner.codes
+        for _, value in self.parameters:
+            if isinstance(value, (Reason, tuple)):
+                codes.update(*(inner.codes for inner in reasons_among([value])))
         return frozenset(codes)
 
     def with_remedy(self, remedy: Reason) -> Reason:

@@ -14,6 +14,7 @@ from typing import NamedTuple
 from trunkline import __version__
 from trunkline.documents.config import Config
 from trunkline.documents.zones.serial import has_raised_serials
+from trunkline.health.report_delay import MANY_TASKS
 from trunkline.node.node import Node
 from trunkline.replication.digest import AnswersDigest, configuration_digest
 from trunkline.replication.member_problems import MemberProblems
@@ -44,6 +45,12 @@ MAX_FETCH_INTERVAL = 5.0
 USUAL_FETCH_INTERVAL = 2.5
 """After this many seconds without a request for reports, they are sent to the node instead. If the request is only
 late, the node gets some reports twice."""
+
+BUSY_FETCH_INTERVAL = 10.0
+"""Replaces USUAL_FETCH_INTERVAL for BUSY_TIME seconds after a late request, if there are many health tasks. The nodes
+are then short of CPU time, and would stay so if they kept exchanging all reports twice."""
+
+BUSY_TIME = 20.0
 
 MAX_CLOCK_DIFFERENCE = 10.0
 """Seconds by which the clocks of two nodes may differ. This allows for messages that are delayed by some seconds."""
@@ -97,6 +104,7 @@ class Members:
         """When each node last sent its status."""
         self._last_fetch: dict[str, float] = {}
         """When each node last began to fetch reports."""
+        self._busy_until: dict[str, float] = {}
         self._clock_offsets: dict[str, float] = {}
         """Seconds by which the clock of each node is ahead of the clock of this node."""
         self._ignores_raised_serials: dict[str, bool] = {}
@@ -442,13 +450,19 @@ class Members:
     def queue_for(self, name: str) -> ReportQueue:
         """The queue from which the node `name` fetches reports. It has the reports of all locations except that node's.
         Each call counts as a sign that the node runs."""
-        self._last_fetch[name] = time.monotonic()
+        self._note_fetch(name, time.monotonic())
         if name not in self._queues:
             queue = ReportQueue(name)
             queue.put(current_reports(self.node.monitoring.checks, self.node.monitoring.hosts))
             self.node.monitoring.checks.listeners.append(queue.put)
             self._queues[name] = queue
         return self._queues[name]
+
+    def _note_fetch(self, name: str, now: float) -> None:
+        is_late = USUAL_FETCH_INTERVAL <= now - self._last_fetch.get(name, now) < SILENT_AFTER
+        if is_late and len(self.node.monitoring.health.reports) >= MANY_TASKS:
+            self._busy_until[name] = now + BUSY_TIME
+        self._last_fetch[name] = now
 
     def requeue(self, name: str) -> None:
         """Queues all current reports again for a node that has restarted."""
@@ -462,7 +476,9 @@ class Members:
 
     def is_fetching(self, name: str) -> bool:
         """Whether a node fetches the reports of this node. At the start of this node, the others get time to begin."""
-        return time.monotonic() - self._last_fetch.get(name, self._started) < USUAL_FETCH_INTERVAL
+        now = time.monotonic()
+        interval = BUSY_FETCH_INTERVAL if now < self._busy_until.get(name, now) else USUAL_FETCH_INTERVAL
+        return now - self._last_fetch.get(name, self._started) < interval
 
     def has_stopped_fetching(self, name: str) -> bool:
         """Whether a node that fetched reports a moment ago has stopped doing so. Always False on a replica, because

@@ -34,7 +34,7 @@ from trunkline.replication.source import (
 )
 from trunkline.results.nodes import Member
 from trunkline.runtime.destinations import shown_url
-from trunkline.runtime.threads import in_daemon_thread, off_loop
+from trunkline.runtime.threads import in_daemon_thread
 from trunkline.runtime.trusted_authority import TrustedAuthority
 from trunkline.store.contract import IdempotencyKey, Recheck, Revision, Write
 from trunkline.store.sqlite.store import SqliteStore
@@ -258,7 +258,7 @@ class RemoteNode:
     async def relay(self, name: str, messages: Sequence[Reports]) -> None:
         """Sends check results of any locations, as the node `name`."""
         count = sum(len(message.reports) + len(message.lookups) for message in messages)
-        content = await off_loop(partial(REPORTS.dump_json, tuple(messages)), count)
+        content = REPORTS.dump_json(tuple(messages))
         timeout = 2 * LONG_POLL_SECONDS + count * SECONDS_PER_REPORT
         path = "/v1/replication/reports"
         await in_daemon_thread(self._http.post_compressed, path, content, params={"name": name}, timeout=timeout)

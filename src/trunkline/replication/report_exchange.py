@@ -14,6 +14,7 @@ from contextlib import contextmanager
 
 from trunkline.checks.agent_protocol import Reports
 from trunkline.control.agents import accept_relayed
+from trunkline.health.report_delay import pause_after_message
 from trunkline.node.health_checks import News
 from trunkline.node.node import Node
 from trunkline.replication.members import Members
@@ -71,7 +72,10 @@ class ReportExchange:
                 await self._other.report(message)
         elif messages:
             await self._other.relay(place, messages)
-        await asyncio.sleep(REPORT_INTERVAL)
+        await self._pause()
+
+    async def _pause(self) -> None:
+        await asyncio.sleep(pause_after_message(REPORT_INTERVAL, len(self._node.monitoring.health.reports)))
 
     def _suits_older_release(self, message: Reports) -> bool:
         """Whether a node of an older release can be sent this message. Such a node takes the sender for the location
@@ -88,7 +92,7 @@ class ReportExchange:
         messages = await self._other.reports(self._node.place, anew=restarted or not self._is_receiving)
         self._is_receiving = True
         accept_relayed(self._node, messages, self.name)
-        await asyncio.sleep(REPORT_INTERVAL)
+        await self._pause()
 
     async def send_unless_fetched(self, restarted: bool) -> None:
         """Like `send`, but only while the other node does not fetch the reports, because it cannot connect."""

@@ -18,8 +18,11 @@ from trunkline.health.report_order import is_other_process
 from trunkline.node.health_checks import HealthChecks, News
 from trunkline.node.host_lookups import HostLookups
 from trunkline.results.checks import TaskState
-from trunkline.runtime.supervise import skipped_on_error
+from trunkline.runtime.supervise import note_internal_error, skipped_on_error
 from trunkline.runtime.timed_event import TimedEvent
+
+EXPIRY_TOLERANCE = 0.001
+"""Seconds that are not worth the copy of a report. Each report is made a moment after its check."""
 
 
 class ReportQueue:
@@ -91,11 +94,13 @@ class ReportQueue:
     def _take_reports(self, config: Config, now: float) -> Mapping[str, list[CheckReport]]:
         by_location: dict[str, list[CheckReport]] = defaultdict(list)
         for (location, task), report in (*self._twins.items(), *self._reports.items()):
-            with skipped_on_error("relaying a report"):
+            try:
                 endpoint = endpoint_of(task, config)
                 if endpoint and len(by_location[location]) < MAX_REPORTS:
-                    sent = replace(report, expires=_expiry_at_others(report, config))
+                    sent = _with_expiry_at_others(report, config)
                     by_location[location].append(CheckReport.of(sent, endpoint, now, with_reason=True))
+            except Exception as error:
+                note_internal_error("relaying a report", error)
         self._reports.clear()
         self._twins.clear()
         return by_location
@@ -108,13 +113,14 @@ def current_reports(checks: HealthChecks, hosts: HostLookups) -> list[News]:
     return [*reports, *hosts.news()]
 
 
-def _expiry_at_others(report: Report, config: Config) -> float:
-    """The time at which a report stops counting at other nodes.
+def _with_expiry_at_others(report: Report, config: Config) -> Report:
+    """The report, with the time at which it stops counting at other nodes.
 
     At this node, the report may count for longer. After a restart or a loss of its uplink, reports get a new expiry
     time, so that they last until the locations report again.
     """
     monitor = config.monitors.get(report.task.monitor)
     if monitor is None or report.unable or not report.checked:
-        return report.expires
-    return min(report.expires, report.checked + lasts(monitor))
+        return report
+    expires = report.checked + lasts(monitor)
+    return replace(report, expires=expires) if report.expires > expires + EXPIRY_TOLERANCE else report

@@ -5,7 +5,6 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import astuple
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -42,10 +41,7 @@ class SavedFaults(NamedTuple):
 
 def write_name_faults(path: Path, saved: SavedFaults) -> None:
     """Replaces the file. Blocks."""
-    faults = [
-        fault._asdict() | {"visit": fault.visit._asdict() | {"task": astuple(fault.visit.task)}}
-        for fault in saved.faults
-    ]
+    faults = [fault._asdict() | {"visit": fault.visit._asdict()} for fault in saved.faults]
     body = {"faults": faults, "seen_without": list(saved.seen_without.items()), "since": saved.since}
     try:
         write_whole(path, json.dumps(body, default=Reason.as_json).encode())

@@ -120,9 +120,9 @@ def health_rows(tallies: Tallies, reports: Iterable[Report], held: BrakeHold | N
     """The rows that a change of health replaces."""
     yield "held", "", 0, _held(held) if held else None
     for (task, endpoint), tally in tallies.items():
-        yield _tally_row({**_fields(task), "endpoint": endpoint, **_result_fields(tally)})
+        yield _tally_row({**task._asdict(), "endpoint": endpoint, **_result_fields(tally)})
     for report in reports:
-        yield _report_row({**_result_fields(report), "task": _fields(report.task)})
+        yield _report_row({**_result_fields(report), "task": report.task._asdict()})
 
 
 def _result_fields(result: Tally | Report) -> dict[str, Any]:
@@ -169,7 +169,7 @@ def state_of(rows: Iterable[Row]) -> SavedState:
     )
 
 
-def _fields(value: Task | Tally | Report | Steadiness | TokenUse | HostNews) -> dict[str, Any]:
+def _fields(value: Tally | Report | Steadiness | TokenUse | HostNews) -> dict[str, Any]:
     """The fields by name, ten times as fast as dataclasses.asdict: there may be 100,000 rows."""
     return {name: getattr(value, name) for name in value.__slots__}
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-from dataclasses import astuple
 from pathlib import Path
 
 from trunkline.health.observation import Task
@@ -18,7 +17,7 @@ STATUS_FAULTS = "unexpected-statuses.json"
 
 def write_status_faults(path: Path, faults: StatusesByTask) -> None:
     """Replaces the file. Blocks."""
-    rows = [{"task": astuple(task), **found._asdict()} for task, statuses in faults.items() for found in statuses]
+    rows = [{"task": task, **found._asdict()} for task, statuses in faults.items() for found in statuses]
     try:
         write_whole(path, json.dumps(rows).encode())
     except OSError as error:
