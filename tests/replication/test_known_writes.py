@@ -9,6 +9,7 @@ from trunkline.store.contract import Edit
 from trunkline.store.sqlite.store import SqliteStore
 
 
+@pytest.mark.anyio
 async def test_a_remembered_digest_confirms_no_other_write(tmp_path):
     store = SqliteStore.open(tmp_path / "store.db")
     for names in ("ab", "cd"):
