@@ -48,6 +48,13 @@ def test_unknown_names_and_sites_are_refused(gtm: Client) -> None:
         gtm.sites(NAME, down="Frankfort")
 
 
+def test_a_server_of_two_sites_is_listed_for_neither(gtm: Client) -> None:
+    gtm.put(address("shared", "192.0.2.3"))
+    gtm.put(pool("West", ["fra", "shared"], policy="sequence", site="frankfurt"))
+    gtm.put(pool("East", ["pek", "shared"], policy="sequence", site="北京"))
+    assert [site.servers for site in gtm.sites(NAME).sites] == [("fra",), ("pek",)]
+
+
 def test_a_standby_from_another_site_counts_for_that_site(gtm: Client) -> None:
     gtm.put(override("fra", "down"))
     assert sites_of(gtm, "os_euro_de") == {"": (BEIJING,)}

@@ -28,7 +28,7 @@ WORDS = {
     "No users": "没有用户",
     "Simulation: if {site} fails, these users move:": "模拟：如果{site}站点故障，以下用户将切换：",
     "Simulation: if {site} fails, no users move.": "模拟：如果{site}站点故障，没有用户会切换。",
-    "The site keeps users, because a server has no monitor or is kept up by hand.": "仍有用户解析到该站点，因为有服务器未配置健康检查，或被手动设为可用。",
+    "The site keeps users: a server has no monitor, is kept up by hand, or is in two sites.": "仍有用户解析到该站点，因为有服务器未配置健康检查、被手动设为可用，或同时属于两个站点。",
     "No server is available for users in {regions}.": "{regions}的用户没有可用的服务器。",
     "The brake would hold this until you release it: {why}": "切换保护将暂缓此次切换，直到手动放行：{why}",
 }

@@ -140,7 +140,7 @@ def _notes(t: Translator, site_map: SiteMap, assumed: str) -> Iterator[Markup]:
         else:
             yield paragraph(t("Simulation: if {site} fails, no users move.", site=name))
         if not site_map.unserved and any(row.users for row in site_map.sites if row.site == assumed):
-            yield paragraph(t("The site keeps users, because a server has no monitor or is kept up by hand."))
+            yield paragraph(t("The site keeps users: a server has no monitor, is kept up by hand, or is in two sites."))
     if site_map.unserved:
         yield paragraph(t("No server is available for users in {regions}.", regions=t.reason(site_map.unserved)))
     if site_map.brake:

@@ -51,10 +51,19 @@ class _Sites:
 
     def __init__(self, domain: AccessDomain, config: Config) -> None:
         self.pools = pools_by_site(domain, config)
+        self._servers = config.servers
         self._of_pool = {pool.name: site for site, pools in self.pools.items() for pool in pools}
         self.addresses = {site: own_addresses(pools[0], domain, config) for site, pools in self.pools.items()}
         for site, pools in self.pools.items():
             self.addresses[site] |= _members(pools).difference(*self.addresses.values())
+
+    def unshared_addresses(self, site: Site) -> set[str]:
+        """Those that fail and retire with the site. A server that also counts for another site may be located there,
+        so it is left out, unless the site has no other."""
+        others = (addresses for other, addresses in self.addresses.items() if other != site)
+        elsewhere = {self._servers.of(name) for addresses in others for name in addresses}
+        unshared = {name for name in self.addresses[site] if self._servers.of(name) not in elsewhere}
+        return unshared or self.addresses[site]
 
     def addresses_at(self, text: str) -> set[str]:
         """Raises DocumentError if the text is no site, NotFound if the access domain does not have that site."""
@@ -64,7 +73,7 @@ class _Sites:
             raise DocumentError([Problem("query", "down", reason_of(error))]) from None
         if site not in self.addresses:
             raise NotFound(Reason("not_found", kind="site", name=site.name))
-        return self.addresses[site]
+        return self.unshared_addresses(site)
 
     def names_in(self, choice: Choice) -> SiteNames:
         """The sites whose addresses the answer can have."""
@@ -100,7 +109,7 @@ def _site_map(present: Present, domain: AccessDomain, down: str) -> SiteMap:
         users = [view for view in views if site.name in given[view]]
         gained = [view for view in users if site.name not in former[view]]
         pool_names = tuple(pool.name for pool in pools)
-        servers = tuple(state.config.servers.names(sorted(sites.addresses[site])))
+        servers = tuple(state.config.servers.names(sorted(sites.unshared_addresses(site))))
         rows.append(SiteUsers(site.name, pool_names, servers, _summary(users, views), _summary(gained, views)))
     return SiteMap(
         sites=tuple(rows),
