@@ -40,6 +40,10 @@ def at_sites(sites, lines=None, **fields):
     )
 
 
+def with_only_site(site):
+    return given.config(given.zone(), given.pool("P", site=site), given.domain(pools="P", policy="proximity"))
+
+
 def failovers(config, client):
     """The pools that a client gets while they fail one after another. It is a country, or its narrowest lines."""
     lines = chain(country_line(client)) if client.isupper() else chain(*client.split())
@@ -198,6 +202,24 @@ def test_all_builds_compute_the_same_orders():
     """Nodes of several builds answer for one name. Only an added site or line may change this digest."""
     orders = orders_by_line(tuple(site.name for site in known_sites()[::8]))
     assert sha256(repr((known_sites(), sorted(orders.items()))).encode()).hexdigest()[:16] == "de34c75b05cac3c6"
+
+
+@pytest.mark.parametrize(
+    ("site", "meant"),
+    [("39,77,US", "39,-77,US"), ("8.7,50.1,DE", "50.1,8.7,DE"), ("46.6,23.5,BR", "-23.5,-46.6,BR")],
+)
+def test_swapped_or_negated_coordinates_get_a_suggestion(site, meant):
+    [warning] = warn_of_sites(with_only_site(site), {})
+    assert f"did you mean {meant}?" in str(warning.reason)
+
+
+@pytest.mark.parametrize(
+    "site",
+    ["21.3,-157.9,US", "43.1,131.9,RU", "3.6,98.7,ID", "-20.9,55.5,FR", "52.2,0.1,GB"],
+    ids=["Honolulu", "Vladivostok", "Medan", "Reunion", "Cambridge"],
+)
+def test_correct_coordinates_get_no_warning(site):
+    assert warn_of_sites(with_only_site(site), {}) == []
 
 
 NO_PROVINCES_OF_MOBILE = dict.fromkeys(code for code in catalogue() if code.startswith("cn_mobile"))

@@ -3,17 +3,23 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
-from functools import cache, partial
+from functools import cache, lru_cache, partial
+from itertools import product
 
 from trunkline.documents.access_domain import AccessDomain, SharedSettings
 from trunkline.documents.config import Config, Key
 from trunkline.documents.pool import Pool
-from trunkline.documents.sites import WESTERN_US, Site, find_site, population_centres
+from trunkline.documents.sites import WESTERN_US, Site, find_site, known_sites, population_centres
 from trunkline.errors import Problem
 from trunkline.lines.catalogue import DEFAULT, LARGE_CARRIERS, country_line
+from trunkline.lines.distance import EARTH_RADIUS_KM, Point, angle_between
 from trunkline.lines.unmatched import Unmatched
 from trunkline.reasons.reason import Reason
 from trunkline.steering.site_orders import Sites, orders_of_centres, pools_at_sites, sites_of
+
+NEAR_KM = 1000
+TIMES_NEARER = 3
+"""Other coordinates are suggested if only they are within NEAR_KM of a known site, and this many times nearer."""
 
 
 def warn_of_sites(config: Config, unmatched: Unmatched, changed: Iterable[Key] | None = None) -> list[Problem]:
@@ -51,6 +57,9 @@ def _warnings_of_sites(unmatched: Unmatched, names: Sites, names_with_lines: Sit
     with_lines = set(map(find_site, names_with_lines))
     reasons = list(_gaps_of_table(unmatched, nearest))
     for site in dict.fromkeys(sites):
+        if meant := _corrected_coordinates(site):
+            reasons.append(Reason("coordinates_far_from_country", site=site.name, other=meant))
+            continue
         if site in with_lines:
             continue
         if site not in nearest.values():
@@ -58,6 +67,25 @@ def _warnings_of_sites(unmatched: Unmatched, names: Sites, names_with_lines: Sit
         elif site not in (other for line, other in nearest.items() if _country_of(line) == site.country):
             reasons.append(Reason("site_only_for_abroad", site=site.name))
     return reasons
+
+
+@lru_cache(256)
+def _corrected_coordinates(site: Site) -> str | None:
+    """The site with its numbers swapped or negated, if only that puts it near its country."""
+    known = [Point(other.latitude, other.longitude) for other in known_sites() if other.country == site.country]
+
+    def distance(point: Point) -> float:
+        return EARTH_RADIUS_KM * min((angle_between(point, other) for other in known), default=0)
+
+    given_distance = distance(Point(site.latitude, site.longitude))
+    if given_distance <= NEAR_KM:
+        return None
+    pairs = product((site.latitude, -site.latitude), (site.longitude, -site.longitude))
+    variants = [point for first, second in pairs for point in (Point(first, second), Point(second, first))]
+    best = min((point for point in variants if abs(point.latitude) <= 90), key=distance)
+    if distance(best) > min(NEAR_KM, given_distance / TIMES_NEARER):
+        return None
+    return f"{best.latitude:g},{best.longitude:g},{site.country}"
 
 
 def _gaps_of_table(unmatched: Unmatched, nearest: dict[str, Site]) -> Iterator[Reason]:

@@ -56,6 +56,24 @@ def test_a_site_comes_and_goes_for_shared_names_and_copies(company):
 def test_a_server_for_a_line_outranks_distance(company):
     company.do(f"{ADD} --site frankfurt --line os_asia_my")
     assert company.answers() == "1 2 4 3"
+    assert "has a pool for" in company.do(f"server add next {IP}5 --site virginia --line os_asia_my", "invalid")
+
+
+def test_a_name_without_sites_gets_the_server_through_a_shared_pool(company):
+    company.do("scenario nearest-site pay.example.com --pools-of www.example.com --enable")
+    company.do("set access_domain pay.example.com/A policy=round_robin 'pools=[www Frankfurt]'")
+    assert "does not get" not in company.do(f"{ADD} --site frankfurt --beside frankfurt-1")
+    assert company.answers("pay") == "14 14 14 14"
+    assert "does not get" in company.do(f"server add next {IP}5 --site sydney --beside frankfurt-1")
+
+
+def test_a_new_server_does_not_bring_a_disabled_site_back(company):
+    company.do("disable pool 'www Frankfurt'")
+    assert "www Frankfurt, is disabled" in company.do(f"{ADD} --site frankfurt", "invalid")
+    company.do(f"{ADD} --beside frankfurt-1")
+    assert company.answers() == "2 2 3 3"
+    company.do("enable pool 'www Frankfurt'")
+    assert company.answers() == "14 2 3 3"
 
 
 def test_a_standby_from_another_site_stays_last_and_does_not_keep_the_site(company):

@@ -6,7 +6,7 @@ from collections.abc import Collection, Container, Iterable, Iterator, Mapping, 
 from dataclasses import dataclass, field
 
 from trunkline.control.documents.servers import domains_using, pools_using, refusal
-from trunkline.control.documents.site_pools import pools_by_site
+from trunkline.control.documents.site_pools import disabled_pool_of, pools_by_site
 from trunkline.control.documents.standby_pools import own_addresses
 from trunkline.control.lookup import line_code
 from trunkline.documents.access_domain import AccessDomain
@@ -68,11 +68,11 @@ def find_places(request: AddServer, beside: set[str], config: Config, teams: Col
 
 def _place_in(domains: Sequence[AccessDomain], places: Places, request: AddServer, config: Config) -> None:
     """Each access domain gets the server in its pool at the site, or else in a new pool."""
-    left = []
+    left: dict[str, Reason] = {}
     places.only_pools = set()
     for domain in domains:
         if cause := next(_obstacles(domain, request, places.lines, config), None):
-            left.append(cause)
+            left[domain.key] = cause
         elif at_site := [pool for pool in _pools_at_site(domain, request, config) if pool.type in places.endpoints]:
             named = (pool for pool in at_site if places.beside & own_addresses(pool, domain, config))
             pool = next(named, at_site[0])
@@ -82,10 +82,11 @@ def _place_in(domains: Sequence[AccessDomain], places: Places, request: AddServe
             pools = [pool for pool in config.pools_of([domain]) if pool.type in places.endpoints]
             places.new_pools[domain.key] = best_model(pools, places.beside, config)
     if len(left) == len(domains):
-        raise refusal(left[0] if left else Reason("no_pool_suits", endpoint=request.endpoints[0]))
+        raise refusal(next(iter(left.values()), Reason("no_pool_suits", endpoint=request.endpoints[0])))
     if places.new_pools and (request.share or request.weight):
         raise refusal(Reason("site_takes_no_share", name=request.name))
-    places.warnings += left
+    reached = {domain.key for domain in domains_using(places.only_pools, config)}
+    places.warnings += [cause for key, cause in left.items() if key not in reached]
 
 
 def _pools_at_site(domain: AccessDomain, request: AddServer, config: Config) -> Sequence[Pool]:
@@ -110,13 +111,14 @@ def _obstacles(domain: AccessDomain, request: AddServer, lines: Sequence[str], c
     if policy.by_distance:
         if not request.site:
             yield Reason("name_needs_site", name=name)
+        elif pool := disabled_pool_of(find_site(request.site), domain, config):
+            yield Reason("site_is_disabled", domain=domain.key, name=pool.name)
     elif not lines:
         yield Reason("name_has_no_sites", name=name, policy=domain.policy)
     elif not policy.by_line:
         yield Reason("name_has_no_lines", name=name, policy=domain.policy)
-    else:
-        served = {canonical(line) for ref in domain.pools for line in ref.lines}
-        yield from (Reason("line_has_pool", name=name, line=line) for line in lines if canonical(line) in served)
+    served = {canonical(line) for ref in domain.pools for line in ref.lines}
+    yield from (Reason("line_has_pool", name=name, line=line) for line in lines if canonical(line) in served)
 
 
 def _with_all_types(domains: Iterable[AccessDomain], config: Config) -> list[AccessDomain]:

@@ -22,6 +22,14 @@ def pools_by_site(domain: AccessDomain, config: Config) -> dict[Site, list[Pool]
     return by_site
 
 
+def disabled_pool_of(site: Site, domain: AccessDomain, config: Config) -> Pool | None:
+    """A disabled pool at the site, unless another pool serves there."""
+    if site in pools_by_site(domain, config):
+        return None
+    disabled = (pool for pool in pools_at_sites(domain, config) if not pool.enabled)
+    return next((pool for pool in disabled if pool.site and find_site(pool.site) == site), None)
+
+
 def warn_of_sites_with_one_version(config: Config, changed_keys: Iterable[Key]) -> Iterator[Problem]:
     """Clients choose an IP version without regard to distance. Of the names that lack the same, one is named."""
     places: dict[Reason, str] = {}

@@ -126,6 +126,12 @@ TEXTS = {
         "spill-over protects a small site",
         "{name} 是所在站点的唯一服务器，会承接附近的全部用户 | 请不要指定比例或权重；小站点可设置容量，用溢出来保护",
     ),
+    "site_is_disabled": Text(
+        "{domain} does not get the server, because its pool at that site, {name}, is disabled | enable the pool first, "
+        "or add the server beside one of that pool (--beside), without a site",
+        "{domain} 在该站点的地址池 {name} 已停用，因此不会使用该服务器 | "
+        "请先启用该地址池，或参照其中的服务器添加（--beside），且不要指定站点",
+    ),
     "site_given_twice": Text(
         "the site {name} is given twice | give it once, with all its addresses",
         "站点 {name} 重复 | 请只填写一次，并列出该站点的全部地址",

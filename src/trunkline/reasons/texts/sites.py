@@ -35,6 +35,11 @@ TEXTS = {
         "{policy} 用于选择地址池，不能用于选择地址 | 请为每个站点创建一个地址池，并在接入域名上设置该策略",
     ),
     # Warnings
+    "coordinates_far_from_country": Text(
+        "{site} is far from all known sites of its country; did you mean {other}? | write the latitude first, and a "
+        "minus sign for south and west",
+        "{site}远离该国家或地区的所有已知站点；是否想写 {other}？ | 请先写纬度，南纬和西经用负数",
+    ),
     "site_gets_nobody": Text(
         "no country or province has {site} as its nearest site, so it is a standby | to give it users, set lines for "
         "its pool, or put its addresses into the pool of a site nearby",
