@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from functools import cache
 from typing import NamedTuple
 
 from trunkline.documents.access_domain import AccessDomain
@@ -56,6 +57,14 @@ class Audience(NamedTuple):
     def regions(self) -> Covered:
         """Empty unless the name has many regions."""
         return frozenset() if self.excluded is None else Territory(self.line, self.excluded).covered
+
+    def includes(self, other: Audience) -> bool:
+        """Whether the other's line, or each of its regions, is meant here too."""
+        if self.regions and other.regions:
+            return other.regions <= self.regions
+        if self.excluded and self.line != DEFAULT:
+            return False
+        return self.line in (ANY, other.line)
 
 
 class Exposure(NamedTuple):
@@ -197,8 +206,8 @@ def _without_server(outage: Outage, state: EngineState) -> list[_Effect]:
         for line in (ANY, *_main_lines_of_name(state.config.access_domains[keys[0]], state.config)):
             keys_by_audience[Audience("down", line, _works_in_part(keys[0], state))] += keys
     for keys in _by_choices(outage.partial_keys, state):
-        for line in _lines_without_server(state.config.access_domains[keys[0]], state):
-            keys_by_audience[Audience("down", line, _works_in_part(keys[0], state))] += keys
+        for audience in _users_without_server(state.config.access_domains[keys[0]], state):
+            keys_by_audience[audience] += keys
     return [_Effect(audience, keys, frozenset(outage.causes)) for audience, keys in keys_by_audience.items()]
 
 
@@ -216,11 +225,28 @@ def _by_choices(keys: Iterable[str], state: EngineState) -> Iterable[list[str]]:
     return groups.values()
 
 
-def _lines_without_server(domain: AccessDomain, state: EngineState) -> set[str]:
+def _users_without_server(domain: AccessDomain, state: EngineState) -> Iterator[Audience]:
     """A region is left out beside a carrier, whose location it repeats, unless the name is steered by it."""
     choices = state.compiled.choices[domain.key]
-    lines = widest_lines(view[0] if view else DEFAULT for view, choice in choices.items() if choice.lacks_server)
-    return {*main_lines(lines), *(configured_lines(domain, state.config) | {DEFAULT}).intersection(lines)}
+    configured = configured_lines(domain, state.config)
+    is_partial = _works_in_part(domain.key, state)
+
+    def reported(lines: Sequence[str]) -> set[str]:
+        return {*main_lines(lines), *(configured | {DEFAULT}).intersection(lines)}
+
+    lacking = [view[0] if view else DEFAULT for view, choice in choices.items() if choice.lacks_server]
+    if not has_many_regions(configured):
+        yield from (Audience("down", line, is_partial) for line in reported(widest_lines(lacking)))
+        return
+    lines = reported(lacking)
+    served = [view for view, choice in choices.items() if not choice.lacks_server]
+    spared = {origin_of(view).region for view in served}
+    for territory in territories(covered_regions(lines, spared)):
+        has_served_users = not spared.isdisjoint(territory.covered)
+        yield Audience("down", territory.line, is_partial or has_served_users, territory.excluded)
+    for line in widest_lines(lines - subregions().keys()):
+        has_served_users = any(line in view for view in served)
+        yield Audience("down", line, is_partial or has_served_users)
 
 
 def _main_lines_of_name(domain: AccessDomain, config: Config) -> Collection[str]:
@@ -231,20 +257,24 @@ def _main_lines_of_name(domain: AccessDomain, config: Config) -> Collection[str]
 
 def _exposures(effects: Sequence[_Effect], state: EngineState) -> list[Exposure]:
     """If a name still works for another record type, only some of its users are affected."""
-    lost: defaultdict[str, set[str]] = defaultdict(set)
+    lost: defaultdict[Audience, set[str]] = defaultdict(set)
     for audience, keys, _ in effects:
         if not audience.is_partial:
-            lost[audience.line].update(keys)
+            lost[audience].update(keys)
 
-    def has_working_type(name: str, line: str) -> bool:
+    @cache
+    def lost_for(audience: Audience) -> set[str]:
+        return set().union(*(keys for wider, keys in lost.items() if wider.includes(audience)))
+
+    def has_working_type(name: str, audience: Audience) -> bool:
         keys = (f"{name}/{type_}" for type_ in ACCESS_DOMAIN_TYPES)
-        return any(key not in lost[line] and key not in lost[ANY] for key in keys if key in state.compiled.choices)
+        return not lost_for(audience).issuperset(key for key in keys if key in state.compiled.choices)
 
     exposures = []
     for audience, keys, causes in effects:
         ttl = max(state.config.access_domains[key].ttl for key in keys)
         names = frozenset(names_of(keys))
-        partly = names if audience.is_partial else {name for name in names if has_working_type(name, audience.line)}
+        partly = names if audience.is_partial else {name for name in names if has_working_type(name, audience)}
         if wholly := names - partly:
             exposures.append(Exposure(audience, wholly, causes, ttl))
         if partly:

@@ -13,6 +13,7 @@ from typing import NamedTuple
 from trunkline.documents.config import Config, Key
 from trunkline.documents.failover_time import JITTER, monitor_detection_time
 from trunkline.documents.monitors.monitor import Monitor
+from trunkline.documents.regions import territories
 from trunkline.health.counting import DELIVERY_TIME
 from trunkline.health.observation import Report
 from trunkline.impact.history.exposure import Audience, Part, Statuses
@@ -62,6 +63,8 @@ class Interruption:
     def overlap(self, earlier: Interruption, names: frozenset[str]) -> Interruption:
         """The part of this period that an earlier one shares, for all users on the narrower of their lines."""
         narrower = earlier.audience if self.audience.line == ANY else self.audience
+        if common := self.audience.regions & earlier.audience.regions:
+            narrower = narrower._replace(excluded=territories(common)[0].excluded)
         audience = narrower._replace(level=self.audience.level, is_partial=False)
         began = Bounds(max(self.began.low, earlier.began.low), max(self.began.high, earlier.began.high))
         period = Interruption(audience, names, earlier.ttl, began)

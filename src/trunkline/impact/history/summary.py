@@ -5,17 +5,13 @@ from __future__ import annotations
 import math
 from bisect import bisect_right
 from collections import Counter
-from collections.abc import Iterable, Iterator, Sequence, Set
+from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
 from dataclasses import replace
 from heapq import nsmallest
 
 from trunkline.documents.config import Config
-from trunkline.documents.line_summary import (
-    summarise_lines,
-)
-from trunkline.documents.regions import (
-    subregions,
-)
+from trunkline.documents.line_summary import summarise_lines, summarise_regions
+from trunkline.documents.regions import Covered, subregions, territories
 from trunkline.documents.regions import within as within_region
 from trunkline.documents.sites import CHINA
 from trunkline.health.by_line import category_of
@@ -26,7 +22,7 @@ from trunkline.impact.problems.faults import Faults
 from trunkline.impact.problems.object_problems import ANY
 from trunkline.impact.problems.server_problems import first_names
 from trunkline.impact.typed_names import Naming
-from trunkline.lines.catalogue import DEFAULT, Category
+from trunkline.lines.catalogue import DEFAULT, LARGE_CARRIERS, Category
 from trunkline.reasons.durations import duration
 from trunkline.reasons.reason import Reason
 from trunkline.results.incidents import (
@@ -92,7 +88,7 @@ def described(incident: Incident, gaps: Iterable[ReportGap], now: float, naming:
         caches_expired=expiry.high if expiry else None,
         ended=incident.ended,
         down_seconds=total_length(outage_spans(interruptions, now)),
-        timelines=_with_regions(timelines, interruptions),
+        timelines=timelines,
         gaps=tuple(overlapping[-MAX_LISTED:]),
         typed_names=shown.typed,
         lines=incident.lines,
@@ -186,28 +182,19 @@ def _users_in_regions(audiences: Set[Audience]) -> Reason:
             others = Reason("some_others")
         elif category_of(audience.line) is not Category.ISP or not (audience.is_partial or has_china):
             named.add(audience)
-    is_partial = all(audience.is_partial for audience in named)
-    return Reason("some_users_in" if is_partial else "users_in", regions=_regions_of(named), others=others)
+    whole = _lines_of(audience for audience in named if not audience.is_partial)
+    if whole and {audience.line for audience in audiences}.issuperset(LARGE_CARRIERS):
+        whole = _lines_of(named)  # no carrier was spared: their users were only moved at different times
+    partial = _lines_of(named) - whole
+    if partial:
+        others = Reason("some_users_in", regions=summarise_lines(partial, among=subregions()), others=others)
+        if not whole:
+            return others
+    return Reason("users_in", regions=summarise_lines(whole, among=subregions()), others=others)
 
 
-def _regions_of(audiences: Iterable[Audience]) -> Reason:
-    lines = frozenset().union(*(audience.regions or within_region(audience.line) for audience in audiences))
-    return summarise_lines(lines, among=subregions())
-
-
-def _with_regions(timelines: Sequence[Timeline], interruptions: Sequence[Interruption]) -> tuple[Timeline, ...]:
-    """Gives the timelines of regions with the same periods a common summary."""
-    audiences = {period.audience for period in interruptions if period.audience.regions}
-    regional_lines = {audience.line for audience in audiences}
-    periods_of = {timeline.line: timeline.periods for timeline in timelines if timeline.line in regional_lines}
-    groups: dict[tuple[Period, ...], list[Audience]] = {}
-    for audience in audiences:
-        groups.setdefault(periods_of[audience.line], []).append(audience)
-    summaries = {periods: _regions_of(group) for periods, group in groups.items()}
-    return tuple(
-        replace(timeline, regions=summaries[timeline.periods]) if timeline.line in regional_lines else timeline
-        for timeline in timelines
-    )
+def _lines_of(audiences: Iterable[Audience]) -> frozenset[str]:
+    return frozenset().union(*(audience.regions or within_region(audience.line) for audience in audiences))
 
 
 def _moves(failure: Failure) -> Iterator[float]:
@@ -267,14 +254,42 @@ def _summary(
 def _timelines(interruptions: Sequence[Interruption], now: float) -> tuple[Timeline, ...]:
     """A timeline for each line. What concerned all users comes first, and is part of each of the others too."""
     by_line: dict[str, list[Interruption]] = {}
+    regional: dict[Covered, list[Interruption]] = {}
     for period in _with_widened_outages(interruptions):
-        by_line.setdefault(period.audience.line, []).append(period)
+        if regions := period.audience.regions:
+            regional.setdefault(regions, []).append(period)
+        else:
+            by_line.setdefault(period.audience.line, []).append(period)
+    of_all_users = by_line.get(ANY, [])
     for line in by_line.keys() - {ANY}:
-        by_line[line] += by_line.get(ANY, ())
-    return tuple(
-        Timeline(line, seconds_without_service(by_line[line], 0.0, math.inf, now), _periods(by_line[line]))
-        for line in sorted(by_line, key=lambda line: (line != ANY, line == DEFAULT, line))
-    )
+        by_line[line] += of_all_users
+    timelines = [_timeline(line, periods, now) for line, periods in by_line.items()]
+    timelines += _regional_timelines(regional, of_all_users, now)
+    timelines.sort(key=lambda timeline: (timeline.line != ANY, timeline.line == DEFAULT, timeline.line))
+    return tuple(timelines)
+
+
+def _timeline(line: str, interruptions: Sequence[Interruption], now: float) -> Timeline:
+    return Timeline(line, seconds_without_service(interruptions, 0.0, math.inf, now), _periods(interruptions))
+
+
+def _regional_timelines(
+    interruptions: Mapping[Covered, Sequence[Interruption]], of_all_users: Sequence[Interruption], now: float
+) -> Iterator[Timeline]:
+    """Splits territories that overlap, so that each region is in one timeline, with all its periods and no others.
+    Regions with the same periods get a common summary."""
+    by_territories: dict[tuple[Covered, ...], set[str]] = {}
+    for region in frozenset[str]().union(*interruptions):
+        containing = tuple(covered for covered in interruptions if region in covered)
+        by_territories.setdefault(containing, set()).add(region)
+    by_timeline: dict[Timeline, Covered] = {}
+    for containing, regions in by_territories.items():
+        periods = [period for covered in containing for period in interruptions[covered]]
+        timeline = _timeline(DEFAULT, [*periods, *of_all_users], now)
+        by_timeline[timeline] = by_timeline.get(timeline, frozenset()) | regions
+    for timeline, covered in by_timeline.items():
+        for territory in territories(covered):
+            yield replace(timeline, line=territory.line, regions=summarise_regions(covered))
 
 
 def _with_widened_outages(interruptions: Sequence[Interruption]) -> list[Interruption]:

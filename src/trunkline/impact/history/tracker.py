@@ -253,10 +253,13 @@ class IncidentTracker:
 
     def _add_failovers(self, caught: Iterable[Exposure], step: _Step) -> None:
         """Records the users who have got another answer. Those who still have no service are recorded as that."""
-        unserved = _names_by(step.unserved, lambda audience: audience.line)
+        unserved = _names_by_audience(step.unserved)
         for audience, names, (cause,), ttl, lost_keys in caught:
             failure = self.incidents.last_failure(cause)
-            moved = names.difference(unserved.get(ANY, ())).difference(unserved.get(audience.line, ()))
+            moved = names
+            for wider, unserved_names in unserved.items():
+                if wider.includes(audience):
+                    moved -= unserved_names
             if failure and moved:
                 _, address = cause
                 began = _onset_after(step.began[cause], self._up_since.get(address, {}).get(audience.line, 0.0))
@@ -298,7 +301,7 @@ class IncidentTracker:
 
     def _end_interruptions(self, step: _Step) -> Mapping[Audience, set[str]]:
         """Ends the interruptions of names that serve their users again. Returns the names of those that continue."""
-        unserved = _names_by(step.unserved, lambda audience: audience)
+        unserved = _names_by_audience(step.unserved)
         continuing: defaultdict[Audience, set[str]] = defaultdict(set)
         for id in step.reviewed:
             failure = self.incidents[id]
@@ -496,10 +499,10 @@ def _add_unlogged(incidents: Incidents, unlogged: Sequence[Failure], started: fl
             incidents.add_to(renamed.get(failure.incident, failure.incident), failure)
 
 
-def _names_by(exposures: Iterable[Exposure], key: Callable[[Audience], object]) -> Mapping[object, set[str]]:
-    names: defaultdict[object, set[str]] = defaultdict(set)
+def _names_by_audience(exposures: Iterable[Exposure]) -> Mapping[Audience, set[str]]:
+    names: defaultdict[Audience, set[str]] = defaultdict(set)
     for exposure in exposures:
-        names[key(exposure.audience)] |= exposure.names
+        names[exposure.audience] |= exposure.names
     return names
 
 
