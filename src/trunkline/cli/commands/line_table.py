@@ -196,7 +196,6 @@ def tree(
         str | None,
         typer.Argument(help="Only this line, by its code or name, or all lines whose names contain the text."),
     ] = None,
-    list_all: Annotated[bool, typer.Option("--all", help="List every line, also countries and provinces.")] = False,
 ) -> None:
     """Show the tree of lines that pools can serve.
 
@@ -207,7 +206,7 @@ def tree(
     rows = session.client.catalogue()
     if code is None:
         root = next(row for row in rows if row.parent is None)
-        session.print(rows, [_tree(rows, root)] if list_all else _overview(rows, root))
+        session.print(rows, [_tree(rows, root)])
         return
     line = _find_line(rows, code)
     if line is None:
@@ -223,14 +222,6 @@ def tree(
     ancestors = list(_ancestors(by_code, line))
     facts = grid(_facts(line, ancestors, custom))
     session.print([body, *ancestors, *_descendants(rows, line)], [facts, "", _tree(rows, line)])
-
-
-def _overview(rows: Sequence[CatalogueLine], root: CatalogueLine) -> Output:
-    """The widest lines and the continents, and how to find the others."""
-    widest = [row for row in rows if row.parent in (root.code, "oversea")]
-    yield _tree(widest, root)
-    hidden = count(len(rows) - len(widest) - 1, "line")
-    yield f"{hidden} below these; --all lists them. To find one: " + hint("trunkline lines tree germany")
 
 
 def _find_line(rows: Sequence[CatalogueLine], text: str) -> CatalogueLine | None:
