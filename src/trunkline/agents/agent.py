@@ -495,7 +495,8 @@ class NodeLink:
                 await asyncio.sleep(RETRY_DELAY)
             else:
                 self.note_reachable()
-                await asyncio.sleep(pause_after_message(REPORT_INTERVAL, self.outbox.task_count))
+                troubled = sum(report.is_troubled for report in reports)
+                await asyncio.sleep(pause_after_message(REPORT_INTERVAL, self.outbox.task_count, troubled))
 
     def note_unreachable(self, error: TrunklineError, meanwhile: str = "checks continue") -> None:
         """Logs an error, unless the previous request failed too."""

@@ -131,6 +131,11 @@ class CheckReport(AssignedCheck):
     )
     strikes: Strikes | None = None
 
+    @property
+    def is_troubled(self) -> bool:
+        """Whether a recent check has failed, or the location's checks are late."""
+        return self.results.bit_count() > 1 or self.late > 0
+
     @classmethod
     def of(cls, report: Report, endpoint: str, now: float, *, with_reason: bool = False) -> CheckReport:
         """The message for a report that is sent at `now`, in seconds since the epoch.
@@ -311,8 +316,8 @@ class Reports(Message):
     """The reports of a location on many tasks."""
 
     place: Name
-    reports: Annotated[tuple[CheckReport, ...], Field(max_length=MAX_REPORTS)]
-    lookups: Annotated[tuple[LookupReport, ...], Field(max_length=MAX_REPORTS)] = ()
+    reports: Annotated[tuple[CheckReport, ...], Field(max_length=MAX_REPORTS, fail_fast=True)]
+    lookups: Annotated[tuple[LookupReport, ...], Field(max_length=MAX_REPORTS, fail_fast=True)] = ()
     serial_offsets: Mapping[DomainName, Annotated[int, Field(ge=0, lt=2**31)]] = Field(
         default_factory=dict, description="from nodes only: what flattening adds to the serial of each zone"
     )

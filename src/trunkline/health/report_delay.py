@@ -16,12 +16,16 @@ MAX_DELAY = 1.0
 MANY_TASKS = 300
 """From this number of health tasks on, a large failure keeps a node busy with reports."""
 
-PAUSE_WITH_MANY_TASKS = 0.25
+MANY_TROUBLED_REPORTS = 5
+"""So many reports of failed or late checks in one message are the sign of a large failure."""
+
+PAUSE_IN_LARGE_FAILURE = 0.25
 
 
-def pause_after_message(usual: float, task_count: int) -> float:
+def pause_after_message(usual: float, task_count: int, troubled_reports: int) -> float:
     """The least seconds until the next message. In a large failure, some report is always urgent."""
-    return usual if task_count < MANY_TASKS else PAUSE_WITH_MANY_TASKS
+    is_large_failure = task_count >= MANY_TASKS and troubled_reports >= MANY_TROUBLED_REPORTS
+    return PAUSE_IN_LARGE_FAILURE if is_large_failure else usual
 
 
 def allowed_delay(report: Report, previous: Report | None, deadlines: Deadlines, now: float) -> float:

@@ -72,10 +72,11 @@ class ReportExchange:
                 await self._other.report(message)
         elif messages:
             await self._other.relay(place, messages)
-        await self._pause()
+        await self._pause_after(messages)
 
-    async def _pause(self) -> None:
-        await asyncio.sleep(pause_after_message(REPORT_INTERVAL, len(self._node.monitoring.health.reports)))
+    async def _pause_after(self, messages: Collection[Reports]) -> None:
+        troubled = sum(report.is_troubled for message in messages for report in message.reports)
+        await asyncio.sleep(pause_after_message(REPORT_INTERVAL, len(self._node.monitoring.health.reports), troubled))
 
     def _suits_older_release(self, message: Reports) -> bool:
         """Whether a node of an older release can be sent this message. Such a node takes the sender for the location
@@ -92,7 +93,7 @@ class ReportExchange:
         messages = await self._other.reports(self._node.place, anew=restarted or not self._is_receiving)
         self._is_receiving = True
         accept_relayed(self._node, messages, self.name)
-        await self._pause()
+        await self._pause_after(messages)
 
     async def send_unless_fetched(self, restarted: bool) -> None:
         """Like `send`, but only while the other node does not fetch the reports, because it cannot connect."""

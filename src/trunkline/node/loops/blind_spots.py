@@ -34,7 +34,7 @@ from trunkline.results.problem_types import (
 from trunkline.runtime.threads import off_loop
 
 UNABLE_DELAY = 0.9
-"""Seconds for which a location must report that it cannot check before that is a problem. Steps are one second apart,
+"""Seconds for which a location must report that it cannot check before that is a problem. Steps are 1 to 5 s apart,
 so two steps in a row must see it."""
 
 SILENT_DELAY = 5.0
