@@ -54,6 +54,7 @@ def main() -> None:
     parser.add_argument("--names", type=int, default=1000, help="the number of access domains")
     parser.add_argument("--rounds", type=int, default=5, help="the number of failovers")
     parser.add_argument("--no-count", action="store_true", help="do not count the instructions of queries")
+    parser.add_argument("--no-limit", action="store_true", help="do not fail above the permitted ratios")
     options = parser.parse_args()
     if not (options.no_count or shutil.which("valgrind")):
         sys.exit("this benchmark needs valgrind, or --no-count: apt-get install valgrind")
@@ -62,7 +63,7 @@ def main() -> None:
         passed = _compare_nodes(Path(folder), options.names, options.rounds)
         if not options.no_count:
             passed.append(_report("query", "instructions", _query_costs(Path(folder))))
-    if not all(passed):
+    if not (all(passed) or options.no_limit):
         sys.exit(f"the permitted ratios are {MAX_RATIOS}")
 
 

@@ -7,6 +7,7 @@ import pytest
 from tests.support.given import addresses, availability, carriers, config, domain, monitor, pool, records, zone
 from trunkline.documents.config import Config
 from trunkline.documents.line import CustomLine
+from trunkline.lines.embedded import embedded
 from trunkline.reasons.reason import Reason
 from trunkline.results.answers import AnswerChange
 from trunkline.snapshot.changes import answer_changes, first_answer_changes
@@ -143,3 +144,16 @@ def test_without_steering_a_wildcard_cname_of_the_zone_answers() -> None:
     hosted = config(*near(["default"]).documents.values(), zone("example.com", records("*", "CNAME", "example.net.")))
     gone = hosted.changed([], [("access_domain", f"{GTM}/A")], 2)
     assert rows(hosted, gone) == [("default", ("192.0.2.1",), ("example.net",))]
+
+
+def test_the_log_has_one_change_for_the_regions_that_move_to_the_same_site() -> None:
+    sites = "Frankfurt", "Virginia", "Singapore"
+    pools = [pool(site, [site], site=site) for site in sites]
+    before = config(zone(), addresses(*sites), pools, domain(pools=sites, policy="proximity"))
+    after = before.changed([domain(pools=sites[1:], policy="proximity")], [], 2)
+    compiler = Compiler(embedded())
+    sides = [(compiler, compiler.compile(version, availability(version))) for version in (before, after)]
+    logged, total = first_answer_changes(*sides, before.access_domains, 100)
+    by_line = answer_changes(*sides, before.access_domains)
+    assert {(row.regions, row.after) for row in logged} == {(row.regions, row.after) for row in by_line}
+    assert total == len({row.regions for row in logged}) < len(by_line)

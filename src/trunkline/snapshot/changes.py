@@ -19,6 +19,7 @@ from trunkline.health.by_line import category_of
 from trunkline.health.status import DISABLED
 from trunkline.lines.catalogue import DEFAULT, Category, ancestors
 from trunkline.lines.ranges import Labels
+from trunkline.policies import find_policy
 from trunkline.reasons.reason import Reason, steps
 from trunkline.results.answers import AnswerChange
 from trunkline.results.shares import ClientShare
@@ -66,9 +67,10 @@ def first_answer_changes(before: Compilation, after: Compilation, keys: Iterable
     """The first `limit` of `answer_changes`. The others are only counted, which is much faster.
 
     Changes of shares alone are left out: the small steps of spill-over would flood the log. So are the regions that
-    only follow the locations of carriers.
+    only follow the locations of carriers. A name that steers by distance gets one change for all regions that move
+    alike, because a site can have a hundred.
     """
-    comparison = Comparison(before, after, with_following_regions=False)
+    comparison = Comparison(before, after, for_log=True)
     changes: list[AnswerChange] = []
     unlisted_count = 0
     for key in sorted_in_steps(set(keys)):
@@ -108,6 +110,10 @@ class _Side:
         """The TTL of an access domain; None if it is not steered."""
         return self.config.access_domains[key].ttl if key in self.choices else None
 
+    def is_by_distance(self, source: Source) -> bool:
+        """Whether the answers are those of the nearest site."""
+        return bool(source.key) and find_policy(self.config.access_domains[source.key].policy).by_distance
+
     def answer_key(self, source: Source) -> Hashable:
         """Equal for sources with equal answers. An access domain may answer with only some of its choices."""
         if not source.key:
@@ -135,9 +141,9 @@ class Comparison:
         *,
         with_ttl: bool = False,
         with_shares: bool = False,
-        with_following_regions: bool = True,
+        for_log: bool = False,
     ) -> None:
-        self._with_following_regions = with_following_regions
+        self._for_log = for_log
         self._before = _Side(*before)
         self._after = _Side(*after)
         self._with_ttl = with_ttl
@@ -188,6 +194,8 @@ class Comparison:
             if len(self._switches_by_settings) >= MAX_CACHED_SETTINGS:
                 self._switches_by_settings.clear()
             switches = self._switches(key, old, new)
+            if self._for_log and (self._before.is_by_distance(old) or self._after.is_by_distance(new)):
+                switches = _one_for_each_summary(switches)
             if (old.records or new.records) and not (old.choices or new.choices):
                 switches = [_Switch("any", None, None, (), ())]
             self._switches_by_settings[settings] = _with_records(switches, old, new)
@@ -223,7 +231,7 @@ class Comparison:
     def _following_regions(self, key: str, lines: Set[str]) -> Set[str]:
         """The regions of mainland China among these lines that an access domain for carriers does not use. Their health
         differs only because each carrier's location is in a region too."""
-        regions = set() if self._with_following_regions else set(filter(_is_mainland_region, lines))
+        regions = set(filter(_is_mainland_region, lines)) if self._for_log else set()
         if not (regions and key in self._before.choices and key in self._after.choices):
             return frozenset()
         configured = configured_lines(self._after.config.access_domains[key], self._after.config)
@@ -292,6 +300,14 @@ def _with_regions(
         groups.setdefault(content(switch), []).append(client)
     summaries = {key: summarise_clients(group, among) for key, group in groups.items()}
     return [switch._replace(regions=summaries[content(switch)]) for switch in switches]
+
+
+def _one_for_each_summary(switches: list[_Switch]) -> list[_Switch]:
+    """Of the switches with a common summary of their regions, only the first by line."""
+    kept: dict[Hashable, _Switch] = {}
+    for switch in sorted(switches, key=lambda switch: switch.line):
+        kept.setdefault((switch.regions or id(switch), switch.old_addresses, switch.new_addresses), switch)
+    return list(kept.values())
 
 
 def _with_records(switches: list[_Switch], old: Source, new: Source) -> list[_Switch]:

@@ -270,16 +270,25 @@ def _exposures(effects: Sequence[_Effect], state: EngineState) -> list[Exposure]
         keys = (f"{name}/{type_}" for type_ in ACCESS_DOMAIN_TYPES)
         return not lost_for(audience).issuperset(key for key in keys if key in state.compiled.choices)
 
+    @cache  # the regions of a site all have the same names
+    def describe(keys: tuple[str, ...]) -> tuple[int, frozenset[str], set[str]]:
+        """The longest TTL, the names, and those of them that have further access domains."""
+        names = frozenset(names_of(keys))
+        other_keys = {f"{name}/{type_}" for name in names for type_ in ACCESS_DOMAIN_TYPES}.difference(keys)
+        ttl = max(state.config.access_domains[key].ttl for key in keys)
+        return ttl, names, names_of(key for key in other_keys if key in state.compiled.choices)
+
     exposures = []
     for audience, keys, causes in effects:
-        ttl = max(state.config.access_domains[key].ttl for key in keys)
-        names = frozenset(names_of(keys))
-        partly = names if audience.is_partial else {name for name in names if has_working_type(name, audience)}
-        if wholly := names - partly:
+        ttl, names, with_other_types = describe(tuple(keys))
+        still_working = (name for name in with_other_types if has_working_type(name, audience))
+        partly = names if audience.is_partial else frozenset(still_working)
+        wholly = names - partly if partly else names
+        if wholly:
             exposures.append(Exposure(audience, wholly, causes, ttl))
         if partly:
             lost_keys = () if audience.is_partial else keys
-            exposures.append(Exposure(audience._replace(is_partial=True), frozenset(partly), causes, ttl, lost_keys))
+            exposures.append(Exposure(audience._replace(is_partial=True), partly, causes, ttl, lost_keys))
     return exposures
 
 

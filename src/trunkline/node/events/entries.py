@@ -5,7 +5,7 @@ The size of the queue is limited, but the newest statuses are never dropped."""
 from __future__ import annotations
 
 from collections import ChainMap, deque
-from collections.abc import Mapping, Sequence
+from collections.abc import Hashable, Iterator, Mapping, Sequence
 from dataclasses import asdict, dataclass, field, replace
 from typing import Any, cast
 
@@ -14,7 +14,7 @@ from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.contact_group import ContactGroup, Event, Severity
 from trunkline.health.events import AlertReasons, StatusRecord, Subject, SubjectKey
 from trunkline.node.disk.saved_state import read_status, status_json
-from trunkline.node.events.moments import moment_entry
+from trunkline.node.events.moments import moment_entry, shared_content
 from trunkline.node.events.status_tracker import Statuses, not_logged
 from trunkline.reasons.reason import read_reason
 from trunkline.results.answers import AnswerChange
@@ -108,7 +108,7 @@ def entries_of(publications: Sequence[PendingEvents], logged: Statuses) -> tuple
         new_statuses = not_logged(events.statuses, ChainMap(written, logged))
         written |= new_statuses
         entries += (status_entry(subject, status) for subject, status in new_statuses.items())
-        entries += (switch_entry(events.at, change) for change in events.switches)
+        entries += _switch_entries(events.at, events.switches)
         if events.switches:
             entries.append(moment_entry(events.at, events.switches))
     return entries, written
@@ -145,6 +145,16 @@ def status_entry(subject: SubjectKey, status: StatusRecord) -> LogEntry:
         "planned": status.planned,
     }
     return LogEntry(STATUS, status.at, *subject, body)
+
+
+def _switch_entries(at: float, changes: Sequence[AnswerChange]) -> Iterator[LogEntry]:
+    """Names with the same change share one body, which the store then encodes once."""
+    bodies: dict[Hashable, Mapping[str, Any]] = {}
+    for change in changes:
+        content = shared_content(change)
+        if content not in bodies:
+            bodies[content] = switch_entry(at, change).body
+        yield LogEntry(SWITCH, at, AccessDomain.kind, change.access_domain, bodies[content])
 
 
 def switch_entry(at: float, change: AnswerChange) -> LogEntry:

@@ -24,9 +24,13 @@ def moment_entry(at: float, changes: Sequence[AnswerChange]) -> LogEntry:
     """The entry for all changes of that moment, grouped by line, answers and cause; see LoggedMoment."""
     causes = cache(lambda reason: frozenset(causes_in(reason)))
     groups: dict[Hashable, list[AnswerChange]] = {}
+    group_by_content: dict[Hashable, list[AnswerChange]] = {}
     for change in changes:
-        group_key = change.regions or change.line, change.before, change.after, causes(change.reason)
-        groups.setdefault(group_key, []).append(change)
+        content = shared_content(change)
+        if content not in group_by_content:
+            group_key = change.regions or change.line, change.before, change.after, causes(change.reason)
+            group_by_content[content] = groups.setdefault(group_key, [])
+        group_by_content[content].append(change)
     largest = sorted(groups.values(), key=lambda group: (-len(group), group[0].line))[:MAX_GROUPS]
     body = {
         "count": len({change.access_domain for change in changes}),
@@ -35,6 +39,11 @@ def moment_entry(at: float, changes: Sequence[AnswerChange]) -> LogEntry:
         "left_out": len(groups) - len(largest),
     }
     return LogEntry(MOMENT, at, AccessDomain.kind, "", body)
+
+
+def shared_content(change: AnswerChange) -> Hashable:
+    """Equal for the same change of names that share their answers. It has ids, because hashing a reason is slow."""
+    return change.line, change.before, change.after, id(change.reason), id(change.regions)
 
 
 def _group(changes: Sequence[AnswerChange]) -> dict[str, Any]:

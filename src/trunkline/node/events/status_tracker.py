@@ -292,7 +292,7 @@ def log_answers(changes: Sequence[AnswerChange], others: int) -> None:
 
     `others` is the number of further changes, which are missing from `changes` and are only counted.
     """
-    merged = {(change.access_domain, change.regions or number): change for number, change in enumerate(changes)}
+    merged = {(change.access_domain, id(change.regions or change)): change for change in changes}
     changes = list(merged.values())
     for change in changes[:MAX_LINES]:
         line = "all clients" if change.line == "any" else f"clients on {change.line}"

@@ -104,7 +104,9 @@ def prune(connection: sqlite3.Connection, log: str, expiry: Expiry, after: int, 
 
 def _store_contents(connection: sqlite3.Connection, log: str, entries: Sequence[LogEntry]) -> int:
     """Returns the id of the row of `group_contents` that has these entries. Adds the row if it is missing."""
-    members = [_Member(entry.kind, entry.key, encode(entry.body)) for entry in entries]
+    by_body = {id(entry.body): entry for entry in entries}  # many entries may share one body
+    encoded = {identity: encode(entry.body) for identity, entry in by_body.items()}
+    members = [(entry.kind, entry.key, encoded[id(entry.body)]) for entry in entries]
     members_json = json.dumps(members, ensure_ascii=False).encode()
     digest = blake2b(members_json, digest_size=16).hexdigest()
     row = connection.execute("SELECT id FROM group_contents WHERE log = ? AND digest = ?", (log, digest)).fetchone()
@@ -112,7 +114,8 @@ def _store_contents(connection: sqlite3.Connection, log: str, entries: Sequence[
         (contents_id,) = row
         return int(contents_id)
     kinds = sorted({entry.kind for entry in entries})
-    all_texts = (text for entry in entries for text in search_text(entry).split(SEPARATOR))
+    all_texts = [fold(entry.key) for entry in entries]
+    all_texts += (text for entry in by_body.values() for text in search_text(entry).split(SEPARATOR))
     words = dict.fromkeys(all_texts)  # each text once, in the original order
     values = (log, digest, SEPARATOR.join(kinds), SEPARATOR.join(words), zlib.compress(members_json))
     statement = "INSERT INTO group_contents (log, digest, kinds, words, members) VALUES (?, ?, ?, ?, ?)"
