@@ -19,7 +19,7 @@ from typing import NamedTuple
 from trunkline.errors import EntryUnreadable
 from trunkline.reasons.reason import Reason
 from trunkline.store.contract import ALERT, MOMENT, SWITCH, LogEntry
-from trunkline.store.json_object import decode, encode
+from trunkline.store.json_object import decode, encode, quoted
 from trunkline.store.log_search import SEPARATOR, Expiry, LogQuery, fold, search_text
 from trunkline.store.sqlite.tables import all_of, without_unset
 
@@ -105,9 +105,9 @@ def prune(connection: sqlite3.Connection, log: str, expiry: Expiry, after: int, 
 def _store_contents(connection: sqlite3.Connection, log: str, entries: Sequence[LogEntry]) -> int:
     """Returns the id of the row of `group_contents` that has these entries. Adds the row if it is missing."""
     by_body = {id(entry.body): entry for entry in entries}  # many entries may share one body
-    encoded = {identity: encode(entry.body) for identity, entry in by_body.items()}
-    members = [(entry.kind, entry.key, encoded[id(entry.body)]) for entry in entries]
-    members_json = json.dumps(members, ensure_ascii=False).encode()
+    encoded = {identity: quoted(encode(entry.body)) for identity, entry in by_body.items()}
+    members = [f"[{quoted(entry.kind)}, {quoted(entry.key)}, {encoded[id(entry.body)]}]" for entry in entries]
+    members_json = f"[{', '.join(members)}]".encode()
     digest = blake2b(members_json, digest_size=16).hexdigest()
     row = connection.execute("SELECT id FROM group_contents WHERE log = ? AND digest = ?", (log, digest)).fetchone()
     if row:
