@@ -18,7 +18,7 @@ POLL_INTERVAL = 0.2
 CHUNK_BYTES = 1 << 20
 """Bytes of a file that are read and sent at a time."""
 
-EMBEDDED = ("asn", "country")
+EMBEDDED = ("asn", "country", "western_us")
 """Layers that come with the package. A file that is imported under one of these names replaces the built-in layer."""
 
 Progress = Callable[[str, int, int], None]
