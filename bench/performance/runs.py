@@ -61,6 +61,7 @@ PARTS = {
     "writers": Part("writers", "--no-limit"),
     "logs": Part("logs"),
     "history": Part("history"),
+    "proximity": Part("proximity", "--no-limit", has_own_machine=True),
     "provinces": Part("provinces", has_own_machine=True),
 }
 """By the names that the templates use."""
