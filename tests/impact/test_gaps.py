@@ -132,6 +132,16 @@ def many_names(count: int) -> Plant:
 UNUSED_SERVERS = put(*(given.address(f"spare-{number}", monitors=["tcp"]) for number in range(800)))
 
 
+SOME_SERVERS = put(
+    given.monitor("tcp", interval=5, timeout=1),
+    *(given.address(f"spare-{number}", monitors=["tcp"]) for number in range(110)),
+)
+
+
+def second_node_with(load: float) -> Plant:
+    return facts(nodes=(NS1, replace(NS2, upkeep=Upkeep(last_backup=NOW - DAY, load=load))))
+
+
 def facts(**fields: Any) -> Plant:
     return lambda installation: replace(installation, **fields)
 
@@ -281,6 +291,7 @@ CLOSED_ELSEWHERE: list[tuple[str, tuple[Plant, ...], str]] = [
         "gzip",
     ),
     ("too_many_checks:rate", (put(given.monitor("tcp", interval=1, timeout=1)), UNUSED_SERVERS), "below 800 a second"),
+    ("busy_node:ns2", (SOME_SERVERS, second_node_with(load=0.6)), "`trunkline share`"),
     ("carrier_without_location:unicom", (put(without=(("place", "unicom"),)),), "invite agent unicom --line unicom"),
     ("carrier_without_node:mobile", (NODES_ON_TWO_CARRIERS,), "trunkline invite node ns3"),
     (
@@ -339,6 +350,8 @@ BEHIND_NAT = facts(nodes=(node("ns1", "10.0.0.1"), replace(NS2, dns=(DnsListener
 
 HARMLESS: dict[str, tuple[Plant, ...]] = {
     "nothing": (),
+    "many checks on a node with room": (SOME_SERVERS, second_node_with(load=0.2)),
+    "few checks on a node that is busy otherwise": (second_node_with(load=0.9),),
     "one node with a secondary": (*ALONE, name_servers("192.0.2.1", "192.0.2.7", secondaries=["192.0.2.7"])),
     "a hidden primary": (name_servers("192.0.2.7", secondaries=["192.0.2.7"]),),
     "a wildcard with its address in the URL": (

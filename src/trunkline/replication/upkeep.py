@@ -1,4 +1,4 @@
-"""Reads when this node's last backup was made and when its certificate ends, for its status to other nodes."""
+"""Reads this node's last backup, the end of its certificate and its load, for its status to other nodes."""
 
 from __future__ import annotations
 
@@ -9,6 +9,7 @@ from pathlib import Path
 
 from trunkline.node.disk.backup import LAST_BACKUP
 from trunkline.results.nodes import Upkeep
+from trunkline.runtime.loop_load import LoopLoad, thread_times
 from trunkline.runtime.tls import validity
 
 READ_INTERVAL = 2.0
@@ -26,21 +27,23 @@ class UpkeepReader:
         self.certificate: Path | None = None
         """The certificate file that the operator renews, if the node has one."""
         self.last: Upkeep | None = None
+        self._load = LoopLoad()
 
     async def run(self) -> None:
         """Runs until cancelled."""
         while True:
-            self.last = await asyncio.to_thread(self._read)
+            self._load.note(thread_times())
+            self.last = await asyncio.to_thread(self._read, self._load.usual)
             await asyncio.sleep(READ_INTERVAL)
 
     async def refresh(self) -> None:
         """Reads now."""
         with suppress(TimeoutError):
-            self.last = await asyncio.wait_for(asyncio.to_thread(self._read), READ_TIMEOUT)
+            self.last = await asyncio.wait_for(asyncio.to_thread(self._read, self._load.usual), READ_TIMEOUT)
 
-    def _read(self) -> Upkeep:
+    def _read(self, load: float) -> Upkeep:
         last_backup = 0.0
         with suppress(OSError):
             last_backup = (self._state_folder / LAST_BACKUP).stat().st_mtime
         start, end = validity(self.certificate) if self.certificate else (0.0, 0.0)
-        return Upkeep(last_backup, start, end if isfinite(end) else 0.0)
+        return Upkeep(last_backup, start, end if isfinite(end) else 0.0, load)

@@ -46,11 +46,15 @@ class DnsListener:
 
 @dataclass(frozen=True)
 class Upkeep:
-    """When a node's last backup was made, and when its certificate file is valid. 0 means that there is none."""
+    """When a node's last backup was made, and when its certificate file is valid. 0 means that there is none.
+
+    `load` is the share of the time for which the node has lately been busy, from 0 to 1; 0 if it is not known.
+    """
 
     last_backup: float = 0.0
     certificate_start: float = 0.0
     certificate_end: float = 0.0
+    load: float = 0.0
 
 
 @dataclass(frozen=True)
@@ -88,7 +92,7 @@ class Member:
     `url`            the URL of its API for other nodes; empty if unknown
     `promotable`     whether its release of trunkline supports becoming the primary
     `asks_to_take_over`  whether it asks the former primary for confirmation before it becomes the primary
-    `upkeep`         its last backup and its certificate; None if it has not reported them
+    `upkeep`         its last backup, its certificate and its load; None if it has not reported them
     `process`        a random text that identifies its process, and changes at a restart
     `notified`       the secondary zones for which it got a NOTIFY, each with the time of the last NOTIFY
     `schema_digest`  a digest of the fields and values that it can read; empty if it does not announce them

@@ -208,7 +208,7 @@ def _connect(parts: Parts, sharing: Mesh | ReplicaSet, xdp: XdpInterfaces) -> Jo
         "watch over other nodes": ClusterWatch(node, members).run,
         "check of new revisions": rollout.run,
         "watch over drains": drains.run,
-        "watch over backups and the certificate": members.upkeep.run,
+        "watch over backups, the certificate and the load": members.upkeep.run,
         "zone transfers": secondary_zones.run,
         "NOTIFY to other servers": parts.announcements.run,
         "answers to NOTIFY": dns_requests.run,

@@ -14,6 +14,13 @@ from trunkline.reasons.reason import Reason
 MAX_CHECKS_PER_SECOND = 800
 """With more, one core has no time left for a large failover. `make measure BENCH=site-outage` shows that."""
 
+MAX_LOAD = 0.3
+"""The share of the time for which a node may be busy while all is well. A large failure doubles its work, and
+more at its peak."""
+
+MIN_REPORTS_PER_SECOND = 100
+"""With fewer reports, even the failure of all servers is little work, and checks are not what keeps a node busy."""
+
 USABLE_SLOTS = 0.9
 """The share of `--max-checks` that one monitor can use for the first failed checks, with some room for the jitter."""
 
@@ -36,6 +43,21 @@ def too_many_checks(installation: Installation) -> Findings:
     if rates[busiest] > MAX_CHECKS_PER_SECOND:
         summary = Reason("gap_check_rate", place=busiest, count=round(rates[busiest]))
         yield Finding("rate", summary, Reason("close_check_rate", limit=MAX_CHECKS_PER_SECOND))
+
+
+def busy_node(installation: Installation) -> Findings:
+    """Nodes that lack the time for a large failure. Their load is measured, because it depends on the machine, on its
+    other work, and above all on TLS."""
+    loads = {node.name: node.upkeep.load for node in installation.nodes if node.upkeep and node.reachable}
+    busy_nodes = [name for name, load in loads.items() if load > MAX_LOAD]
+    if not busy_nodes:
+        return
+    reports = sum(_rate(installation, location) for location in installation.locations)
+    if reports < MIN_REPORTS_PER_SECOND:
+        return
+    for name in busy_nodes:
+        summary = Reason("gap_busy_node", name=name, percent=round(100 * loads[name]), count=round(reports))
+        yield Finding(name, summary, Reason("close_busy_node", limit=round(100 * MAX_LOAD)))
 
 
 def _data_centres(installation: Installation) -> list[set[str]]:

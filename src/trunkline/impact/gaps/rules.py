@@ -35,6 +35,7 @@ RULES: Mapping[str, Callable[[Installation], Findings]] = {
     "unsteady_servers_kept": failover.unsteady_servers_kept,
     "split_capacity": failover.split_capacity,
     "too_many_checks": pace.too_many_checks,
+    "busy_node": pace.busy_node,
     "costly_checks": price.costly_checks,
     "carrier_without_location": locations.carrier_without_location,
     "location_on_other_carrier": locations.location_on_other_carrier,
