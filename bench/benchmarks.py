@@ -123,7 +123,7 @@ BENCHMARKS = {
         (BUILD_LOAD_GENERATOR,),
     ),
     "site-outage": Benchmark(
-        "1,000 servers fall silent at once (needs root and nft); fails if an answer changes later than promised",
+        "1,000 servers fall silent at once (needs root and nft); fails on a late failover; --members adds reports",
         "python -m failover.site_outage",
     ),
     "sizing": Benchmark(

@@ -47,6 +47,7 @@ MANY_ROUNDS = "--rounds 21 --seconds 1"
 
 PARTS = {
     "company": Part("company", has_own_machine=True),
+    "limit": Part("site-outage", "--members 4 --names 250 450 900", has_own_machine=True),
     "sizing": Part("sizing"),
     "compare": Part("compare", f"--no-count {MANY_ROUNDS}"),
     "compare_large": Part("compare", f"--no-count {MANY_ROUNDS} --names 10000"),
