@@ -19,7 +19,7 @@ from trunkline.client import Client
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.errors import TrunklineError
 from trunkline.health.observation import Observation
-from trunkline.health.report_delay import PAUSE_WITH_MANY_TASKS
+from trunkline.health.report_delay import PAUSE_IN_LARGE_FAILURE
 from trunkline.reasons.reason import Reason
 from trunkline.replication.remote_node import LONG_POLL_SECONDS
 
@@ -62,7 +62,7 @@ class StandIns:
     def _echo_reports(self, name: str) -> None:
         """A second node fetches all reports, and relays about as many, which the first node already has."""
         with self._connect() as client:
-            while not self._stopping.wait(PAUSE_WITH_MANY_TASKS):
+            while not self._stopping.wait(PAUSE_IN_LARGE_FAILURE):
                 with suppress(TrunklineError):
                     fetched = client.request("GET", RELAY_PATH, params={"name": name, "wait": LONG_POLL_SECONDS})
                     client.post_compressed(RELAY_PATH, fetched.content, params={"name": name})
