@@ -438,6 +438,11 @@ class Outbox:
                     bodies.append(CheckReport.of(report, endpoint, now, with_reason=self.with_reasons).model_dump())
         return tasks, bodies
 
+    def count_troubled(self, tasks: Iterable[Task]) -> int:
+        """How many of these tasks have failed a recent check, or were checked late."""
+        reports = filter(None, map(self._latest.get, tasks))
+        return sum(report.steadiness.failed > 0 or report.late > 0 for report in reports)
+
     def put_back(self, tasks: Iterable[Task], hosts: Iterable[Host] = ()) -> None:
         """Marks these tasks and hosts as unsent again, because the node did not receive their reports."""
         self._unsent.update(task for task in tasks if task in self._latest)
@@ -495,7 +500,7 @@ class NodeLink:
                 await asyncio.sleep(RETRY_DELAY)
             else:
                 self.note_reachable()
-                troubled = sum(report.is_troubled for report in reports)
+                troubled = self.outbox.count_troubled(tasks)
                 await asyncio.sleep(pause_after_message(REPORT_INTERVAL, self.outbox.task_count, troubled))
 
     def note_unreachable(self, error: TrunklineError, meanwhile: str = "checks continue") -> None:
