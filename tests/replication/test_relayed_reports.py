@@ -24,6 +24,7 @@ from trunkline.reasons.reason import text
 from trunkline.replication import members
 from trunkline.replication.report_exchange import ReportExchange
 from trunkline.results.checks import TaskState
+from trunkline.results.nodes import Upkeep
 from trunkline.runtime.threads import is_set_within
 
 pytestmark = pytest.mark.anyio
@@ -109,8 +110,10 @@ async def test_node_that_was_only_late_with_many_reports_does_not_get_them_twice
             member.members.queue_for("ns2")
         assert not member.members.is_fetching("ns2")
         monkeypatch.setattr(members, "MANY_TASKS", 0)
-        member.members.queue_for("ns2")
-        assert member.members.is_fetching("ns2")
+        for load, is_excused in ((0.2, False), (0.8, True)):
+            member.members.upkeep.last = Upkeep(load=load)
+            member.members.queue_for("ns2")
+            assert member.members.is_fetching("ns2") == is_excused
 
 
 async def test_report_of_a_clone_does_not_replace_one_that_waits_to_be_passed_on(tmp_path: Path) -> None:

@@ -52,6 +52,10 @@ are then short of CPU time, and would stay so if they kept exchanging all report
 
 BUSY_TIME = 20.0
 
+OVERLOAD = 0.5
+"""The load above which a late request is put down to a lack of CPU time. Below it, the path is the likelier cause, and
+BUSY_FETCH_INTERVAL would outlast the deadlines of reports."""
+
 MAX_CLOCK_DIFFERENCE = 10.0
 """Seconds by which the clocks of two nodes may differ. This allows for messages that are delayed by some seconds."""
 
@@ -460,7 +464,8 @@ class Members:
 
     def _note_fetch(self, name: str, now: float) -> None:
         is_late = USUAL_FETCH_INTERVAL <= now - self._last_fetch.get(name, now) < SILENT_AFTER
-        if is_late and len(self.node.monitoring.health.reports) >= MANY_TASKS:
+        is_overloaded = self.upkeep.last is not None and self.upkeep.last.load > OVERLOAD
+        if is_late and is_overloaded and len(self.node.monitoring.health.reports) >= MANY_TASKS:
             self._busy_until[name] = now + BUSY_TIME
         self._last_fetch[name] = now
 
