@@ -60,12 +60,12 @@ Plant = Callable[[Installation], Installation]
 
 
 def node(name: str, host: str, **fields: Any) -> Member:
-    usual = {"dns": (DnsListener(host, 53),), "agents": CARRIERS, "upkeep": Upkeep(), "role": NodeRole.REPLICA}
+    usual = {"dns": (DnsListener(host, 53),), "agents": CARRIERS, "upkeep": Upkeep(load=0.1), "role": NodeRole.REPLICA}
     return Member(name, version="1", revision=1, published=1, heard=NOW, reachable=True, **usual | fields)
 
 
 NS1 = node("ns1", "192.0.2.1")
-NS2 = node("ns2", "192.0.2.2", upkeep=Upkeep(last_backup=NOW - DAY))
+NS2 = node("ns2", "192.0.2.2", upkeep=Upkeep(last_backup=NOW - DAY, load=0.1))
 
 
 def well_made() -> Installation:
@@ -456,6 +456,7 @@ def test_addresses_without_any_monitor_get_a_new_one() -> None:
         ),
         ((BEHIND_NAT,), ["ns_records_differ"]),
         ((facts(nodes=(replace(NS1, upkeep=None, agents=None), NS2)),), ["agent_with_one_node", "certificate_expires"]),
+        ((SOME_SERVERS, second_node_with(load=0)), ["busy_node"]),
         ((facts(nodes=(NS1, replace(NS2, upkeep=Upkeep(), role=NodeRole.EQUAL))),), ["no_backup"]),
     ],
 )

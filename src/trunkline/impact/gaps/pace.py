@@ -8,7 +8,7 @@ from math import ceil
 
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.health.assignment import runs_at
-from trunkline.impact.gaps.installation import Finding, Findings, Installation
+from trunkline.impact.gaps.installation import Finding, Findings, Installation, Unknown
 from trunkline.reasons.reason import Reason
 
 MAX_CHECKS_PER_SECOND = 800
@@ -48,16 +48,18 @@ def too_many_checks(installation: Installation) -> Findings:
 def busy_node(installation: Installation) -> Findings:
     """Nodes that lack the time for a large failure. Their load is measured, because it depends on the machine, on its
     other work, and above all on TLS."""
-    loads = {node.name: node.upkeep.load for node in installation.nodes if node.upkeep and node.reachable}
-    busy_nodes = [name for name, load in loads.items() if load > MAX_LOAD]
-    if not busy_nodes:
+    loads = {node.name: node.upkeep.load if node.upkeep else 0.0 for node in installation.nodes if node.reachable}
+    if all(0 < load <= MAX_LOAD for load in loads.values()):
         return
     reports = sum(_rate(installation, location) for location in installation.locations)
     if reports < MIN_REPORTS_PER_SECOND:
         return
-    for name in busy_nodes:
-        summary = Reason("gap_busy_node", name=name, percent=round(100 * loads[name]), count=round(reports))
-        yield Finding(name, summary, Reason("close_busy_node", limit=round(100 * MAX_LOAD)))
+    for name, load in loads.items():
+        if not load:
+            yield Unknown(Reason("unchecked_load", name=name), name)
+        elif load > MAX_LOAD:
+            summary = Reason("gap_busy_node", name=name, percent=round(100 * load), count=round(reports))
+            yield Finding(name, summary, Reason("close_busy_node", limit=round(100 * MAX_LOAD)))
 
 
 def _data_centres(installation: Installation) -> list[set[str]]:

@@ -362,6 +362,10 @@ TEXTS = {
         "whether agents report to {nodes:, }: unreachable, or of an older release",
         "探针是否向 {nodes:、} 上报：节点不可达，或版本较旧",
     ),
+    "unchecked_load": Text(
+        "the load of {name}: the node has run for less than half a minute, or is of an older release",
+        "{name} 的负载：该节点运行不足半分钟，或版本较旧",
+    ),
     "unchecked_certificate": Text(
         "the certificate of {name}: the node has not reported it yet, or is of an older release",
         "{name} 的证书：该节点尚未上报，或版本较旧",
