@@ -6,15 +6,18 @@
 //! but their indexes in the lists of each name, so that many names can share it.
 //!
 //! ```text
-//! ClientClasses   650,000 ranges ─► class       (one table for all names)
+//! ClientClasses   950,000 ranges ─► class       (one table for all names)
 //! Plan            class ─► answer, line         (shared by all names with the same input)
-//!                 └─ merged once: a few thousand ranges ─► answer, line, scope; small enough for the CPU caches
+//! Layout          merged ranges ─► cohort, line, scope; for carriers a few thousand, which fit the CPU caches
 //! ```
 //!
 //! Neighbouring ranges with the same answer share a scope, whatever their lines, unless they are in different
 //! groups. Clients are in different groups if their answers can differ after a change of health, even if the
 //! answers are equal now. Such clients must not share a scope. Some resolvers refresh a cached answer with
 //! one query for its whole scope, so they would continue to give all these clients the same answer.
+//!
+//! A cohort is the classes with the same group and answer. A failover gives cohorts other answers, but keeps them
+//! together. So the new plan shares the layout of the old one, which has 20 MB if it tells countries apart.
 
 use std::collections::HashMap;
 use std::mem;
@@ -42,12 +45,38 @@ pub struct PlanInput {
 }
 
 impl PlanInput {
-    fn entries(&self) -> Vec<ClassEntry> {
-        let entries = (0..self.answer_of_class.len()).map(|class| {
+    fn validate(&self, client_classes: &ClientClasses) -> Result<(), Unreadable> {
+        let class_count = client_classes.classes as usize;
+        let groups_fit = [0, class_count].contains(&self.group_of_class.len());
+        if self.answer_of_class.len() != class_count || self.line_of_class.len() != class_count || !groups_fit
+        {
+            return Err(Unreadable::new("a plan does not fit the client classes"));
+        }
+        let highest_line = self.line_of_class.iter().copied().max().unwrap_or(0);
+        if usize::from(highest_line) >= self.lines.len() {
+            return Err(Unreadable::new("a plan refers to a line that it does not have"));
+        }
+        Ok(())
+    }
+
+    /// The entry of each class, and the answer of each cohort. Cohorts are numbered in the order of their first
+    /// classes, so that the entries stay the same when whole groups get other answers.
+    fn cohorts(&self) -> Result<(Vec<ClassEntry>, Vec<u16>), Unreadable> {
+        let mut numbers = HashMap::new();
+        let mut entries = Vec::with_capacity(self.answer_of_class.len());
+        let mut answers = Vec::new();
+        for (class, &answer) in self.answer_of_class.iter().enumerate() {
             let group = self.group_of_class.get(class).copied().unwrap_or(0);
-            ClassEntry::new(group, self.answer_of_class[class], self.line_of_class[class])
-        });
-        entries.collect()
+            let cohort = *numbers.entry((group, answer)).or_insert(answers.len());
+            if cohort == answers.len() {
+                answers.push(answer);
+            }
+            entries.push(ClassEntry::new(cohort as u16, self.line_of_class[class]));
+        }
+        if answers.len() > usize::from(ClassEntry::PRIVATE.cohort()) {
+            return Err(Unreadable::new("a plan has too many groups"));
+        }
+        Ok((entries, answers))
     }
 
     /// An input with these answers, in which all classes are counted under the line `default`.
@@ -61,44 +90,24 @@ impl PlanInput {
     }
 }
 
-/// The answer, line and scope of every address.
+/// The cohort, line and scope of every address.
 #[derive(Debug)]
-pub struct Plan {
+struct Layout {
     v4: Segments<u32>,
     v6: Segments<u128>,
-    /// Codes of the lines that clients are counted under.
-    pub lines: Box<[Box<str>]>,
-    /// The same lines, encoded for dnstap.
-    pub dnstap_lines: Box<[TextField]>,
-    /// The highest index of an answer.
-    pub highest_answer: u16,
     /// The entry for queries whose source address is private. `v4` and `v6` have only a marker for private addresses,
     /// so that a private client subnet can be recognized and ignored.
     private: ClassEntry,
 }
 
-impl Plan {
-    /// `input` has one answer and one line for each class of `client_classes`.
-    pub fn new(client_classes: &ClientClasses, input: &PlanInput) -> Result<Self, Unreadable> {
-        let class_count = client_classes.classes as usize;
-        let groups_fit = [0, class_count].contains(&input.group_of_class.len());
-        if input.answer_of_class.len() != class_count
-            || input.line_of_class.len() != class_count
-            || !groups_fit
-        {
-            return Err(Unreadable::new("a plan does not fit the client classes"));
-        }
-        let highest_line = input.line_of_class.iter().copied().max().unwrap_or(0);
-        if usize::from(highest_line) >= input.lines.len() {
-            return Err(Unreadable::new("a plan refers to a line that it does not have"));
-        }
-        let mut entries = input.entries();
+impl Layout {
+    fn new(client_classes: &ClientClasses, mut entries: Vec<ClassEntry>) -> Self {
         let private_class = client_classes
             .private
             .and_then(|class| entries.get_mut(usize::from(class)));
         let private = match private_class {
             Some(entry) => mem::replace(entry, ClassEntry::PRIVATE),
-            None => ClassEntry::new(0, 0, 0),
+            None => ClassEntry::new(0, 0),
         };
         let mut v4 = merge(&client_classes.v4, &entries);
         let mut v6 = merge(&client_classes.v6, &entries);
@@ -108,13 +117,59 @@ impl Plan {
             join_private(private, &mut v4);
             join_private(private, &mut v6);
         }
-        Ok(Self {
+        Self {
             v4: Segments::of(&v4),
             v6: Segments::of(&v6),
+            private,
+        }
+    }
+}
+
+/// The layouts in use, by the entries of their classes.
+type Layouts = HashMap<Vec<ClassEntry>, Weak<Layout>>;
+
+/// The answer, line and scope of every address.
+#[derive(Debug)]
+pub struct Plan {
+    layout: Arc<Layout>,
+    answer_of_cohort: Box<[u16]>,
+    /// The index of the answer for queries whose source address is private.
+    private_answer: u16,
+    /// Codes of the lines that clients are counted under.
+    pub lines: Box<[Box<str>]>,
+    /// The same lines, encoded for dnstap.
+    pub dnstap_lines: Box<[TextField]>,
+    /// The highest index of an answer.
+    pub highest_answer: u16,
+}
+
+impl Plan {
+    /// `input` has one answer and one line for each class of `client_classes`.
+    pub fn new(client_classes: &ClientClasses, input: &PlanInput) -> Result<Self, Unreadable> {
+        Self::sharing(&mut Layouts::new(), client_classes, input)
+    }
+
+    /// Like `new`, but takes its layout from `layouts`, or adds it to them.
+    fn sharing(
+        layouts: &mut Layouts,
+        client_classes: &ClientClasses,
+        input: &PlanInput,
+    ) -> Result<Self, Unreadable> {
+        input.validate(client_classes)?;
+        let (entries, answers) = input.cohorts()?;
+        let known_layout = layouts.get(&entries).and_then(Weak::upgrade);
+        let layout = known_layout.unwrap_or_else(|| Arc::new(Layout::new(client_classes, entries.clone())));
+        layouts.insert(entries, Arc::downgrade(&layout));
+        Ok(Self {
+            private_answer: answers
+                .get(usize::from(layout.private.cohort()))
+                .copied()
+                .unwrap_or(0),
+            layout,
             lines: input.lines.clone(),
             dnstap_lines: input.lines.iter().map(|code| TextField::line(code)).collect(),
-            highest_answer: input.answer_of_class.iter().copied().max().unwrap_or(0),
-            private,
+            highest_answer: answers.iter().copied().max().unwrap_or(0),
+            answer_of_cohort: answers.into(),
         })
     }
 
@@ -123,8 +178,8 @@ impl Plan {
     #[inline(always)]
     pub fn candidates(&self, address: Ip) -> Candidates {
         match address.family() {
-            Family::V4(address) => self.v4.candidates(address),
-            Family::V6(address) => self.v6.candidates(address),
+            Family::V4(address) => self.layout.v4.candidates(address),
+            Family::V6(address) => self.layout.v6.candidates(address),
         }
     }
 
@@ -137,12 +192,12 @@ impl Plan {
     #[inline(always)]
     pub fn find_among(&self, address: Ip, candidates: Candidates) -> Match {
         let mut matched = match address.family() {
-            Family::V4(address) => self.v4.find(address, candidates),
-            Family::V6(address) => self.v6.find(address, candidates),
+            Family::V4(address) => self.layout.v4.find(address, candidates, &self.answer_of_cohort),
+            Family::V6(address) => self.layout.v6.find(address, candidates, &self.answer_of_cohort),
         };
         if matched.is_private {
-            matched.answer = self.private.answer();
-            matched.line = self.private.line();
+            matched.answer = self.private_answer;
+            matched.line = self.layout.private.line();
         }
         matched
     }
@@ -153,6 +208,7 @@ impl Plan {
 pub struct Plans {
     client_classes: Arc<ClientClasses>,
     by_input: HashMap<PlanInput, Weak<Plan>>,
+    layouts: Layouts,
     /// When `by_input` has more plans than this, the unused ones are removed.
     cleanup_size: usize,
 }
@@ -167,11 +223,12 @@ impl Plans {
         if !Arc::ptr_eq(&self.client_classes, client_classes) {
             self.client_classes = Arc::clone(client_classes);
             self.by_input.clear();
+            self.layouts.clear();
         }
         if let Some(plan) = self.by_input.get(&input).and_then(Weak::upgrade) {
             return Ok(plan);
         }
-        let plan = Arc::new(Plan::new(client_classes, &input)?);
+        let plan = Arc::new(Plan::sharing(&mut self.layouts, client_classes, &input)?);
         self.by_input.insert(input, Arc::downgrade(&plan));
         self.remove_unused();
         Ok(plan)
@@ -182,6 +239,7 @@ impl Plans {
     fn remove_unused(&mut self) {
         if self.by_input.len() > self.cleanup_size {
             self.by_input.retain(|_, plan| plan.strong_count() > 0);
+            self.layouts.retain(|_, layout| layout.strong_count() > 0);
             self.cleanup_size = 2 * self.by_input.len() + 16;
         }
     }
@@ -297,6 +355,23 @@ mod tests {
     }
 
     #[test]
+    fn a_failover_keeps_the_layout() {
+        let mut plans = Plans::default();
+        let table = table();
+        let failed_over = PlanInput {
+            group_of_class: [0, 1, 2].into(),
+            ..answers(&[1, 1, 0])
+        };
+        let before = plans.intern(&table, answers(&[0, 1, 2])).unwrap();
+        let after = plans.intern(&table, failed_over).unwrap();
+        let regrouped = plans.intern(&table, answers(&[1, 1, 0])).unwrap();
+        assert!(Arc::ptr_eq(&before.layout, &after.layout));
+        assert!(!Arc::ptr_eq(&before.layout, &regrouped.layout));
+        assert_eq!(find(&before, [1, 0, 0, 0]), (0, 5));
+        assert_eq!(find(&after, [1, 0, 0, 0]), (1, 5));
+    }
+
+    #[test]
     fn equal_plans_are_shared_until_the_table_changes() {
         let mut plans = Plans::default();
         let first_table = table();
@@ -304,6 +379,6 @@ mod tests {
         let equal_plan = plans.intern(&first_table, answers(&[0, 1, 2])).unwrap();
         let plan_of_new_table = plans.intern(&table(), answers(&[0, 1, 2])).unwrap();
         assert!(Arc::ptr_eq(&plan, &equal_plan));
-        assert!(!Arc::ptr_eq(&plan, &plan_of_new_table));
+        assert!(!Arc::ptr_eq(&plan.layout, &plan_of_new_table.layout));
     }
 }

@@ -5,30 +5,26 @@ use prefetch_index::prefetch_index;
 use crate::client_classes::Ranges;
 use crate::range_index::{Address, Candidates};
 
-/// Marks segments of private addresses, in place of the index of an answer or a line. No answer or line has
+/// Marks segments of private addresses, in place of the index of a cohort or a line. No cohort or line has
 /// this index.
 ///
 /// A private client subnet says nothing about the client, so the source address of the query decides.
 const PRIVATE: u16 = u16::MAX;
 
-/// What a plan contains for a client class: the indexes of its group, its answer and its line. The three are packed
-/// into one number, so that the entries of neighbouring ranges can be compared in one instruction.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct ClassEntry(u64);
+/// What a plan contains for a client class: the indexes of its cohort and its line. Both are packed into one number, so
+/// that the entries of neighbouring ranges can be compared in one instruction.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
+pub struct ClassEntry(u32);
 
 impl ClassEntry {
     /// The entry for private addresses.
-    pub const PRIVATE: Self = Self::new(PRIVATE, PRIVATE, PRIVATE);
+    pub const PRIVATE: Self = Self::new(PRIVATE, PRIVATE);
 
-    pub const fn new(group: u16, answer: u16, line: u16) -> Self {
-        Self((group as u64) << 32 | (answer as u64) << 16 | line as u64)
+    pub const fn new(cohort: u16, line: u16) -> Self {
+        Self((cohort as u32) << 16 | line as u32)
     }
 
-    fn group(self) -> u16 {
-        (self.0 >> 32) as u16
-    }
-
-    pub fn answer(self) -> u16 {
+    pub fn cohort(self) -> u16 {
         (self.0 >> 16) as u16
     }
 
@@ -38,7 +34,7 @@ impl ClassEntry {
 
     /// Whether one scope may contain the clients of both entries.
     fn shares_scope_with(self, other: Self) -> bool {
-        self.group() == other.group() && self.answer() == other.answer()
+        self.cohort() == other.cohort()
     }
 }
 
@@ -63,18 +59,18 @@ pub struct Match {
     pub is_private: bool,
 }
 
-/// An address range with one answer and one line. It ends where the next one starts.
+/// An address range with one cohort and one line. It ends where the next one starts.
 ///
 /// The struct is packed, because with an IPv6 address a third of it would otherwise be padding.
 #[derive(Debug, Clone, Copy)]
 #[repr(C, packed(4))]
 struct Segment<A> {
     start: A,
-    answer: u16,
+    cohort: u16,
     line: u16,
 }
 
-/// A run: consecutive segments with the same group and answer, which can share a scope.
+/// A run: consecutive segments with the same cohort, which can share a scope.
 #[derive(Debug, Clone, Copy)]
 struct Run {
     /// The index of the first segment.
@@ -88,7 +84,7 @@ struct Run {
 pub struct Segments<A: Address> {
     index: A::Index,
     segments: Box<[Segment<A>]>,
-    /// For each segment, the run that it belongs to. Empty if no two neighbours have the same answer.
+    /// For each segment, the run that it belongs to. Empty if no two neighbours have the same cohort.
     runs: Box<[Run]>,
 }
 
@@ -96,12 +92,12 @@ impl<A: Address> Segments<A> {
     pub fn of(ranges: &[MergedRange<A>]) -> Self {
         let segments = ranges.iter().map(|range| Segment {
             start: range.start,
-            answer: range.entry.answer(),
+            cohort: range.entry.cohort(),
             line: range.entry.line(),
         });
         let has_equal_neighbours = ranges
             .windows(2)
-            .any(|pair| pair[0].entry.answer() == pair[1].entry.answer());
+            .any(|pair| pair[0].entry.shares_scope_with(pair[1].entry));
         Self {
             index: A::index(ranges.iter().map(|range| range.start)),
             segments: segments.collect(),
@@ -124,19 +120,19 @@ impl<A: Address> Segments<A> {
     }
 
     /// Finds the segment of `address`, and the shortest prefix around the address in which every client is in the same
-    /// group and gets the same answer.
+    /// cohort.
     #[inline(always)]
-    pub fn find(&self, address: A, candidates: Candidates) -> Match {
+    pub fn find(&self, address: A, candidates: Candidates, answer_of_cohort: &[u16]) -> Match {
         let candidates = candidates.range();
         let count_not_above =
             self.segments[candidates.clone()].partition_point(|&Segment { start, .. }| start <= address);
         // The first segment starts at zero, so there is always one at or below the address.
         let at = (candidates.start + count_not_above).saturating_sub(1);
-        let Segment { answer, line, .. } = self.segments[at];
-        let has_other_answer = |other: Option<&Segment<A>>| other.is_none_or(|other| other.answer != answer);
-        // `runs` is read only if a neighbour has the same answer: otherwise it may be empty.
-        let is_alone = has_other_answer(self.segments.get(at.wrapping_sub(1)))
-            && has_other_answer(self.segments.get(at + 1));
+        let Segment { cohort, line, .. } = self.segments[at];
+        let has_other_cohort = |other: Option<&Segment<A>>| other.is_none_or(|other| other.cohort != cohort);
+        // `runs` is read only if a neighbour has the same cohort: otherwise it may be empty.
+        let is_alone = has_other_cohort(self.segments.get(at.wrapping_sub(1)))
+            && has_other_cohort(self.segments.get(at + 1));
         let (first, after) = if is_alone {
             (at, at + 1)
         } else {
@@ -151,7 +147,10 @@ impl<A: Address> Segments<A> {
             scope = scope.max(address.shared_bits(other.start) + 1);
         }
         Match {
-            answer,
+            answer: answer_of_cohort
+                .get(usize::from(cohort))
+                .copied()
+                .unwrap_or(PRIVATE),
             line,
             scope,
             is_private: line == PRIVATE,
@@ -170,18 +169,18 @@ pub fn merge<A: Address>(ranges: &Ranges<A>, entries: &[ClassEntry]) -> Vec<Merg
     merged_ranges.collect()
 }
 
-/// Whether every range, except the private ones, has the group and the answer of `entry`.
+/// Whether every range, except the private ones, has the cohort of `entry`.
 pub fn all_share_scope<A: Address>(entry: ClassEntry, ranges: &[MergedRange<A>]) -> bool {
     ranges
         .iter()
         .all(|range| range.entry.shares_scope_with(entry) || range.entry == ClassEntry::PRIVATE)
 }
 
-/// Gives private addresses the group and the answer of `entry`, so that they can share a scope with others.
+/// Gives private addresses the cohort of `entry`, so that they can share a scope with others.
 pub fn join_private<A: Address>(entry: ClassEntry, ranges: &mut [MergedRange<A>]) {
     for range in ranges {
         if range.entry == ClassEntry::PRIVATE {
-            range.entry = ClassEntry::new(entry.group(), entry.answer(), PRIVATE);
+            range.entry = ClassEntry::new(entry.cohort(), PRIVATE);
         }
     }
 }
