@@ -142,7 +142,7 @@ def test_mistakes_and_dry_runs_change_nothing(do, gtm):
         ("server set mobile-1 --share 10", 3, "no pool divides"),
         (f"server add new {NEW} --beside mobile-1 --line mobile", 3, "has a pool for"),
         ("server remove mobile-1 --dry-run", 0, "- server mobile-1"),
-        (f"server add new {NEW} --beside mobile-1 --line overseas", 4, "did you mean oversea?"),
+        (f"server add new {NEW} --beside mobile-1 --line overse", 4, "did you mean oversea?"),
         ("drain mobile1 --reason disks", 4, "did you mean mobile-1?"),
         ("show mobil-1", 4, "did you mean mobile-1?"),
         ("server remove mobile-9", 4, "no server mobile-9"),
