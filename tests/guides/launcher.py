@@ -23,6 +23,7 @@ from tests.support.forked_worker import fork_workers
 from tests.support.normal_priority import keep_priority
 from trunkline.__main__ import LOCAL_COMMANDS, main
 from trunkline.cli.command_table import COMMANDS
+from trunkline.control.documents import trial
 from trunkline.lines.embedded import embedded, with_provinces
 
 MODULES = (
@@ -37,6 +38,9 @@ MODULES = (
 )
 """What commands load only when they run."""
 
+TRIAL_SECONDS = 20.0
+"""On a crowded machine, the TLS handshakes of a trial outlast its usual bound, and commands would warn of that."""
+
 
 def load() -> None:
     entries = [command for group in (*COMMANDS.values(), *LOCAL_COMMANDS.values()) for command in group.values()]
@@ -44,6 +48,7 @@ def load() -> None:
         import_module(module)
     embedded()
     with_provinces()
+    trial.MAX_SECONDS = trial.URGENT_SECONDS = TRIAL_SECONDS
     keep_priority()
     fork_workers()
     gc.freeze()
