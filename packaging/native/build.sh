@@ -40,7 +40,8 @@ find "$packages" -name '*.so' -exec env LD_LIBRARY_PATH="$toolchain/lib" "$strip
 find "$packages" -type f \( -name '*.c' -o -name '*.h' -o -name '*.pyx' -o -name '*.pxd' -o -name '*.pyi' \
     -o -name RECORD -o -name direct_url.json -o -name 'uv_*.json' -o -name '_testcapi*' \) -delete
 find "$packages" -type d \( -name tests -o -name __pycache__ \) -prune -exec rm -rf {} +
-rm "$packages"/nicegui/elements/plotly/dist/index.js # 4.5 MB of a chart library that the console does not use
+# 6.8 MB of libraries for charts, tables and JSON that the console does not use
+rm "$packages"/nicegui/elements/{plotly,aggrid,json_editor}/dist/index.js
 
 install --mode=755 "$here/python.sh" "$environment/bin/python3"
 echo 'include-system-site-packages = false' > "$environment/pyvenv.cfg"
