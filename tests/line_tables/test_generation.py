@@ -89,7 +89,6 @@ def test_a_node_starts_with_the_table_in_use(folder: Folder) -> None:
     assert (tables.current.table, tables.current.info, tables.previous) == (READ, info, 0)
     assert [layer.name for layer in tables.current.layers] == [
         "country",
-        "western_us",
         "asn",
         "supernets",
         "a",

@@ -20,12 +20,14 @@ from typing import TypeVar
 from pydantic import TypeAdapter, ValidationError
 
 from trunkline.errors import LineTableUnreadable
+from trunkline.lines.catalogue import US_WEST
 from trunkline.lines.compose import ASN, COUNTRY, SPECIAL
 from trunkline.lines.embedded import embedded_layers, embedded_sources, manifest
 from trunkline.lines.layer import Layer, Source
 from trunkline.lines.provinces import PROVINCE
 from trunkline.lines.table import LineTable, separate_private
 from trunkline.lines.table_file import layer_from_bytes, layer_to_bytes, table_from_bytes, table_to_bytes
+from trunkline.lines.western_us import WESTERN_US
 from trunkline.reasons.reason import Reason, reason_of
 from trunkline.results.line_table import FETCHED_PROVINCES, TableInfo
 from trunkline.runtime.disk import sync_folder
@@ -56,12 +58,15 @@ def read_table(folder: Path) -> LineTable:
     table = separate_private(_read(folder / "table", table_from_bytes))
     imported = read_layers(folder)
     sources = dict(embedded_sources())
+    read_stack = stack
     info = read_info(folder)
     if has_other_base(info):
         date, _, _ = info.embedded.partition(" ")
         sources = dict.fromkeys((ASN, COUNTRY), Source(date=date))
+        if not any(US_WEST in lines for lines in table.classes):
+            read_stack = _stack_without_western_us
     sources.update((layer.name, layer.source) for layer in imported)
-    return replace(table, sources=sources, read_layers=partial(stack, imported))
+    return replace(table, sources=sources, read_layers=partial(read_stack, imported))
 
 
 def has_other_base(info: TableInfo) -> bool:
@@ -124,6 +129,12 @@ def stack(imported: Sequence[Layer]) -> tuple[Layer, ...]:
     additional = [layer for layer in imported if layer.name in imported_by_name]
     special = [layer for layer in embedded_layers() if layer.name == SPECIAL]
     return (*embedded_or_replaced, *additional, *special)
+
+
+def _stack_without_western_us(imported: Sequence[Layer]) -> tuple[Layer, ...]:
+    """The layers of a table from a release that lacked this built-in one."""
+    imported_names = {layer.name for layer in imported}
+    return tuple(layer for layer in stack(imported) if layer.name != WESTERN_US or layer.name in imported_names)
 
 
 def with_layer(imported: Sequence[Layer], layer: Layer) -> tuple[Layer, ...]:
