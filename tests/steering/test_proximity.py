@@ -14,6 +14,7 @@ from trunkline.impact.present import Present
 from trunkline.impact.simulation import simulate_failures
 from trunkline.lines.catalogue import catalogue, chain, country_line
 from trunkline.snapshot.advance import advance, advance_health
+from trunkline.snapshot.changes import answer_changes
 from trunkline.snapshot.state import EngineState
 from trunkline.snapshot.step import Inputs
 from trunkline.steering.choose import configured_lines
@@ -196,6 +197,14 @@ def test_only_the_lines_of_pools_can_be_lost(failing, lost):
     health.expect(expected_of(state.config, "here"), 0)
     simulation = simulate_failures(Present(state, health, "here"), failing)
     assert [row.line for row in simulation.own_lines_lost] == lost
+
+
+def test_a_preview_of_another_policy_keeps_the_continents_apart():
+    before = state_of_the_world(at_sites(WORLD))
+    by_line = given.domain(pools=[{"pool": "Virginia", "lines": ["default"]}], policy="source_nearest")
+    after = advance(before, Inputs(config=before.config.changed([by_line], (), 2))).state
+    lines = [change.line for change in answer_changes(before.compilation, after.compilation, [KEY])]
+    assert [lines.count(line) for line in ("os_asia", "os_euro", "default")] == [1, 1, 1]
 
 
 def test_all_builds_compute_the_same_orders():

@@ -366,8 +366,8 @@ def _weighted_shares(choice: Choice) -> tuple[ClientShare, ...]:
 
 
 def _narrowest_line(old_view: View, new_view: View) -> str:
-    """The first line of the view with more lines; empty if neither has any."""
-    view = new_view if len(new_view) >= len(old_view) else old_view
+    """The first line of the view with more lines, but `default` only if neither has another; empty without any."""
+    view = max(new_view, old_view, key=lambda lines: (len(lines), lines != (DEFAULT,)))
     return view[0] if view else ""
 
 
