@@ -7,13 +7,15 @@ its new address.
 from __future__ import annotations
 
 import asyncio
+import socket
 from collections.abc import Awaitable, Callable
 from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
 from urllib.parse import urlsplit
 
-from trunkline.documents.values.ip_text import join_host_port
+from trunkline.checks.resolver import resolver
+from trunkline.documents.values.ip_text import is_address, join_host_port
 from trunkline.errors import StoreUnreadable, TrunklineError
 from trunkline.reasons.reason import Reason, several
 from trunkline.replication.members import Members
@@ -48,7 +50,7 @@ class MovedNodes:
         origin = self._members.origins.get(primary.name)
         roles.store.is_source_running = primary.reachable and origin is not None and origin.at > lost_at
         listed_url = self._members.urls.get(primary.name, "")
-        candidates = [primary.url, listed_url, roles.follow, self._url_at_origin(primary.name, primary.url)]
+        candidates = [primary.url, listed_url, roles.follow, await self._url_at_origin(primary)]
         url = await self._other_url(primary, position.url, candidates)
         if url and roles.position == position:
             log.warning(f"{primary.name} has moved from {shown_url(position.url)}: following it at {shown_url(url)}")
@@ -68,10 +70,7 @@ class MovedNodes:
         """Reports the nodes that name a URL at which they no longer are."""
         members = self._members
         suspects = [other for other in members.others() if other.reachable and other.url in members.failing_urls]
-        searches = [
-            self._other_url(other, other.url, [self._url_at_origin(other.name, other.url)]) for other in suspects
-        ]
-        urls = await asyncio.gather(*searches)
+        urls = await asyncio.gather(*map(self._new_url, suspects))
         members.moved = {other.name: url for other, url in zip(suspects, urls, strict=True) if url}
         reasons = [Reason(MOVED.code, name=name, url=url) for name, url in sorted(members.moved.items())]
         members.node.problems.note(MOVED, several(reasons) if reasons else None)
@@ -82,13 +81,18 @@ class MovedNodes:
         primaries = [other for other in self._members.others() if other.role is NodeRole.PRIMARY]
         return min(primaries, key=lambda primary: entries[primary.name].joined, default=None)
 
-    def _url_at_origin(self, name: str, url: str) -> str:
+    async def _new_url(self, other: Member) -> str:
+        return await self._other_url(other, other.url, [await self._url_at_origin(other)])
+
+    async def _url_at_origin(self, other: Member) -> str:
         """The URL with the address that the node's requests come from. Empty without TLS, which shows whether a node
-        is at that address before a token is sent."""
-        origin = self._members.origins.get(name)
-        if origin and origin.address and has_tls(url):
+        is at that address before a token is sent. Also empty if its host name leads there: the node is only slow."""
+        origin = self._members.origins.get(other.name)
+        if origin and origin.address and has_tls(other.url):
             with suppress(ValueError):  # the port is not valid
-                return f"https://{join_host_port(origin.address, urlsplit(url).port or HTTPS_PORT)}"
+                parts = urlsplit(other.url)
+                if origin.address not in await _addresses_of_name(parts.hostname or ""):
+                    return f"https://{join_host_port(origin.address, parts.port or HTTPS_PORT)}"
         return ""
 
     async def _other_url(self, other: Member, failing_url: str, candidates: list[str]) -> str:
@@ -106,6 +110,15 @@ class MovedNodes:
         except (TrunklineError, TimeoutError):
             return False
         return (sender.name, sender.role) == (other.name, other.role)
+
+
+async def _addresses_of_name(host: str) -> tuple[str, ...]:
+    """What a host name resolves to. Empty for an IP address, and if the lookup fails."""
+    if not is_address(host):
+        with suppress(OSError, TrunklineError):
+            async with asyncio.timeout(ROLE_TIMEOUT):
+                return await resolver().resolve(host, socket.AF_UNSPEC)
+    return ()
 
 
 def _save_follow(state: Path, url: str) -> None:

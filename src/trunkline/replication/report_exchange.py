@@ -86,7 +86,8 @@ class ReportExchange:
         config = self._node.stored
         location = config.location_documents.get(message.place)
         has_fixed_lines = message.place in config.nodes or bool(location and location.lines)
-        return bool(self.name) and has_fixed_lines
+        is_of_third_location = self.name not in ("", message.place)  # the name may have arrived during the last message
+        return is_of_third_location and has_fixed_lines
 
     async def receive(self, restarted: bool) -> None:
         """Fetches the next reports, and all current reports if this node may have missed some."""
