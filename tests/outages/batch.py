@@ -15,7 +15,7 @@ from tests.outages.incidents import alert_problems, are_all_resolved, incident_p
 from tests.outages.installation import Installation
 from tests.outages.judge import Outcome, judge
 from tests.outages.messages import blame_problems, count_problems, messages_since
-from tests.outages.peers import PEERS
+from tests.outages.peers import PEERS, Peer
 from tests.outages.rows import ROWS, Step
 from tests.outages.users import start_users
 from tests.outages.world import NotReadyError, World, wait_until
@@ -72,9 +72,11 @@ def run_batch(runs, subject, setup_turn, results):
                 _measure(run, world, installation, outcome)
             except (NotReadyError, OSError, subprocess.SubprocessError) as error:
                 outcome.problems.append(str(error))
-                _report(run, outcome, Path(folder), results)
+                _report(run, subject, outcome, Path(folder), results)
                 return
-            _report(run, outcome, Path(folder), results)
+            _report(run, subject, outcome, Path(folder), results)
+            if subject in PEERS:
+                return  # a new one starts sooner than gdnsd takes a server back
             if _may_flap(run):
                 return  # its next failure would continue the incident
 
@@ -131,6 +133,8 @@ def _measure(run, world, installation, outcome):
                 failures.append(defaultdict(list))
             _note_failed_requests(visits, failures[-1])
             moves = step.moves
+        if isinstance(installation, Peer):
+            return
         outcome.alerts = [message["title"].removeprefix("trunkline: ") for message in world.alerts]
         world.repair()
         if row.undo:
@@ -199,9 +203,9 @@ def _log_failures(folder, run, visits, start):
                     print(f"user {number} on {carrier}, after {request.start - start:.1f} s: {cause}", file=log)
 
 
-def _report(run, outcome, folder, results):
+def _report(run, subject, outcome, folder, results):
     if outcome.problems:
-        target = LOGS / f"{run.row}-{run.within}s-{run.seed}"
+        target = LOGS / (subject if subject in PEERS else "") / f"{run.row}-{run.within}s-{run.seed}"
         target.mkdir(parents=True, exist_ok=True)
         for log in folder.glob("*.log"):
             shutil.copy(log, target)

@@ -95,7 +95,7 @@ def _judge_user(step, moves_before, carrier, requests, start, promise):
         outcome.problems.append(f"{carrier} does not end on its own server")
     if step.counts_moves:
         outcome.moved = [request.servers != (carrier,) for request in requests]
-        if failures:
+        if failures and step.is_planned:
             outcome.problems.append(f"requests from {carrier} fail")
     if step.moves is None:
         if step.is_half_dead:

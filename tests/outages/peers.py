@@ -54,7 +54,7 @@ class Peer:
         return self._world.steers_all_users_home()
 
     def forget_failures(self):
-        """A server that is back has no failures that count."""
+        """There are none, because each run gets new name servers."""
 
 
 def _preferred(carrier):

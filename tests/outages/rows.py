@@ -38,6 +38,14 @@ RESTART_SECONDS = 12
 DEPLOYMENT = {0: "mobile", 15: "telecom", 30: "unicom", 50: "mobile", 65: "telecom", 80: "unicom"}
 """The second at which each server is restarted in a rolling deployment, and then in its rollback."""
 
+SLOW_RESTART_SECONDS = 20
+"""Every name server notices such a restart, whenever it begins."""
+
+SLOW_DEPLOYMENT = {0: "mobile", 30: "telecom", 60: "unicom"}
+
+CALM_SECONDS = 1080
+"""Strikes add up, so the first minutes with failing checks show too few needless failovers."""
+
 CAPACITY = USERS_PER_CARRIER + 2
 """A server with more users than this answers 502 to every second request."""
 
@@ -54,7 +62,7 @@ class Step:
     Users are watched for `longer_by` more seconds than usual, or else for so many `seconds` from the step's start. If a
     server `is_half_dead`, the share of their failed requests is judged. The time of `--within` applies only if the
     step `is_promised`; `served_after` is another such time. Those who have moved must be `back_after` so many seconds.
-    In a step that `counts_moves`, all servers work, and the share of the requests that go to another carrier is noted.
+    In a step that `counts_moves`, the share of the requests that go to another carrier is noted.
 
     Users whose habit the step does not `hit` must notice nothing. `ends_on_ipv6`, unless it is None, says which IP
     version the others must have at its end. If it `ends_at_home`, they must then have only their carrier's server.
@@ -239,11 +247,21 @@ def interrupt(server, seconds):
     server.start()
 
 
-def deploy_and_roll_back(world, _):
-    start = time.monotonic()
-    for second, carrier in DEPLOYMENT.items():
-        time.sleep(max(start + second - time.monotonic(), 0))
-        interrupt(world.programs[f"server-{carrier}"], RESTART_SECONDS)
+def restart_servers(schedule, seconds):
+    def act(world, _):
+        start = time.monotonic()
+        for second, carrier in schedule.items():
+            time.sleep(max(start + second - time.monotonic(), 0))
+            interrupt(world.programs[f"server-{carrier}"], seconds)
+
+    return act
+
+
+def without_drains(schedule):
+    """A step that counts the failed and the moved requests of all users while servers restart, and afterwards."""
+    act = restart_servers(schedule, SLOW_RESTART_SECONDS)
+    served_after = max(schedule) + 30
+    return half_dead_servers(act, HALF_DEAD_SECONDS, served_after=served_after, counts_moves=True, ends_at_home=True)
 
 
 def under_load(act, seconds, **fields):
@@ -363,7 +381,7 @@ ROWS = {
     ),
     "ipv6-uplink": of_going_live(
         "an agent's IPv6 leads nowhere",
-        Step(drop_ipv6_of_agent, None, counts_moves=True, hit=prefers_ipv6, ends_on_ipv6=True),
+        Step(drop_ipv6_of_agent, None, is_planned=True, counts_moves=True, hit=prefers_ipv6, ends_on_ipv6=True),
     ),
     "502-shop": of_going_live(
         "a server answers 502 for the name with own checks",
@@ -457,13 +475,15 @@ ROWS = {
     "half-502": half_dead("a server answers 502 to every second request", lose_back_end("mobile")),
     "half-loss": half_dead("a server's uplink loses half of its packets", fill_uplink),
     "crash-loop": half_dead("a server is dead and well for 20 s in turn", crash_in_a_loop),
-    "needless": at_30_seconds(
+    "calm": at_30_seconds(
         "all servers work, but 5 % of the checks fail",
-        Step(fail_some_checks, None, is_planned=True, seconds=HALF_DEAD_SECONDS, counts_moves=True),
+        Step(fail_some_checks, None, is_planned=True, seconds=CALM_SECONDS, counts_moves=True),
     ),
+    "restart": at_30_seconds("a server restarts, without a drain", without_drains({0: "mobile"})),
+    "deployment": at_30_seconds("all servers restart in turn, without drains", without_drains(SLOW_DEPLOYMENT)),
     "rollback": at_30_seconds(
         "a deployment, its rollback, then a server is off",
-        Step(deploy_and_roll_back, None, is_promised=False, seconds=100),
+        Step(restart_servers(DEPLOYMENT, RESTART_SECONDS), None, is_promised=False, seconds=100),
         Step(power_off("server-telecom"), None, seconds=90, served_after=30),
         causes=len(DEPLOYMENT) + 1,
     ),
@@ -487,5 +507,5 @@ ROWS = {
     ),
 }
 
-PEER_ROWS = ("refuses", "off", "path", "redirect", "half-502", "half-loss", "crash-loop", "needless")
+PEER_ROWS = ("refuses", "off", "path", "redirect", "half-502", "half-loss", "crash-loop", "calm", "restart", "deployment")
 """The rows for other name servers, unless others are chosen."""
