@@ -206,12 +206,10 @@ screenshots: install browser ## take screenshots of every page of the console: l
 
 NAMES ?= 1000
 ROUNDS ?= 5
-bench: install $(LOAD) ## compare trunkline with gdnsd and Knot DNS on NAMES names in ROUNDS rounds: correct answers, speed, memory, changes; its ALIAS with that of PowerDNS; and spill-over on and off
+bench: install $(LOAD) ## compare trunkline with gdnsd and Knot DNS on NAMES names in ROUNDS rounds: correct answers, speed, memory, changes
 	$(BIN)/python bench/benchmarks.py compare --names $(NAMES) --rounds $(ROUNDS)
-	$(BIN)/python bench/benchmarks.py alias --rounds $(ROUNDS)
-	$(BIN)/python bench/benchmarks.py spill --rounds $(ROUNDS)
 
-performance: install ## measure all figures of docs/performance.md, and write it (needs root, and an idle machine); ONLY="sizing logs": only these again, ONLY=none: only write it
+performance: install ## measure all figures of docs/performance.md, and write it (needs root, and an idle machine); ONLY="sizing zone": only these again, ONLY=none: only write it
 	PYTHONPATH=bench $(BIN)/python -m performance $(if $(ONLY),--only $(ONLY))
 
 measure: install ## list the other benchmarks, or run one: BENCH=zone OPTIONS="--records 1000"

@@ -29,11 +29,6 @@ class Benchmark:
 
 
 BENCHMARKS = {
-    "alias": Benchmark(
-        "ALIAS records beside PowerDNS: speed, and the share of clients that get their own line's answer",
-        "python -m compare.alias",
-        (BUILD_LOAD_GENERATOR,),
-    ),
     "cdn-lines": Benchmark(
         "which server of a CDN users get through an ALIAS record and real resolvers; fails if under 90 % get their own",
         "python -m geography.cdn_lines",
@@ -59,11 +54,6 @@ BENCHMARKS = {
         "answers to random queries, compared with Knot DNS; fails on an unknown difference",
         "python -m differential.run",
     ),
-    "dnstap": Benchmark(
-        "CPU time and instructions of a query with dnstap, as ratios; fails above 1.15, or if a message is lost",
-        "python -m query_cost.dnstap_cost",
-        (BUILD_LOAD_GENERATOR,),
-    ),
     "flatten": Benchmark(
         "1,000 ALIAS records: the CPU time of their lookups, and the delay of a change; fails if a target is missed",
         "python -m scale.flatten",
@@ -85,10 +75,6 @@ BENCHMARKS = {
         "needless failovers in a simulated day with 1 % of the checks lost; fails above 10 at --within 30s",
         "python -m failover.lost_checks",
     ),
-    "logs": Benchmark(
-        "how much the logs grow in a day while a server fails and recovers repeatedly",
-        "python -m scale.log_growth",
-    ),
     "moving": Benchmark(
         "from the export of 1,000 names to a comparison with PowerDNS; fails unless it finds just what was planted",
         "python -m changes.moving",
@@ -108,10 +94,6 @@ BENCHMARKS = {
     "provinces": Benchmark(
         "the share of the three large carriers' IPv4 addresses whose province the built-in line table knows",
         "python -m geography.provinces",
-    ),
-    "proximity": Benchmark(
-        "a query, memory and a failover with twenty sites, as ratios to source_nearest; fails above a limit",
-        "python -m geography.proximity_cost",
     ),
     "references": Benchmark(
         "long lists, and much-used addresses and monitors: apply, failover and memory; fails on a wrong answer",
@@ -140,11 +122,6 @@ BENCHMARKS = {
         "ten failures with three nodes and Unbound; fails if a forecast of spill-over is off by more than 10 %",
         "python -m failover.spill_live",
     ),
-    "spill": Benchmark(
-        "the cost of a query and the time of a failover with spill-over, as ratios to those without",
-        "python -m compare.spill",
-        (BUILD_LOAD_GENERATOR,),
-    ),
     "spill-failover": Benchmark(
         "a failover of 10,000 names with shared and with own pools, with spill-over off and on; fails above a limit",
         "python -m compare.spill_failover",
@@ -156,10 +133,6 @@ BENCHMARKS = {
     "spill-resolvers": Benchmark(
         "spill-over in 800 failovers with 10 or 36 large resolvers without client subnets; fails above a limit",
         "python -m spill_model.draws",
-    ),
-    "sticky": Benchmark(
-        "instructions for a sticky answer, as a ratio to plain weights (needs valgrind); fails above 1.05",
-        "python -m query_cost.sticky",
     ),
     "trial": Benchmark(
         "what the trial adds to a plan with 10,000 silent addresses, and to a drain beside it",

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import argparse
 import asyncio
-import math
 import shutil
 import statistics
 import subprocess
@@ -21,7 +20,6 @@ from contextlib import ExitStack, contextmanager
 from pathlib import Path
 
 import httpx
-from support.figures import record
 
 sys.path.insert(0, str(Path(__file__).parents[2]))
 
@@ -96,7 +94,6 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--seconds", type=float, default=20.0, help="duration of a measurement")
     parser.add_argument("--mode", choices=MODES, action="append", help="measure only this mode")
-    parser.add_argument("--no-limit", action="store_true", help="fail only if a write is refused")
     options = parser.parse_args()
     raise_priority()
     percentiles: list[float] = []
@@ -109,8 +106,7 @@ def main() -> None:
         finally:
             nodes.stop()
             shutil.rmtree(folder, ignore_errors=True)
-    slowest = max(percentiles)
-    if math.isinf(slowest) or (slowest > MAX_WRITE_SECONDS and not options.no_limit):
+    if max(percentiles) > MAX_WRITE_SECONDS:
         sys.exit(1)
 
 
@@ -183,7 +179,6 @@ def _measure(mode: str, nodes: Nodes, seconds: float) -> list[float]:
         thread.join()
     script = [duration for name in script_writers for duration in durations.pop(name)]
     print(f"{mode}: {len(script) / seconds:.0f} writes a second at ns1", flush=True)
-    record(f"{mode}, ns1", writes_per_second=len(script) / seconds)
     return [_report(mode, name, measured) for name, measured in {"ns1": script, **durations}.items()]
 
 
@@ -208,7 +203,6 @@ def _report(mode: str, name: str, seconds: Sequence[float]) -> float:
     verdict = "" if percentile_99 <= MAX_WRITE_SECONDS else f"; MORE than {MAX_WRITE_SECONDS * 1000:.0f} ms"
     median = statistics.median(ordered) * 1000
     figures = f"median {median:.0f} ms, 99 % {percentile_99 * 1000:.0f} ms"
-    record(f"{mode}, {name}", percentile_99=percentile_99, limit=MAX_WRITE_SECONDS)
     print(f"  {name}: {len(ordered)} writes, {figures}{verdict}", flush=True)
     return percentile_99
 

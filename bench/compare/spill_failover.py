@@ -1,7 +1,7 @@
 """Measures the time from the report of a failure to the new answers in the engine, with spill-over off and on.
 
 All names share 20 sites, which serve 30 lines. The clients of the failing site do not fit on their fallbacks.
-`python -m compare.spill_failover` measures only this, and fails if spill-over takes too many times as long.
+It fails if spill-over takes too many times as long.
 """
 
 from __future__ import annotations
@@ -9,18 +9,20 @@ from __future__ import annotations
 import argparse
 import asyncio
 import gc
+import statistics
 import sys
 import time
 from collections.abc import Callable, Iterator
+from dataclasses import dataclass
 from ipaddress import IPv4Address
 from math import ceil
 from random import Random
 from typing import NamedTuple
 
+from compare.columns import spread
 from compare.queries import read
 from compare.report import Table
 from compare.servers.server import NotServing
-from compare.spill_results import FAILOVER_COLUMNS, FailoverFigures
 from compare.workload import TTL, ZONE, domain_of, subnet_question
 from trunkline.documents.config import Config
 from trunkline.documents.document import Document
@@ -109,14 +111,40 @@ class Layout(NamedTuple):
     """How many times as long the failover may take with spill-over."""
 
 
-SHARED = "shared"
-
 LAYOUTS = {
-    SHARED: Layout(_shared_pools, has_all_sites=True),
+    "shared": Layout(_shared_pools, has_all_sites=True),
     "own, all sites": Layout(_own_pool_of_all_sites, has_all_sites=True),
     "own, two sites": Layout(_own_pool_of_two_sites, has_all_sites=False),
     "own, three sites": Layout(_own_pools_of_three_sites, has_all_sites=False, max_ratio=5.0),
 }
+
+
+FAILOVER_COLUMNS = ("pools", "names", "off, ms", "on, ms", "× off, by round")
+
+
+@dataclass(frozen=True)
+class FailoverFigures:
+    """For each round, the seconds from the report of a failure to the new answers, with spill-over off and on."""
+
+    names: int
+    pools: str
+    off: list[float]
+    on: list[float]
+
+    @property
+    def row(self) -> list[str]:
+        """The row in the table."""
+        medians = [f"{1000 * statistics.median(seconds):.1f}" for seconds in (self.off, self.on)]
+        return [self.pools, f"{self.names:,}", *medians, spread(self._ratios, "{:.2f}")]
+
+    @property
+    def ratio(self) -> float:
+        """How many times as long a failover takes with spill-over."""
+        return statistics.median(self._ratios)
+
+    @property
+    def _ratios(self) -> list[float]:
+        return [on / off for on, off in zip(self.on, self.off, strict=True)]
 
 
 class _TimedEngine(Engine):
@@ -202,7 +230,7 @@ class Setup:
         return Demand(rates)
 
 
-async def measure_failover(names: int, rounds: int, table: LineTable, pools: str = SHARED) -> FailoverFigures:
+async def measure_failover(names: int, rounds: int, table: LineTable, pools: str) -> FailoverFigures:
     """Lets a site fail in each round, with spill-over off and then on."""
     off = Setup(names, LAYOUTS[pools], table, spill_over=False)
     on = Setup(names, LAYOUTS[pools], table, spill_over=True)

@@ -23,13 +23,14 @@ from compare.queries import LOCALHOST, free_port
 from compare.servers.debian import install
 from compare.servers.gdnsd import CONFIG
 from support.dns_client import DnsClient
+from support.figures import record
 from support.node import set_down, wait_for, web_server
 
 from geography.sites import SITES, ZONE, configuration, configured_node, endpoint_of, nearest_of, pool_of
 from trunkline.documents.sites import find_site
 
 COLUMNS = ("Washington", "Frankfurt", "Singapore", "San Jose", "Tokyo", "Sao Paulo", "Sydney")
-"""The columns of the first SITES."""
+"""The columns of the SITES."""
 
 MAX_DETOURS = {3: 2.0, 7: 3.5}
 """Milliseconds, for each number of sites."""
@@ -109,6 +110,7 @@ def _compare(ports: Mapping[str, int], site_count: int, clients: Sequence[Client
             results[server].append(_detours(port, _name(site_count), clients, set(endpoints) - down))
     for server, (all_up, *each_down) in results.items():
         print(f"{server}, {site_count} sites: {_mean(all_up):.2f}, and {_mean(*each_down):.2f} with one site down")
+        record(f"{server}, {site_count}", cities=len(clients), all_up=_mean(all_up), one_down=_mean(*each_down))
         _print_case("all up", all_up)
         for site, detours in enumerate(each_down):
             _print_case(f"{SITES[site]} down", detours)

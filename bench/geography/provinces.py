@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from support.figures import record
-
 from trunkline.lines.catalogue import LARGE_CARRIERS
 from trunkline.lines.embedded import with_provinces
 from trunkline.lines.province_shares import carrier_shares
@@ -14,7 +12,6 @@ def main() -> None:
     sizes = with_provinces().matched
     shares = carrier_shares(sizes)
     for carrier in LARGE_CARRIERS:
-        record(carrier, share=shares[carrier])
         print(f"{carrier}: {shares[carrier]:.1%} of {sizes[carrier]:,} IPv4 addresses are on the line of a province")
 
 

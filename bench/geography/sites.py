@@ -1,4 +1,4 @@
-"""A node with a server at each of several sites, for the benchmarks of the policy proximity."""
+"""A node with a server at each of several sites, for the benchmark of the policy proximity."""
 
 from __future__ import annotations
 
@@ -13,11 +13,7 @@ Fields = Mapping[str, object]
 
 ZONE = "bench.example"
 
-SITES = (
-    *("Washington DC", "Frankfurt", "Singapore", "San Jose", "Tokyo", "São Paulo", "Sydney", "London", "Stockholm"),
-    *("Madrid", "Warsaw", "Johannesburg", "Dubai", "Mumbai", "Jakarta", "Hong Kong", "Seoul", "Toronto"),
-    *("Beijing", "Guangzhou"),
-)
+SITES = ("Washington DC", "Frankfurt", "Singapore", "San Jose", "Tokyo", "São Paulo", "Sydney")
 """A benchmark uses the first few, and refers to them by their numbers."""
 
 

@@ -1,14 +1,50 @@
-"""Sums up the saved runs of `make outages` for the pages."""
+"""Saves the runs of `make outages`, and sums them up for the pages."""
 
 from __future__ import annotations
 
+import time
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
+from pathlib import Path
 from statistics import fmean
 
-from performance.runs import Run
+from benchmarks import ROOT
+
+from performance.runs import OUTAGES_FILE, Run, load_runs, save_runs
 
 SERVERS = ("trunkline", "gdnsd", "powerdns")
+
+NEW_RUNS = ROOT / "build/outages/figures"
+"""Runs wait here for `make performance`, so that a qualification does not change the checkout that it tests."""
+
+
+def save_new_run(server: str, run: Run, folder: Path = NEW_RUNS) -> None:
+    folder.mkdir(parents=True, exist_ok=True)
+    conditions = {"machine": run.machine, "commit": run.versions["commit"]}
+    figures = {key: values | conditions for key, values in run.figures.items()}
+    save_runs({server: replace(run, figures=figures)}, folder / f"{time.time_ns()}.json")
+
+
+def adopt_new_runs(folder: Path = NEW_RUNS, target: Path = OUTAGES_FILE) -> None:
+    """Moves the new runs to the committed ones. A row that is measured on another commit loses its older seeds."""
+    saved = load_runs(target)
+    for file in sorted(folder.glob("*.json")):
+        ((server, run),) = load_runs(file).items()
+        cases = set(map(_case_of, run.figures))
+        earlier = saved[server].figures if server in saved else {}
+        kept = {
+            key: figures
+            for key, figures in earlier.items()
+            if _case_of(key) not in cases or figures.get("commit") == run.versions["commit"]
+        }
+        saved[server] = replace(run, figures=kept | run.figures)
+        save_runs(saved, target)
+        file.unlink()
+
+
+def _case_of(key: str) -> str:
+    """The row and the promise, without the seed."""
+    return key.rpartition(" ")[0]
 
 
 @dataclass(frozen=True, slots=True)
@@ -31,21 +67,18 @@ class Summary:
         """The mean of a share of the requests: `failed`, `failed_late` or `moved`."""
         return 100 * fmean(float(run[share]) for run in self.runs)
 
-    def worst_per_cent(self, share: str) -> float:
-        return 100 * max(float(run[share]) for run in self.runs)
-
 
 class Outages:
     """The runs of all SERVERS. Their figures have a row, a promise and a seed as their key, as in `off 30 1`.
 
     The longest time grows with the number of seeds, so comparisons use only the `seeds` that all servers have in all
-    rows of the other servers.
+    rows that they share.
     """
 
     def __init__(self, runs: Mapping[str, Run]) -> None:
         self.runs = runs
-        cases = {key.rpartition(" ")[0] for server in SERVERS[1:] for key in runs[server].figures}
-        seeds = [self._seeds_of(server, case) for server in SERVERS for case in cases]
+        self._shared_cases = set.intersection(*(set(map(_case_of, runs[server].figures)) for server in SERVERS))
+        seeds = [self._seeds_of(server, case) for server in SERVERS for case in self._shared_cases]
         self.seeds = sorted(set.intersection(*seeds))
         if not self.seeds:
             raise ValueError("no seed is saved for all name servers: run `make outages SAVE=1` with each PROGRAM")
@@ -55,6 +88,11 @@ class Outages:
         """Where the figures were measured."""
         return sorted({str(figures["machine"]) for run in self.runs.values() for figures in run.figures.values()})
 
+    @property
+    def commits(self) -> set[str]:
+        """The commits on which trunkline was measured. An empty one is unknown."""
+        return {str(figures.get("commit", "")) for figures in self.runs["trunkline"].figures.values()}
+
     def own(self, rows: Iterable[str], within: int) -> Summary:
         """All runs of trunkline in these rows. Raises KeyError if a row has none."""
         cases = [f"{row} {within}" for row in rows]
@@ -62,7 +100,9 @@ class Outages:
         return Summary([self.runs["trunkline"].figures[key] for key in keys])
 
     def compared(self, row: str, within: int) -> list[Summary]:
-        """The runs of each of the SERVERS in this row."""
+        """The runs of each of the SERVERS in this row; empty until all have some."""
+        if f"{row} {within}" not in self._shared_cases:
+            return []
         keys = [f"{row} {within} {seed}" for seed in self.seeds]
         return [Summary([self.runs[server].figures[key] for key in keys]) for server in SERVERS]
 

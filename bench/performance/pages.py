@@ -53,7 +53,10 @@ def _variables(runs: Mapping[str, Run]) -> dict[str, Any]:
     variables["machine"] = runs["compare"].machine
     variables["machines"] = {name: run.machine for name, run in runs.items()}
     variables["versions"] = runs["compare"].versions
-    variables["outages"] = Outages(load_runs(OUTAGES_FILE))
+    outages = Outages(load_runs(OUTAGES_FILE))
+    variables["outages"] = outages
+    commits = outages.commits | {run.versions["commit"] for run in runs.values()}
+    variables["commit"] = commits.pop() if len(commits) == 1 else ""
     return variables
 
 

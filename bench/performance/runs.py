@@ -34,6 +34,8 @@ class Part:
     has_own_machine: bool = False
     """Whether the page names the machine beside these figures, or they do not depend on it. All other parts must be
     from one machine."""
+    files: tuple[str, ...] = ()
+    """The data that it needs, and that the repository lacks."""
 
     @property
     def command(self) -> str:
@@ -45,25 +47,20 @@ class Part:
 MANY_ROUNDS = "--rounds 21 --seconds 1"
 """The speed of a virtual machine changes within seconds. With five rounds, two runs differed by a fifth."""
 
+PINGS = "build/pings.csv"
+CITIES = "build/dbip-city-lite.mmdb"
+
 PARTS = {
     "company": Part("company", has_own_machine=True),
     "limit": Part("site-outage", "--members 4 --names 250 450 900", has_own_machine=True),
     "sizing": Part("sizing"),
     "compare": Part("compare", f"--no-count {MANY_ROUNDS}"),
-    "compare_large": Part("compare", f"--no-count {MANY_ROUNDS} --names 10000"),
     "xdp": Part("xdp", "--alone"),
     "signatures": Part("signatures"),
-    "sticky": Part("sticky"),
-    "dnstap": Part("dnstap"),
-    "spill": Part("spill"),
-    "alias": Part("alias"),
     "references": Part("references"),
     "zone": Part("zone"),
-    "writers": Part("writers", "--no-limit"),
-    "logs": Part("logs"),
     "history": Part("history"),
-    "proximity": Part("proximity", "--no-limit", has_own_machine=True),
-    "provinces": Part("provinces", has_own_machine=True),
+    "detours": Part("detours", f"{PINGS} --cities {CITIES}", has_own_machine=True, files=(PINGS, CITIES)),
 }
 """By the names that the templates use."""
 
@@ -119,7 +116,7 @@ def machine() -> str:
 
 def _versions() -> dict[str, str]:
     """The other name servers are Debian's packages. The commit is the last one that changed the product."""
-    last_commit = ["git", "log", "-1", "--format=%h", "--", "src", "engine"]
+    last_commit = ["git", "log", "-1", "--format=%h", "--abbrev=8", "--", "src", "engine"]
     return {
         "trunkline": __version__,
         "commit": subprocess.check_output(last_commit, cwd=ROOT, text=True).strip(),

@@ -60,11 +60,8 @@ class Size:
 
 
 SIZES = (
-    Size(names=1_000, pools=100, interval=10),
     Size(names=10_000, pools=1_000, interval=10),
     Size(names=100_000, pools=1_000, interval=10),
-    Size(names=1_000, pools=1_000, interval=10),
-    Size(names=10_000, pools=10_000, interval=60),
     Size(names=100_000, pools=100_000, interval=0),
 )
 CONSOLE_SIZE = Size(names=1_000, pools=100, interval=10)

@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from pathlib import Path
 
 import jinja2
 import pytest
-from performance.outages import SERVERS, Outages
-from performance.pages import digits, pages
-from performance.runs import PARTS, Part, Run, load_runs, measure
+from performance.outages import SERVERS, Outages, adopt_new_runs, save_new_run
+from performance.pages import SECTIONS, digits, pages
+from performance.runs import OUTAGES_FILE, PARTS, Run, load_runs
 
 
 def test_the_pages_show_the_saved_figures() -> None:
@@ -25,8 +26,8 @@ def test_figures_are_from_the_machine_that_the_page_names_and_the_present_comman
 
 def test_a_missing_figure_is_an_error_and_not_an_empty_cell() -> None:
     runs = load_runs()
-    runs["logs"] = replace(runs["logs"], figures={"store": {}})
-    with pytest.raises(jinja2.UndefinedError, match="megabytes_per_day"):
+    runs["history"] = replace(runs["history"], figures={"store": {}})
+    with pytest.raises(jinja2.UndefinedError, match="bytes_per_update"):
         pages(runs)
 
 
@@ -39,8 +40,26 @@ def test_name_servers_are_compared_only_in_the_seeds_that_all_have() -> None:
     assert outages.own(["off"], 30).longest == 4
 
 
-def test_the_share_of_known_provinces_is_that_of_the_present_line_table() -> None:
-    assert measure(Part("provinces")).figures == load_runs()["provinces"].figures
+def test_a_row_keeps_its_other_seeds_only_on_the_same_commit(tmp_path: Path) -> None:
+    for commit, key in [("old", "off 30 1"), ("old", "off 10 1"), ("new", "off 30 2"), ("new", "off 30 3")]:
+        save_new_run("trunkline", Run("", "", "", {"commit": commit}, {key: {}}), tmp_path / "new")
+    adopt_new_runs(tmp_path / "new", tmp_path / "saved")
+    assert list(load_runs(tmp_path / "saved")["trunkline"].figures) == ["off 10 1", "off 30 2", "off 30 3"]
+
+
+@pytest.mark.parametrize(("of_outages", "origin"), [("new", "commit `new`"), ("old", "several earlier builds")])
+def test_the_pages_name_a_commit_only_if_all_runs_have_it(
+    of_outages: str, origin: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def measured_on(commit: str, run: Run) -> Run:
+        return replace(run, versions=run.versions | {"commit": commit})
+
+    for server, run in load_runs(OUTAGES_FILE).items():
+        save_new_run(server, measured_on(of_outages, run), tmp_path / "new")
+    adopt_new_runs(tmp_path / "new", tmp_path / "saved")
+    monkeypatch.setattr("performance.pages.OUTAGES_FILE", tmp_path / "saved")
+    texts = pages({name: measured_on("new", run) for name, run in load_runs().items()})
+    assert f"figures are from {origin}" in texts[SECTIONS["readme.md"]]
 
 
 @pytest.mark.parametrize(

@@ -168,13 +168,17 @@ def main():
         unjudged_runs = [run for run, outcome in results.items() if outcome.is_too_slow]
         results |= results_of(unjudged_runs, subject, options.networks // 2)
     print_table(results)
-    unjudged = sum(outcome.is_too_slow for outcome in results.values())
-    failed = sum(bool(outcome.problems) for outcome in results.values()) - unjudged
-    print(f"{failed} of {len(runs)} runs failed" + (f"; their logs are in {LOGS}" if failed else ""))
-    if unjudged:
-        print(f"NOT JUDGED: {unjudged} more, because this machine was too slow: choose fewer NETWORKS")
     if options.save:
         save_figures(options.program if options.program in PEERS else "trunkline", results)
+    unjudged = sum(outcome.is_too_slow for outcome in results.values())
+    if options.program in PEERS:  # they have promised nothing
+        failed = sum(not outcome.is_measured for outcome in results.values()) - unjudged
+    else:
+        failed = sum(bool(outcome.problems) for outcome in results.values()) - unjudged
+    if unjudged:
+        print(f"NOT JUDGED: {unjudged} of {len(runs)} runs, because this machine was too slow: choose fewer NETWORKS")
+    if failed or not unjudged:
+        print(f"{failed} of {len(runs)} runs failed" + (f"; their logs are in {LOGS}" if failed else ""))
     return 1 if failed or (unjudged and not options.excuse_slow_machine) else 0
 
 

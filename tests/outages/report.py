@@ -5,6 +5,7 @@ from statistics import fmean, median
 
 from compare.servers.debian import version_of
 from performance import runs
+from performance.outages import save_new_run
 
 from tests.outages.judge import SETTLING_TIME, Outcome
 from tests.outages.rows import ROWS
@@ -42,24 +43,18 @@ def _print_shares(rows):
 
 
 def save_figures(server, results):
-    """Replaces this name server's saved figures of these runs, also with those of broken promises. The figures of
-    other runs stay."""
+    """Saves the figures of these runs, also those of broken promises."""
     measured = {run: outcome for run, outcome in results.items() if outcome.is_measured}
     figures = {f"{run.row} {run.within} {run.seed}": _figures(outcome) for run, outcome in measured.items()}
-    saved = runs.load_runs(runs.OUTAGES_FILE)
-    earlier = saved.get(server)
-    if earlier:
-        figures = earlier.figures | figures
     program = "" if server == "trunkline" else f" PROGRAM={server}"
-    saved[server] = runs.run_of(f"make outages{program}", figures)
-    saved[server].versions.update({name: version_of(package).partition("-")[0] for name, package in PACKAGES.items()})
-    runs.save_runs(saved, runs.OUTAGES_FILE)
+    saved = runs.run_of(f"make outages{program}", figures)
+    saved.versions.update({name: version_of(package).partition("-")[0] for name, package in PACKAGES.items()})
+    save_new_run(server, saved)
     print(f"{len(measured)} of {len(results)} runs are saved: `make performance ONLY=none` writes them into the manual")
 
 
 def _figures(outcome):
     figures = {"longest": round(max(outcome.seconds, default=0), 1), "is_unfinished": int(outcome.is_unfinished)}
-    figures["machine"] = runs.machine()
     if outcome.failed:
         figures["failed"] = round(fmean(outcome.failed), 4)
         figures["failed_late"] = round(fmean(outcome.failed_late), 4)

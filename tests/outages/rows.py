@@ -507,5 +507,12 @@ ROWS = {
     ),
 }
 
-PEER_ROWS = ("refuses", "off", "path", "redirect", "half-502", "half-loss", "crash-loop", "calm", "restart", "deployment")
+PEER_GROUPS = {
+    "dead": ("refuses", "off", "path"),
+    "errors": ("redirect", "half-502"),
+    "unsteady": ("half-loss", "crash-loop"),
+    "restarts": ("restart", "deployment"),
+    "calm": ("calm",),
+}
+PEER_ROWS = [row for group in PEER_GROUPS.values() for row in group]
 """The rows for other name servers, unless others are chosen."""
