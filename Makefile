@@ -227,6 +227,11 @@ image: rust ## build the container image in dist/ (needs root, and Debian); VARI
 line-table: install ## build the built-in line table from the newest data, before a release; OPTIONS=--help: from downloaded files
 	@$(BIN)/python scripts/build_line_table.py $(OPTIONS)
 
+.PHONY: qualify
+qualify: install ## run the long checks that this commit still lacks, and print their table (needs root, Debian and hours); ONLY="systemd outages-*", AGAIN=1, MINUTES=90
+	@PYTHONPATH=examples/carriers:bench $(BIN)/python -m tests.qualification \
+		$(foreach pattern,$(ONLY),'$(pattern)') $(if $(AGAIN),--again) $(if $(MINUTES),--minutes $(MINUTES))
+
 release: rust ## commit and tag VERSION with the notes from CHANGELOG.md, and build its files in dist/; uploads nothing
 	@MAKE=$(MAKE) ARCHITECTURES="$(or $(ARCHITECTURES),x86_64 aarch64)" $(PYTHON) packaging/release.py $(VERSION)
 
@@ -243,7 +248,7 @@ test-upgrade: install ## upgrade the wheel, the Debian and the RPM package of an
 	@$(MAKE) $(PACKAGING) test-upgrade
 
 test-systemd: install ## follow Going live with the Debian package under systemd in containers, with an upgrade, a reboot and a restore (needs root, and Debian)
-	@$(MAKE) $(PACKAGING) test-systemd FROM=$(or $(FROM),82ca4f9a)
+	@$(MAKE) $(PACKAGING) test-systemd
 
 KUBERNETES := .cache/kubernetes
 test-kubernetes: install ## install the Helm chart, and upgrade that of FROM=, in a real control plane with the restricted pod policy (needs root, and micromamba)
@@ -253,8 +258,12 @@ test-kubernetes: install ## install the Helm chart, and upgrade that of FROM=, i
 	@PATH="$(abspath $(KUBERNETES))/bin:$$PATH" unshare --net --pid --fork --kill-child --mount-proc \
 		$(BIN)/python -m tests.under_kubernetes $(or $(FROM),3b085823)
 
-test-rolling-upgrade: install ## upgrade three nodes of the program OLD= one at a time, under queries and writes, with a primary and over etcd
+test-rolling-upgrade: install ## upgrade three nodes of an older commit, of FROM= or of the program OLD=, one at a time, under queries and writes, with a primary and over etcd
+ifdef OLD
 	$(BIN)/python -m tests.rolling_upgrade $(OLD)
+else
+	@$(MAKE) $(PACKAGING) test-rolling-upgrade
+endif
 
 requirements: install ## write the hashed lists of Python packages in packaging/; UPGRADE=1: with the newest versions
 	@$(BIN)/uv --version >/dev/null 2>&1 || $(BIN)/pip install --quiet uv

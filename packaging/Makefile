@@ -96,7 +96,7 @@ test-image:
 		else echo "NOT TESTED: the container image: $$reason"; fi
 
 # The packages of an older commit are built once, by its own scripts.
-FROM ?= b4b0bc73
+FROM ?= c06590c5
 OLD := build/old-$(FROM)
 $(OLD)/.built: | $(INSTALLED)
 	rm -rf $(OLD) && mkdir -p $(OLD)/dist
@@ -109,6 +109,12 @@ test-upgrade: test-wheel $(OLD)/.built
 	MAKEFLAGS= COMPRESSION=gzip packaging/native/build.sh $(MACHINE) $(TEST)/*.whl $(TEST) deb rpm
 	packaging/test/run.sh $(TEST)/*.whl $(TEST)/*.deb $(OLD)/dist/*.whl $(OLD)/dist/*.deb
 	packaging/test/run.sh $(TEST)/*.whl $(TEST)/*.rpm $(OLD)/dist/*.whl $(OLD)/dist/*.rpm
+
+.PHONY: test-rolling-upgrade
+test-rolling-upgrade: $(OLD)/.built
+	uv venv --quiet --clear --python .venv/bin/python $(OLD)/venv
+	uv pip install --quiet --python $(OLD)/venv --requirement $(OLD)/packaging/requirements.txt $(OLD)/dist/*.whl
+	.venv/bin/python -m tests.rolling_upgrade $(OLD)/venv/bin/trunkline
 
 DEBIAN_ROOT := build/debian
 $(DEBIAN_ROOT):

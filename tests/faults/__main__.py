@@ -41,7 +41,7 @@ def main() -> None:
         return
     began = monotonic()
     if missing := missing_namespaces():
-        print(f"All faults are left out: {missing}")
+        print(f"NOT TESTED: all faults: {missing}")
         return
     LOGS.mkdir(parents=True, exist_ok=True)
     wanted = [name for name in known if name in (options.faults or known)]
@@ -163,7 +163,7 @@ def _row(result: Result, fault: Fault) -> tuple[str, ...]:
 
 def _verdict(result: Result, fault: Fault) -> str:
     if result.left_out:
-        return "left out"
+        return "NOT TESTED"
     if result.reasons:
         return "FAILED, known" if fault.known else "FAILED"
     return "passed"

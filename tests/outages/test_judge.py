@@ -39,6 +39,8 @@ def outcome_of(letters, *, delay=0.0, **fields):
         ("mmtttt", {**MOVES, "is_planned": True}, []),
         ("mMtttt", {**MOVES, "is_planned": True}, ["requests from mobile fail"]),
         ("mmmmmm", {}, []),
+        ("mMtmmm", {"moves": None, "counts_moves": True, "is_planned": True}, ["requests from mobile fail"]),
+        ("mMtmmm", {"moves": None, "counts_moves": True, "served_after": 4}, []),
         ("mmtaaa", {"moves": None, "ends_at_home": True}, ["mobile does not end on its own server"]),
         ("mmammm", {}, ["mobile moves needlessly"]),
         ("mMmmmm", {}, ["requests from mobile fail"]),

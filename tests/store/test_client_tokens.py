@@ -76,9 +76,9 @@ async def test_concurrent_writes_with_one_token_are_made_once(store: Store) -> N
     assert await store.revision() == 1
 
 
+@pytest.mark.parametrize("store", ["memory", "sqlite", "primary"], indirect=True)
 async def test_tokens_are_pruned_with_the_history(store: Store) -> None:
-    if getattr(store, "source", None):
-        pytest.skip("they are forgotten with the history of the primary, or by etcd after some hours")
+    """A replica forgets them with the history of its primary, and etcd after some hours."""
     later = IdempotencyKey.of("two", b"put a")
     await put(store, 1, at=1.0)
     await put(store, 2, later, at=2.0)

@@ -135,7 +135,7 @@ def main(containers: Containers, package: Path, old_source: Path) -> None:
     print("== Going live with the old package, an upgrade, and a reboot")
     with running_site(containers, containers.image(old_package)) as site:
         go_live(Page.of("old", (old_source / "docs/going-live.md").read_text()), site, provider)
-        (backup,) = site["ns1"].root.glob("var/backups/trunkline-*.sqlite")
+        (backup,) = site["ns1"].root.glob("var/backups/**/trunkline-*.sqlite")
         for name in ("ns2", "ns1"):
             upgrade(site[name], package, provider)
         install(site["beijing"], package)

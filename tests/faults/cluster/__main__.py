@@ -41,7 +41,7 @@ def main() -> None:
         _run_inside(options.seed, options.seconds, Path(options.inside))
         return
     if missing := missing_namespaces() or has("etcd", "ip", "bridge", "nsenter", "curl")():
-        print(f"The failures of several nodes are left out: {missing}")
+        print(f"NOT TESTED: the failures of several nodes: {missing}")
         return
     deadline = monotonic() + options.seconds
     seed = options.seed or randrange(1, 1_000_000)

@@ -33,7 +33,7 @@ def main() -> None:
         run(Path(options.inside), options.seed)
         return
     if missing := missing_namespaces() or has("ip", "bridge", "nsenter")():
-        print(f"The failures of a primary are left out: {missing}")
+        print(f"NOT TESTED: the failures of a primary: {missing}")
         return
     folder = Path(tempfile.mkdtemp(prefix="trunkline-primary-"))
     seed = options.seed or randrange(1, 1_000_000)
