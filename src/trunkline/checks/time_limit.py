@@ -73,6 +73,7 @@ class TimeLimit:
         self, kind: type[BaseException] | None, error: BaseException | None, traceback: TracebackType | None
     ) -> None:
         self._timer.cancel()
+        del self._timer  # its context refers to this limit, so only the garbage collector could free each check
         self.task = None
         self.is_unanswered = None
         _innermost.set(self._outer)
