@@ -16,6 +16,9 @@ from trunkline.reasons.reason import Reason
 _GZIP_FORMAT = 31
 """The value of zlib's parameter wbits for gzip."""
 
+MAX_GZIP_BYTES_IN_LOOP = 30_000
+"""Enough for some hundred reports, which take a millisecond. A thread's result would wait for a busy loop."""
+
 _ACCEPTS_GZIP = re.compile(r"(^|,)\s*gzip\s*(,|$)", re.IGNORECASE)
 
 
@@ -24,7 +27,7 @@ async def accept_gzip(request: Request, response: Response) -> None:
     section 12.5.3), because senders must not use it with nodes of earlier releases."""
     response.headers["Accept-Encoding"] = "gzip"
     if request.headers.get("content-encoding", "").lower() == "gzip":
-        request.state.body = await read_parsed(request, _decompress)
+        request.state.body = await read_parsed(request, _decompress, MAX_GZIP_BYTES_IN_LOOP)
 
 
 def _decompress(body: bytes) -> bytes:

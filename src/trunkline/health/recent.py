@@ -104,14 +104,19 @@ class _Checks:
         self.latencies = array("f")
         self.states = array("b")
         """Twice the position in _STATES, plus 1 if the check failed."""
-        self.counts = CheckCounts()
+        self.counts = 0, 0, 0, 0.0
+        """The fields of CheckCounts. A plain tuple is quicker to make."""
 
     def add(self, at: float, latency: float | None, state: TaskState, *, failed: bool) -> None:
         seconds = min(abs(at - self.at[-1]), MAX_SECONDS_PER_CHECK) if self.at else 1
-        checked = round(1000 * seconds)
-        up = 0 if state is TaskState.ALERT else checked
-        answered = 0 if latency is None else 1
-        self.counts = self.counts.plus((checked, up, answered, latency or 0.0))
+        milliseconds = round(1000 * seconds)
+        checked, up, answered, latencies = self.counts
+        if state is not TaskState.ALERT:
+            up += milliseconds
+        if latency is not None:
+            answered += 1
+            latencies += latency
+        self.counts = checked + milliseconds, up, answered, latencies
         if len(self.at) == MAX_RECENT_CHECKS:
             del self.at[0], self.latencies[0], self.states[0]
         self.at.append(at)

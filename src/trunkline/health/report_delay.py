@@ -45,7 +45,8 @@ def _repeats_pass(report: Report, previous: Report) -> bool:
     is_same_process = sequence_gap(report, previous) is not None
     if not (is_same_process and _is_plain_pass(report) and _is_plain_pass(previous)):
         return False
-    return report.load == previous.load and report.reason.codes == previous.reason.codes
+    has_same_codes = report.reason == previous.reason or report.reason.codes == previous.reason.codes
+    return has_same_codes and report.load == previous.load
 
 
 def _is_plain_pass(report: Report) -> bool:
