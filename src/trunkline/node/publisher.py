@@ -40,7 +40,7 @@ MAX_WAIT_FOR_WRITER = 0.25
 """The logging of a postponed update waits until the writer has got its response, but at most this many seconds. The
 time is short, because failover is delayed meanwhile."""
 
-MAX_FAILOVER_IN_LOOP = 300
+MAX_FAILOVER_IN_LOOP = 1000
 """A failover of up to this many objects is computed in the event loop. The result of a thread would wait for its turn
 among the checks, which takes longest when a data centre is lost."""
 

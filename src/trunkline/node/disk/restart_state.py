@@ -6,6 +6,7 @@ from collections.abc import Callable
 from dataclasses import replace
 from pathlib import Path
 
+from trunkline.health.report_delay import MANY_TASKS
 from trunkline.line_tables.tables import LineTables
 from trunkline.node.disk.saved_state import SavedState, TokenUses
 from trunkline.node.disk.state_file import HealthChange, StateFile
@@ -36,7 +37,9 @@ class RestartState:
         problems: Problems,
         may_write: Callable[[], bool],
     ) -> None:
-        self.file = StateFile(path, self._collect, may_write, problems)
+        self.file = StateFile(
+            path, self._collect, may_write, problems, lambda: len(checks.health.reports) >= MANY_TASKS
+        )
         self.token_uses = TokenUses()
         self._publisher = publisher
         self._checks = checks

@@ -37,6 +37,10 @@ save of their own and are saved at this interval."""
 MAX_SHARE = 0.2
 """Maximum share of the time that is spent on saving. Saving takes longer the more names there are."""
 
+FAILOVER_TIME = 10.0
+"""Seconds by which a change of health postpones the save of a large state. That change is recorded, and the save would
+take a third of the CPU time from the verdicts that follow it in a large failure."""
+
 RETRY_DELAY = 10.0
 """Seconds until the next attempt after an error."""
 
@@ -90,6 +94,7 @@ class StateFile:
         current: Callable[[], tuple[Snapshot, SavedState]],
         may_write: Callable[[], bool] = lambda: True,
         problems: Problems | None = None,
+        is_large: Callable[[], bool] = lambda: False,
     ) -> None:
         self.saved_at: float | None = None
         self.state: SavedState | None = None
@@ -101,6 +106,8 @@ class StateFile:
         self._current = current
         self._may_write = may_write
         self._problems = problems or Problems()
+        self._is_large = is_large
+        self._has_new_records = False
         self._one_at_a_time = threading.Lock()
         self._recorder = ThreadPoolExecutor(1, thread_name_prefix="state")
         self._waiting: deque[asyncio.Future[None]] = deque(maxlen=MAX_WAITING_RECORDS)
@@ -127,6 +134,7 @@ class StateFile:
             return
         recording = asyncio.get_running_loop().run_in_executor(self._recorder, self._record, change, tallies, reports)
         self._waiting.append(recording)
+        self._has_new_records |= bool(change.names)
         await asyncio.wait({recording}, timeout=RECORD_TIMEOUT)
 
     def _record(self, change: HealthChange, tallies: Tallies, reports: tuple[Report, ...]) -> None:
@@ -155,6 +163,9 @@ class StateFile:
         """
         await self.due.wait()
         while True:
+            if self._has_new_records and self._is_large():
+                await asyncio.sleep(FAILOVER_TIME)
+            self._has_new_records = False
             self.due.clear()
             self.urgent.clear()
             began = time.monotonic()
