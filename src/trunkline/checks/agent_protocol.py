@@ -321,6 +321,9 @@ class Reports(Message):
     serial_offsets: Mapping[DomainName, Annotated[int, Field(ge=0, lt=2**31)]] = Field(
         default_factory=dict, description="from nodes only: what flattening adds to the serial of each zone"
     )
+    received: tuple[SequenceNumber, SequenceNumber] | None = Field(
+        None, description="from nodes only: the first and last of the reports that came directly from the location"
+    )
 
     @field_validator("reports", "lookups", mode="before")
     @classmethod

@@ -15,6 +15,8 @@ from trunkline.health.assignment import assignment_of, assignments_of, runs_at
 from trunkline.health.by_line import lines_of_location
 from trunkline.health.lookup import HostNews, SerialOffset
 from trunkline.health.observation import Report
+from trunkline.health.receipt import Receipt
+from trunkline.health.report_delay import MANY_TASKS, MAX_DELAY
 from trunkline.health.report_order import is_new_report, sequence_gap
 from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason
@@ -74,7 +76,17 @@ def accept_reports(node: Node, message: Reports) -> AcceptedReports:
     node.monitoring.hosts.take(_host_news(node, message, time.time()))
     note_contact(node, message.place)
     ignored = len(unknown) - len(reports)
+    if not ignored:
+        _give_receipt(node, message)
     return AcceptedReports(taken=len(message.reports) - ignored, ignored=ignored)
+
+
+def _give_receipt(node: Node, message: Reports) -> None:
+    """A message has all of an agent's unsent reports, so a number that is missing in it is outdated."""
+    sequences = [report.sequence for report in message.reports if report.sequence]
+    if sequences and len(node.monitoring.health.reports) >= MANY_TASKS:
+        receipt = Receipt(message.place, min(sequences), max(sequences))
+        node.monitoring.checks.pass_on([receipt], delay=MAX_DELAY)
 
 
 def accept_relayed(node: Node, messages: Iterable[Reports], sender: str) -> None:
@@ -98,6 +110,8 @@ def accept_relayed(node: Node, messages: Iterable[Reports], sender: str) -> None
         stored_reports = [report for report in reports if not _is_new(node, report)]
         node.monitoring.checks.pass_on(stored_reports, sender, delay)
         node.monitoring.checks.pass_on(host_news, sender)
+        if message.received and sender:
+            node.monitoring.checks.pass_on([Receipt(message.place, *message.received)], sender, MAX_DELAY)
 
 
 def _require_awake(node: Node) -> None:

@@ -17,6 +17,7 @@ from trunkline.health.assignment import Assignment, addresses_with_changed_check
 from trunkline.health.health_state import ExpectedTask, HealthState
 from trunkline.health.lookup import HostNews
 from trunkline.health.observation import Report, Task
+from trunkline.health.receipt import Receipt
 from trunkline.health.resolution import NOTHING_RESOLVED, Resolutions
 from trunkline.results.checks import TaskState
 from trunkline.runtime.clock_steps import ClockSteps
@@ -26,7 +27,7 @@ REVIEW_GAP = 0.05
 """The shortest time in seconds between two reviews of verdicts. A lost location makes thousands of them due."""
 
 
-News = Report | HostNews
+News = Report | HostNews | Receipt
 """What nodes pass on to each other: reports of health checks, and results of host lookups."""
 
 

@@ -471,7 +471,7 @@ class Members:
 
     def requeue(self, name: str) -> None:
         """Queues all current reports again for a node that has restarted."""
-        self.queue_for(name).put(current_reports(self.node.monitoring.checks, self.node.monitoring.hosts))
+        self.queue_for(name).put_again(current_reports(self.node.monitoring.checks, self.node.monitoring.hosts))
 
     # Silent nodes
 

@@ -55,14 +55,15 @@ class ReportExchange:
             self._node.monitoring.checks.listeners.remove(self._collect)
 
     def _collect(self, news: Collection[News], sender: str, delay: float) -> None:
-        if self._is_sending and not (sender and sender == self.name):
-            self._queue.put(news, delay=delay)
+        if self._is_sending:
+            self._queue.receiver = self.name
+            self._queue.put(news, sender, delay)
 
     async def send(self, restarted: bool) -> None:
         """Sends the next reports, and all current reports if the other node may have missed some."""
         if restarted or not self._is_sending:
             self._is_sending = True
-            self._queue.put(current_reports(self._node.monitoring.checks, self._node.monitoring.hosts))
+            self._queue.put_again(current_reports(self._node.monitoring.checks, self._node.monitoring.hosts))
         if not await is_set_within(self._queue.due, STANDBY_INTERVAL):
             return
         place = self._node.place

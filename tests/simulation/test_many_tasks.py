@@ -1,0 +1,38 @@
+"""What nodes do only with hundreds of health tasks, played with the few of a story."""
+
+import pytest
+
+from tests.simulation.judge import judge
+from tests.simulation.play import play
+from tests.simulation.story import Story, carrier_loses, path_breaks
+from tests.simulation.written_stories import GOING_LIVE, MOBILE
+from trunkline.control import agents
+from trunkline.replication.report_queue import ReportQueue
+
+FURTHER_TIMES = [
+    pytest.param(tenths / 10, marks=[pytest.mark.slow, pytest.mark.repeated]) for tenths in range(200, 350, 7)
+]
+
+
+def relayed_of_agents(story, many_tasks):
+    """How many reports of agents the nodes relay in a story that ends well."""
+    counts = []
+    take = ReportQueue.take
+
+    def count_and_take(*arguments):
+        messages = take(*arguments)
+        counts.extend(len(message.reports) for message in messages if not message.place.startswith("ns"))
+        return messages
+
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(agents, "MANY_TASKS", many_tasks)
+        patch.setattr(ReportQueue, "take", count_and_take)
+        assert list(map(str, judge(story, play(story)))) == []
+    return sum(counts)
+
+
+@pytest.mark.parametrize("path_breaks_at", [30, *FURTHER_TIMES])
+def test_receipts_save_copies_and_a_node_without_the_agent_still_fails_over(path_breaks_at):
+    faults = carrier_loses("mobile", MOBILE).at(20, 60), path_breaks("mobile", "ns2").at(path_breaks_at, 60)
+    story = Story(GOING_LIVE, faults, 55)
+    assert relayed_of_agents(story, 0) < 0.75 * relayed_of_agents(story, agents.MANY_TASKS)
