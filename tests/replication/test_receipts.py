@@ -39,6 +39,7 @@ CASES = {
     "a newer report does not renew the wait": ([got(1, 4), up(5), RECEIPT_WAIT / 2, up(6), RECEIPT_WAIT / 2], [6]),
     "receipts have ended": ([got(1, 4), RECEIPTS_END, 0.0, up(5)], [5]),
     "a message went elsewhere": ([got(1, 4), up(5), got(6, 9), RECEIPT_WAIT], [5]),
+    "nothing waits after a gap": ([got(1, 4), got(6, 9), up(10)], [10]),
     "the receipt of a third node": ([got(1, 9, "ns3"), up(5)], [5]),
     "a restart voids receipts": ([got(1, 9), up(5), RESTART], [5]),
 }

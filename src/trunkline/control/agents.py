@@ -76,7 +76,7 @@ def accept_reports(node: Node, message: Reports) -> AcceptedReports:
     node.monitoring.hosts.take(_host_news(node, message, time.time()))
     note_contact(node, message.place)
     ignored = len(unknown) - len(reports)
-    if not ignored:
+    if not ignored and all(report.task in node.monitoring.health.reports for report in reports):
         _give_receipt(node, message)
     return AcceptedReports(taken=len(message.reports) - ignored, ignored=ignored)
 

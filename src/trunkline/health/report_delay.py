@@ -11,7 +11,7 @@ from trunkline.health.report_order import sequence_gap
 from trunkline.results.checks import TaskState
 
 MAX_DELAY = 1.0
-"""Seconds for which an agent or a node holds a report at most."""
+"""Seconds for which an agent or a node holds a report at most, so that others can join it."""
 
 MANY_TASKS = 300
 """From this number of health tasks on, a large failure keeps a node busy with reports."""

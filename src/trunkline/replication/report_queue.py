@@ -104,10 +104,14 @@ class ReportQueue:
         self.put(news)
 
     def _note_receipts(self, news: Collection[News], now: float) -> None:
+        """After a gap, no receipt is expected: the receiver may get only some of that agent's messages."""
+        wait = _Wait(now + RECEIPTS_END, self._round + RECEIPT_ROUNDS)
         for item in news:
             if isinstance(item, Receipt):
-                self._receipts[item.location] = item.after(self._receipts.get(item.location))
-                self._receipts_end[item.location] = _Wait(now + RECEIPTS_END, self._round + RECEIPT_ROUNDS)
+                previous = self._receipts.get(item.location, item)
+                receipt = item.after(previous)
+                self._receipts[item.location] = receipt
+                self._receipts_end[item.location] = wait if receipt.first == previous.first else _NO_WAIT
 
     def _put_report(self, report: Report, now: float, wait: _Wait) -> None:
         key = report.place, report.task

@@ -61,6 +61,24 @@ async def test_failures_are_saved_soon(
     saving.cancel()
 
 
+async def test_a_large_state_is_saved_in_a_failover_only_if_a_record_falls_short(tmp_path, monkeypatch) -> None:
+    monkeypatch.setattr(saved, "FAILOVER_TIME", 3600)
+    snapshot = Snapshot(given.carriers().client_classes)
+    state_file = StateFile(tmp_path / "snapshot.bin", lambda: (snapshot, SavedState(1, {})), is_large=lambda: True)
+    state_file.due.set()
+    await state_file.flush()
+    await state_file.record(HealthChange({"a"}, snapshot, snapshot), {}, ())
+    state_file.due.set()
+    saving = asyncio.create_task(state_file.save_loop())
+    await asyncio.sleep(0)
+    assert state_file.due.is_set()
+
+    unrelated = Snapshot(snapshot.client_classes)
+    await state_file.record(HealthChange({"a"}, snapshot, unrelated), {}, ())
+    await wait_until(lambda: not state_file.due.is_set())
+    saving.cancel()
+
+
 async def test_few_health_changes_wait_for_a_hanging_disk(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """Each one holds two snapshots of all answers."""
     goes_on = Event()

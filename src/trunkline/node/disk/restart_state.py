@@ -80,6 +80,9 @@ class RestartState:
 
     def note_published(self) -> None:
         """Called after each update of the engine. The new state is saved soon afterwards."""
+        recorded, _ = self._newest
+        if recorded is not self._publisher.compiled.snapshot:
+            self.file.unrecorded.set()
         self._set_newest(self._publisher.compiled.snapshot, self._publisher.held)
         self.file.due.set()
 

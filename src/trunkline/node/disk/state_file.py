@@ -101,6 +101,8 @@ class StateFile:
         self.is_current = True
         self.due = asyncio.Event()
         self.urgent = asyncio.Event()
+        self.unrecorded = asyncio.Event()
+        """Set if answers have changed in a way that only a save can keep. It ends the wait of FAILOVER_TIME."""
         self._file = SnapshotFile(path)
         self._journal = Journal(path.with_name(STATE))
         self._current = current
@@ -110,7 +112,7 @@ class StateFile:
         self._has_new_records = False
         self._one_at_a_time = threading.Lock()
         self._recorder = ThreadPoolExecutor(1, thread_name_prefix="state")
-        self._waiting: deque[asyncio.Future[None]] = deque(maxlen=MAX_WAITING_RECORDS)
+        self._waiting: deque[asyncio.Future[bool]] = deque(maxlen=MAX_WAITING_RECORDS)
 
     def load(self, engine: Engine, *, is_loaded: bool = False) -> None:
         """Reads the saved state. Also loads the last snapshot into the engine, unless `is_loaded` is True.
@@ -131,18 +133,25 @@ class StateFile:
     async def record(self, change: HealthChange, tallies: Tallies, reports: tuple[Report, ...]) -> None:
         """Records a change of health. Called before it is published."""
         if len(self._waiting) == MAX_WAITING_RECORDS and not self._waiting[0].done():
+            self.unrecorded.set()
             return
         recording = asyncio.get_running_loop().run_in_executor(self._recorder, self._record, change, tallies, reports)
+        recording.add_done_callback(self._note_recorded)
         self._waiting.append(recording)
         self._has_new_records |= bool(change.names)
         await asyncio.wait({recording}, timeout=RECORD_TIMEOUT)
 
-    def _record(self, change: HealthChange, tallies: Tallies, reports: tuple[Report, ...]) -> None:
+    def _note_recorded(self, recording: asyncio.Future[bool]) -> None:
+        if not recording.result():
+            self.unrecorded.set()
+
+    def _record(self, change: HealthChange, tallies: Tallies, reports: tuple[Report, ...]) -> bool:
+        """Returns whether both files have the change."""
         if not self._may_write():
-            return
+            return False
         try:
             if self._journal.is_too_large:  # happens only while saving the whole state fails
-                return
+                return False
             # The end marker says whether the snapshot file includes the change; see STATE.
             self._journal.append(health_rows(tallies, reports, change.held), end=False, sync=False)
             if self._one_at_a_time.acquire(timeout=RECORD_TIMEOUT / 4):
@@ -152,8 +161,10 @@ class StateFile:
                     self._one_at_a_time.release()
                 if is_in_snapshot:
                     self._journal.append((), end=True, sync=False)
+                return is_in_snapshot
         except OSError as error:
             log.error(f"a change of health cannot be saved beside {self._file.path}: {error.strerror}")
+        return False
 
     async def save_loop(self) -> None:
         """Saves whenever `due` is set, with a pause between two saves.
@@ -164,7 +175,8 @@ class StateFile:
         await self.due.wait()
         while True:
             if self._has_new_records and self._is_large():
-                await asyncio.sleep(FAILOVER_TIME)
+                await is_set_within(self.unrecorded, FAILOVER_TIME)
+            self.unrecorded.clear()
             self._has_new_records = False
             self.due.clear()
             self.urgent.clear()
