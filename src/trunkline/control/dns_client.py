@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
+import asyncio
 import errno
 from collections.abc import Callable, Sequence
-from contextlib import suppress
 from dataclasses import dataclass
 from functools import cached_property
 from urllib.parse import urlsplit
@@ -116,11 +116,14 @@ class Lookup:
 
     async def addresses(self, name: dns.name.Name) -> list[str]:
         """The IPv4 and IPv6 addresses of a name, from the resolver. Failed lookups add no addresses."""
-        addresses: list[str] = []
-        for type_ in (RdataType.A, RdataType.AAAA):
-            with suppress(dns.exception.DNSException, OSError):
-                addresses += [rdata.address for rdata in await self._resolver.resolve(name, type_)]
-        return addresses
+        ipv4, ipv6 = await asyncio.gather(self._addresses(name, RdataType.A), self._addresses(name, RdataType.AAAA))
+        return ipv4 + ipv6
+
+    async def _addresses(self, name: dns.name.Name, type_: RdataType) -> list[str]:
+        try:
+            return [rdata.address for rdata in await self._resolver.resolve(name, type_)]
+        except (dns.exception.DNSException, OSError):
+            return []
 
     async def is_unknown(self, name: dns.name.Name) -> bool:
         """Whether the resolver says that a name has no IPv4 address. A failed lookup says nothing."""
@@ -152,10 +155,9 @@ class Lookup:
         if self.parent:
             return [self.parent]
         parent = await dns.asyncresolver.zone_for_name(origin.parent(), IN, resolver=self._resolver)
-        addresses = []
-        for rdata in await self._resolver.resolve(parent, RdataType.NS):
-            addresses += await self.addresses(rdata.target)
-        return addresses
+        servers = await self._resolver.resolve(parent, RdataType.NS)
+        addresses_by_server = await asyncio.gather(*(self.addresses(server.target) for server in servers))
+        return [address for addresses in addresses_by_server for address in addresses]
 
     def _require_permitted(self, address: str) -> None:
         if network := self.destinations.network_that_denies(address):

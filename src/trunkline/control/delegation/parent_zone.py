@@ -94,17 +94,26 @@ async def parent_ds(name: str, lookup: Lookup) -> list[dns.rdataset.Rdataset] | 
 
 
 async def parents_have_ds(zones: Sequence[Zone], config: Config, client: DnsClient) -> dict[str, bool]:
-    """Whether the parent of each zone has a DS record for it. A parent that does not say so in time is left out."""
+    """Whether the parent of each zone has a DS record for it. One server with a record is enough.
+
+    Each answer counts as it arrives, so a silent server loses none. A parent without any answer in time is left out.
+    """
     hosted = {zone.name: hosted_ds(zone.name, config) for zone in zones}
     has_ds = {name: bool(records) for name, records in hosted.items() if records is not None}
     unknown = [zone for zone in zones if zone.name not in has_ds]
     waiting = iter(unknown)
 
+    async def ask_server(name: str, address: str, lookup: Lookup) -> None:
+        ds_set = await query_ds(name, address, lookup)
+        if ds_set is not None:
+            has_ds[name] = has_ds.get(name, False) or bool(ds_set)
+
     async def ask_in_turn() -> None:
         for zone in waiting:
-            ds_sets = await parent_ds(zone.name, client.for_zone(zone))
-            if not isinstance(ds_sets, Reason):
-                has_ds[zone.name] = any(ds_sets)
+            lookup = client.for_zone(zone)
+            with suppress(dns.exception.DNSException, OSError):
+                servers = await lookup.parent_servers(dns.name.from_text(zone.name))
+                await asyncio.gather(*(ask_server(zone.name, server, lookup) for server in servers))
 
     with suppress(TimeoutError):
         async with asyncio.timeout(2 * QUERY_TIMEOUT):
