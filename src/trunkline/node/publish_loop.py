@@ -3,9 +3,12 @@
     WAITING ──► SAVED_SNAPSHOT ──► SAVED_HEALTH ──► CURRENT
        └────────────────────────────────▲
 
-The loop waits neither for the store nor for the disk. The first round of checks ends when every monitored address has
-been checked once. If an earlier process has saved its state, the loop does not wait for the first round, but publishes
-with the saved verdicts. Without a saved state, the loop waits for the first round.
+The loop never waits for the store. It waits briefly for the disk, so that a restarted process does not bring a dead
+server back; a disk that hangs does not stop it.
+
+The first round of checks ends when every monitored address has been checked once. If an earlier process has saved its
+state, the loop does not wait for the first round, but publishes with the saved verdicts. Without a saved state, the
+loop waits for the first round.
 
 Documents are already in the store when they are published. If an internal error in publishing them ended the process,
 the same error would end the process again after each restart. So the node rejects such documents instead, and keeps its
