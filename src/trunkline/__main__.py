@@ -29,14 +29,14 @@ LOCAL_COMMANDS: Mapping[str, Mapping[str, Entry]] = {
     "Run on this machine": {
         "demo": Entry("Try it: a node and three test servers on this machine", "trunkline.local_commands:demo"),
         "serve": Entry("Run a node: DNS, health checks and the HTTP API", "trunkline.local_commands:serve"),
+        "agent": Entry("Run health checks at another location", "trunkline.local_commands:agent"),
+        "console": Entry("Run the web console", "trunkline.local_commands:console"),
         "listen": Entry("Let the service's node invite other machines", "trunkline.joining.listen:listen_command"),
         "join": Entry("Make this machine a node or an agent", "trunkline.joining.command:join_command"),
         "backup": Entry("Save everything in a file, also while the node runs", "trunkline.local_commands:backup"),
         "restore": Entry("Restore a backup for a stopped node", "trunkline.local_commands:restore"),
     },
     UNLISTED: {
-        "agent": Entry("Run health checks at another location", "trunkline.local_commands:agent"),
-        "console": Entry("Run the web console", "trunkline.local_commands:console"),
         "nodes move-store": Entry(
             "Move the configuration of a stopped node to etcd", "trunkline.local_commands:move_store"
         ),

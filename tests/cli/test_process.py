@@ -199,9 +199,10 @@ def test_without_arguments_all_commands_are_listed_on_one_screen(trunkline: Trun
     assert (shown.returncode, alone.returncode) == (0, 2)
     assert shown.stdout.startswith(alone.stdout)
     lines = alone.stdout.splitlines()
-    assert len(lines) <= 54
+    assert len(lines) <= 57
     assert max(map(len, lines)) <= 80
     listed = {line.split()[0] for line in lines if line.startswith("  ")}
-    assert len(listed) <= 40
+    assert len(listed) <= 43
+    assert {"agent", "console", "share"} < listed
     assert {"invite", "join", "listen", "doctor", "set", "status", "drain", "undrain", "undo", "demo"} < listed
     assert not listed & {"get", "list", "ls", "history", "cookies"}

@@ -53,6 +53,7 @@ COMMANDS: Groups = {
     "Configure": {
         "scenario": Entry("Create the objects of a common set-up", "trunkline.cli.commands.scenario:scenario"),
         "server": Entry("List, add, change and remove servers", "trunkline.cli.commands.server:commands"),
+        "share": Entry("Let names share pools and checks; unshare ends that", "trunkline.cli.commands.sharing:share"),
         "plan": Entry("Show what apply would change", "trunkline.cli.commands.apply:plan"),
         "apply": Entry("Create or replace objects from files", "trunkline.cli.commands.apply:apply"),
         "set": Entry(
@@ -87,7 +88,6 @@ COMMANDS: Groups = {
     "Run on this machine": {},
     UNLISTED: {
         "enable": Entry("Enable a name, pool, address or server", "trunkline.cli.commands.edit:enable"),
-        "share": Entry("Let names share pools and checks", "trunkline.cli.commands.sharing:share"),
         "unshare": Entry("Give a name its own checks", "trunkline.cli.commands.sharing:unshare"),
         "unsilence": Entry("End a silence", "trunkline.cli.commands.silence:unsilence"),
         "logout": Entry("End the sign-in of this terminal", "trunkline.cli.commands.login:logout"),
