@@ -179,7 +179,9 @@ def run_pipeline(reader: Reader) -> None:
     reader.write("admin.yaml", contacts + "\nsettings: [{name: global, by_line: true}]")
     reader.run("trunkline apply admin.yaml && trunkline override dc1 up --reason 'wrong check'")
     reader.paste_before("trunkline check dns/")
-    reader.run("export COMMIT=1 && trunkline undrain dc1")
+    commit = "git -c user.name=ci -c user.email=ci@example.com commit --allow-empty --message change"
+    reader.run(f"git init --initial-branch main && git remote add origin . && {commit}")
+    reader.run("export COMMIT=$(git rev-parse HEAD) && trunkline undrain dc1")
     reader.write("dns/example.org.zone", ZONE_FILE)
     reader.write("dns/.gitlab-ci.yml", "stages: [review, deploy]")
     assert ": 1 created;" in reader.paste("trunkline apply dns/").output
@@ -188,6 +190,9 @@ def run_pipeline(reader: Reader) -> None:
     [deploy] = [command.text for command in reader.page.commands if command.text.startswith("trunkline apply dns/")]
     assert "code 14" in reader.run(f"{deploy} || echo code $?").output
     reader.accept_harm("2 names will stop resolving")
+    [guard] = [command.text for command in reader.page.commands if "git ls-remote" in command.text]
+    reader.run(commit)
+    assert "outdated" in reader.run(f"({guard}) || echo outdated").output
 
 
 @story
