@@ -1,4 +1,4 @@
-"""Fills the templates of the page Performance and of the README's section with the figures, in both languages."""
+"""Fills the templates of the page Performance and of sections of other pages with the figures, in both languages."""
 
 from __future__ import annotations
 
@@ -16,7 +16,12 @@ from performance.runs import OUTAGES_FILE, Run, load_runs
 PAGES = {"page.md": ROOT / "docs/performance.md", "page.zh-CN.md": ROOT / "docs/zh-CN/performance.md"}
 """The file that each template writes."""
 
-SECTIONS = {"readme.md": ROOT / "README.md", "readme.zh-CN.md": ROOT / "README.zh-CN.md"}
+SECTIONS = {
+    "readme.md": ROOT / "README.md",
+    "readme.zh-CN.md": ROOT / "README.zh-CN.md",
+    "limits.md": ROOT / "docs/limits.md",
+    "limits.zh-CN.md": ROOT / "docs/zh-CN/limits.md",
+}
 """The file in which each template replaces the section with the same heading."""
 
 
