@@ -13,6 +13,7 @@ TEXTS = {
     "A file maps these sections to lists of objects. [Sizes and numbers](sizes.md) has further limits.": "配置文件由以下各节组成，每节是一个对象列表。其他限制见[大小与数量](../../reference/sizes.md)（英文）。",
     "| field | type | default | meaning |": "| 字段 | 类型 | 默认值 | 含义 |",
     "monitor: {protocol}": "监控：{protocol}",
+    "It also has all fields of `http`.": "此外还有 `http` 的全部字段。",
     "required": "必填",
     "text": "文本",
     "whole number": "整数",

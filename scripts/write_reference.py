@@ -6,6 +6,7 @@ import json
 import re
 import types
 import typing
+from collections import Counter
 from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from enum import Enum
 from pathlib import Path
@@ -52,6 +53,8 @@ of the carrier."""
 WITHOUT_EFFECT = """These settings do not change answers, or not while they have the given value. Every other setting
 that [`trunkline import`](../move-a-zone.md) does not convert is listed in its messages."""
 COMMON_OF_SCENARIOS = "Every scenario has these options, except that `custom` has none about health checks and pools:"
+FREQUENT = 6
+"""An option that so many commands have, with the same meaning, is described only once."""
 
 
 def main() -> None:
@@ -101,10 +104,14 @@ def documents(t: Translate = in_english) -> Iterator[str]:
 
 
 def _protocols(t: Translate) -> Iterator[str]:
-    """The additional fields of monitors for each protocol."""
+    """The additional fields of monitors for each protocol. Those of https extend the table of http."""
     for protocol, model in sorted(PROTOCOLS.items()):
         title = t("monitor: {protocol}").format(protocol=protocol)
-        yield from _model(f"### {title}", model, t, without=Monitor.model_fields)
+        if protocol == "https":
+            yield from _model(f"### {title}", model, t, without=PROTOCOLS["http"].model_fields)
+            yield t("It also has all fields of `http`.") + "\n"
+        else:
+            yield from _model(f"### {title}", model, t, without=Monitor.model_fields)
 
 
 def _model(title: str, model: type[BaseModel], t: Translate, without: Container[str] = ()) -> Iterator[str]:
@@ -193,19 +200,55 @@ def _default(field: FieldInfo, t: Translate) -> str:
 
 
 def api() -> Iterator[str]:
-    """Examples, which tests/guides runs, then one row per route."""
+    """Examples, which tests/guides runs, then the routes."""
     yield "# HTTP API\n"
     yield "Everything under `/v1` needs a bearer token of a role listed here. `/openapi.json` has all details.\n"
     yield API_EXAMPLES.read_text()
-    yield "## Routes\n"
+    paths = create_bare_app().openapi()["paths"]
+    routes = {(method, path): route for path, methods in paths.items() for method, route in methods.items()}
+    yield from _object_routes(routes)
+    yield "## Other routes\n"
     yield "| method | path | what | who |\n|---|---|---|---|"
-    for path, methods in create_bare_app().openapi()["paths"].items():
-        for method, route in methods.items():
-            description = _cell(". ".join(filter(None, (route["summary"], route.get("description")))))
-            roles = ", ".join(route.get("x-roles", ["all"]))
-            if route.get("x-teams") and "viewer" not in roles:
-                roles += "; teams"
-            yield f"| {method.upper()} | `{path}` | {description} | {roles} |"
+    listed = {key for section in SECTIONS for key in _routes_of(section)}
+    for (method, path), route in routes.items():
+        if (method, path) not in listed:
+            yield f"| {method.upper()} | `{path}` | {_description(route)} | {_roles(route)} |"
+
+
+def _object_routes(routes: Mapping[tuple[str, str], Any]) -> Iterator[str]:
+    """The routes that every kind of object has, and then the path and the roles of each kind."""
+    yield "## Routes of objects\n\nEvery kind of object has these routes, shown here for addresses:\n"
+    yield "| method | path | what |\n|---|---|---|"
+    for method, path in _routes_of("addresses"):
+        yield f"| {method.upper()} | `{path}` | {_description(routes[method, path])} |"
+    yield "\n| object | who reads | who writes |\n|---|---|---|"
+    for section in SECTIONS:
+        keys = _routes_of(section)
+        # Unpacking fails if the routes of one column differ in their roles.
+        [readers] = {_roles(routes[method, path]) for method, path in keys if method == "get"}
+        [writers] = {_roles(routes[method, path]) for method, path in keys if method != "get"}
+        yield f"| `{_object_path(section)}` | {readers} | {writers} |"
+    yield ""
+
+
+def _routes_of(section: str) -> list[tuple[str, str]]:
+    """The methods and paths that list, read and write the objects of a section."""
+    of_one_object = [(method, _object_path(section)) for method in ("get", "put", "patch", "delete")]
+    return [("get", f"/v1/{section}"), *of_one_object]
+
+
+def _object_path(section: str) -> str:
+    key = "{name}/{type}" if section == "access_domains" else "{name}"
+    return f"/v1/{section}/{key}"
+
+
+def _description(route: Mapping[str, Any]) -> str:
+    return _cell(". ".join(filter(None, (route["summary"], route.get("description")))))
+
+
+def _roles(route: Mapping[str, Any]) -> str:
+    roles = ", ".join(route.get("x-roles", ["all"]))
+    return f"{roles}; teams" if route.get("x-teams") and "viewer" not in roles else roles
 
 
 def command_line() -> Iterator[str]:
@@ -219,13 +262,32 @@ def command_line() -> Iterator[str]:
         "A command that the output suggests, such as `trunkline undo 3`, repeats the options that select the node. "
         "The value of `--token` is never printed: use `--token-file` or the variable.\n"
     )
+    frequent = _frequent_options(root)
+    yield from _options("## Frequent options", frequent.values())
+    yield "A command has these only if its section names them.\n"
     yield "## Exit codes\n\n| code | meaning |\n|---|---|"
     yield from (f"| {code} | {meaning} |" for code, meaning in EXIT_CODES.items())
     yield ""
-    yield from _commands("trunkline", root)
+    yield from _commands("trunkline", root, frequent)
 
 
-def _commands(name: str, group: Any, listed: Container[str] = ()) -> Iterator[str]:
+def _frequent_options(root: Any) -> dict[str, Any]:
+    """The options that many commands have, by their rows. Scenarios have a table of their own."""
+    options = [option for name, command in root.commands.items() if name != "scenario" for option in _below(command)]
+    counts = Counter(map(_row, options))
+    return {_row(option): option for option in options if counts[_row(option)] >= FREQUENT and not is_shared(option)}
+
+
+def _below(command: Any) -> list[Any]:
+    """The parameters of a command, or those of all its subcommands."""
+    if command.hidden:
+        return []
+    if hasattr(command, "commands"):
+        return [option for inner in command.commands.values() for option in _below(inner)]
+    return list(own_parameters(command))
+
+
+def _commands(name: str, group: Any, frequent: Container[str], listed: Container[str] = ()) -> Iterator[str]:
     """A section for each command of a group. `listed` are the rows of options that the page already has."""
     for inner, command in group.commands.items():
         if command.hidden:
@@ -236,12 +298,14 @@ def _commands(name: str, group: Any, listed: Container[str] = ()) -> Iterator[st
             common = _common_options(command) if inner == "scenario" else []
             yield from _options(COMMON_OF_SCENARIOS, common)
             common_rows = [_row(option) for option in common]
-            yield from (line.replace("## ", "### ", 1) for line in _commands(title, command, common_rows))
+            yield from (line.replace("## ", "### ", 1) for line in _commands(title, command, frequent, common_rows))
             continue
         if example := re.search(r"^For example: (.*)$", command.help or "", re.MULTILINE):
             yield f"```sh\n{example[1]}\n```\n"
-        options = own_parameters(command)
-        yield from _options("", (option for option in options if _row(option) not in listed))
+        options = [option for option in own_parameters(command) if _row(option) not in listed]
+        yield from _options("", (option for option in options if _row(option) not in frequent))
+        if names := [f"`{option.opts[0]}`" for option in options if _row(option) in frequent]:
+            yield f"[Frequent options](#frequent-options): {', '.join(names)}\n"
 
 
 def _common_options(group: Any) -> list[Any]:
