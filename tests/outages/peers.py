@@ -3,11 +3,12 @@
 Neither follows a redirect, so they are told to check an HTTPS site directly.
 """
 
+import socket
 from math import ceil
 
 from network import NAME, SERVERS, USERS
 
-from tests.outages.world import NODES, STEERED_NAME, ZONE
+from tests.outages.world import NODES, STEERED_NAME, ZONE, wait_until
 from trunkline.scenarios.within import timing_within
 
 START_OF_AUTHORITY = f"{ZONE}. 86400 SOA ns1.{ZONE}. hostmaster.{ZONE}. 1 3600 600 86400 60\n"
@@ -46,6 +47,8 @@ class Peer:
         self._world = world
         self._timing = timing_within(within)
         self._zone_head = START_OF_AUTHORITY + world.name_server_records()
+        # After a failed first check, gdnsd would keep a server down for 100 s. If all are down, no answer shows it.
+        wait_until(lambda: all(map(_is_listening, SERVERS.values())), "the web servers")
         for node in world.nodes:
             (world.folder / node).mkdir()
             world.start(node, *self.prepare(world.folder / node, NODES[node]))
@@ -55,6 +58,11 @@ class Peer:
 
     def forget_failures(self):
         """There are none, because each run gets new name servers."""
+
+
+def _is_listening(server):
+    with socket.socket() as connection:
+        return connection.connect_ex((server, 443)) == 0
 
 
 def _preferred(carrier):
