@@ -25,6 +25,11 @@ from trunkline.documents.settings import AlertSettings, Settings
 
 VARIABLE = "TRUNKLINE_HEADER_CARRIER"
 
+NODE = "node"
+"""What the node sends in place of a carrier. It checks too: otherwise previews warn that it cannot try the servers."""
+
+LOCATIONS = (*CARRIERS, NODE)
+
 IPV6 = {carrier: f"2001:db8::{number}" for number, carrier in enumerate(CARRIERS, start=1)}
 
 LABELS = ("www", "shop", "api", "pay", "app", "img", "static", "login", "help", "news", "blog", "jobs", "m", "video")
@@ -46,10 +51,10 @@ Fault = Mapping[tuple[str, str], float]
 FAULTS: Mapping[str, Fault] = {
     "quiet-day": {},
     "carrier-fault": {("mobile", "mobile"): 1, ("mobile", "telecom"): 1},
-    "dead-server": {(user, "unicom"): 1 for user in CARRIERS},
-    "lost-ipv6": {(user, IPV6["unicom"]): 1 for user in CARRIERS},
-    "lost-site": {(user, server): 1 for user in CARRIERS for server in ("mobile", "unicom")},
-    "half-dead-server": {(user, "unicom"): 0.5 for user in CARRIERS},
+    "dead-server": {(user, "unicom"): 1 for user in LOCATIONS},
+    "lost-ipv6": {(user, IPV6["unicom"]): 1 for user in LOCATIONS},
+    "lost-site": {(user, server): 1 for user in LOCATIONS for server in ("mobile", "unicom")},
+    "half-dead-server": {(user, "unicom"): 0.5 for user in LOCATIONS},
 }
 
 
@@ -61,7 +66,7 @@ def enter_namespace() -> None:
     """Starts this program again in a network namespace that has only loopback, with the IPv6 addresses of the site."""
     if IN_NAMESPACE not in os.environ:
         command = ["unshare", "--map-root-user", "--net", sys.executable, *sys.argv]
-        os.execvpe(command[0], command, {**os.environ, IN_NAMESPACE: "1"})
+        os.execvpe(command[0], command, {**os.environ, IN_NAMESPACE: "1", VARIABLE: NODE})
     subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
     for address in IPV6.values():
         subprocess.run(["ip", "address", "add", address, "dev", "lo", "nodad"], check=True)
@@ -74,7 +79,7 @@ def add_names(client: Client, port: int) -> None:
     zone = {"zone": "gtm.example.com", "nameserver_addresses": ["127.0.0.1"]}
     check = {"port": port, "path": "/health", "host": first, "within": 10}
     client.set_up("multi_isp", {"name": first, "enable": True, **servers, **zone, **check})
-    client.patch("monitor", "www check", {"places": [*CARRIERS], "header_env": {"Carrier": VARIABLE}})
+    client.patch("monitor", "www check", {"header_env": {"Carrier": VARIABLE}})
     client.set_up("custom", {"name": second, "more_names": others, "pools_of": first, "enable": True})
     client.unshare("pay.example.com")
 
@@ -99,6 +104,9 @@ class Site:
                 self.send_response(502 if random.random() < share else 200)
                 self.send_header("Content-Length", "0")
                 self.end_headers()
+
+            def do_HEAD(self) -> None:
+                self.do_GET()
 
             def log_message(self, format: str, *args: object) -> None:
                 """Logs nothing."""
