@@ -4,11 +4,14 @@ from __future__ import annotations
 
 import inspect
 import os
+import shutil
+import sys
 from collections import Counter
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import ExitStack, contextmanager
 from datetime import date
 from pathlib import Path
+from tempfile import TemporaryDirectory
 from typing import Annotated, Any
 
 import typer
@@ -24,7 +27,7 @@ from trunkline.cli.node_address import (
 )
 from trunkline.cli.options import Origin, Paths
 from trunkline.cli.session import AsJson, Insecure, State, Token, TokenFile, Url
-from trunkline.errors import StoreInUse, TrunklineError
+from trunkline.errors import StoreInUse, StoreUnreadable, TrunklineError
 from trunkline.reasons.reason import Reason
 from trunkline.runtime.optional_parts import require_console
 from trunkline.serve.options import (
@@ -52,6 +55,8 @@ from trunkline.serve.saved_options import with_saved_options
 from trunkline.serve.settings import Settings
 
 DEFAULT_CONSOLE = "127.0.0.1:8301"
+
+STANDARD_STREAM = Path("-")
 
 
 @contextmanager
@@ -278,7 +283,11 @@ def check(paths: Paths, origin: Origin = None, as_json: AsJson = False) -> None:
 
 def backup(
     file: Annotated[
-        Path, typer.Argument(metavar="FILE", help="A new file, which only its owner can read; with --keep, a folder.")
+        Path,
+        typer.Argument(
+            metavar="FILE",
+            help="A new file, which only its owner can read, or - for standard output; with --keep, a folder.",
+        ),
     ],
     state: State = Path(".trunkline"),
     force: Annotated[bool, typer.Option("--force", help="Replace an existing file.")] = False,
@@ -293,17 +302,55 @@ def backup(
 
     For example: trunkline backup /var/backups/trunkline.sqlite --state /var/lib/trunkline
     """
-    from trunkline.node.disk.backup import save_backup, save_daily_backup
+    from trunkline.node.disk.backup import save_backup, save_daily_backup, send_backup
 
     with exit_codes():
-        saved = save_daily_backup(state, file, date.today(), keep) if keep else save_backup(state, file, replace=force)
-    print(escape(f"revision {saved.revision} is saved in {saved.path}"))
+        if file != STANDARD_STREAM:
+            today = date.today()
+            saved = save_daily_backup(state, file, today, keep) if keep else save_backup(state, file, replace=force)
+            print(escape(f"revision {saved.revision} is saved in {saved.path}"))
+        elif keep:
+            raise typer.BadParameter("--keep needs a folder, and - is standard output: name a folder")
+        elif sys.stdout.isatty():
+            raise typer.BadParameter("standard output is a terminal: add > FILE, and run a container without -t")
+        else:
+            with _stream_errors():
+                saved = send_backup(state, sys.stdout.buffer)
+            print_error(f"revision {saved.revision} is written to standard output")
     if saved.warning:
         print_error(f"warning: {saved.warning}")
 
 
+@contextmanager
+def _stream_errors() -> Iterator[None]:
+    try:
+        yield
+    except OSError as error:
+        raise StoreUnreadable(Reason("backup_not_copied", error=error.strerror or str(error))) from None
+
+
+@contextmanager
+def _backup_file(file: Path) -> Iterator[Path]:
+    """The file itself, or for - a temporary copy of standard input, because SQLite reads only files."""
+    if file != STANDARD_STREAM:
+        yield file
+        return
+    with ExitStack() as stack:
+        with _stream_errors():
+            copy = Path(stack.enter_context(TemporaryDirectory()), "standard-input")
+            with copy.open("wb") as content:
+                if not sys.stdin.isatty():
+                    shutil.copyfileobj(sys.stdin.buffer, content)
+        if not copy.stat().st_size:
+            raise typer.BadParameter("standard input has no backup: add < FILE, and run a container with -i")
+        yield copy
+
+
 def restore(
-    file: Annotated[Path, typer.Argument(metavar="FILE", help="A file that `trunkline backup` has written.")],
+    file: Annotated[
+        Path,
+        typer.Argument(metavar="FILE", help="A file that `trunkline backup` has written, or - for standard input."),
+    ],
     state: State = Path(".trunkline"),
     lines: Annotated[
         Path | None,
@@ -332,7 +379,8 @@ def restore(
     with exit_codes(), translate_errors(state):
         if running_node_url(state):  # a node with a damaged store runs without the store's lock
             raise StoreInUse(Reason("restore_while_running", folder=str(state)))
-        restored = restore_node(file, state, lines, name)
+        with _backup_file(file) as path:
+            restored = restore_node(path, state, lines, name)
     for line in describe(restored, state):
         print(escape(line))
     if restored.warning:

@@ -42,6 +42,7 @@ from trunkline.replication.members import Members
 from trunkline.replication.membership import require_replaceable
 from trunkline.results.joining import MadeInvitation, Welcome
 from trunkline.results.nodes import NodeRole
+from trunkline.runtime.image import is_in_image, outer_dns_port
 
 router = V1Router("joining")
 public_router = APIRouter(prefix="/join", tags=["joining"], responses=ERROR_RESPONSES, route_class=LateRoute)
@@ -122,7 +123,8 @@ async def check_invitation(request: Request, node: ThisNode) -> Welcome:
     members = members_of(request)
     urls = applicant.urls if invitation.role is MemberRole.NODE else ()
     others = {name: url for name, url in _other_urls(members).items() if name != invitation.name}
-    _, dns_port = node.network.asked_at
+    _, own_port = node.network.asked_at
+    dns_port = outer_dns_port(own_port)
     reached = await first_reached(urls, applicant.token_hash)
     address = client_address(request)
     carrier = _other_carrier(node, invitation, address)
@@ -194,15 +196,16 @@ def _require_reachable(members: Members, role: MemberRole) -> None:
         raise Conflict(Reason("no_invitation_with_etcd"))
     # Once other nodes know this node by its name, the name stays.
     lacks_name = node.place == UNNAMED and node.place not in node.stored.nodes
-    host_name = platform.node().partition(".")[0]
+    host_name = "ns1" if is_in_image() else platform.node().partition(".")[0]  # a container's is random
     name = host_name if lacks_name else None
     renamed = name if UNNAMED in node.stored.location_documents else None
+    remedy = {"remedy": Reason("listen_in_container", name=name, renamed=renamed)} if is_in_image() else {}
     if not node.network.https_url:
-        raise Conflict(Reason("invitation_needs_https", name=name, renamed=renamed))
+        raise Conflict(Reason("invitation_needs_https", name=name, renamed=renamed, **remedy))
     if members.url.lower().startswith("http://"):  # members would lose this node when they learn its URL from another
         raise Conflict(Reason("invitation_needs_https_url", url=members.url))
     if lacks_name and role is MemberRole.NODE:
-        raise Conflict(Reason("invitation_needs_name", name=name, renamed=renamed))
+        raise Conflict(Reason("invitation_needs_name", name=name, renamed=renamed, **remedy))
 
 
 def _other_urls(members: Members) -> dict[str, str]:

@@ -23,6 +23,7 @@ from trunkline.errors import Unauthorized, Unreachable
 from trunkline.reasons.reason import Reason
 from trunkline.reasons.shell import shell_word
 from trunkline.runtime.destinations import is_local, shown_url
+from trunkline.runtime.image import container_serves
 
 DEFAULT_URL = "http://127.0.0.1:8300"
 DEFAULT_STATE = Path(".trunkline")
@@ -52,6 +53,9 @@ RETRY_DELAY = 1.0
 START_TIMEOUT = 10.0
 """Seconds that a node may need to open its store and to write its token."""
 
+CONTAINER_START_TIMEOUT = 60.0
+"""Seconds that the node of a new container may need to open its ports."""
+
 POLL_INTERVAL = 0.05
 """Seconds between two attempts while a node starts."""
 
@@ -76,7 +80,7 @@ def find_node(context: typer.Context, url: str, state: Path) -> NodeAddress:
         origin = f"{URL_ORIGINS[source.name]} to use the node of the state folder"
         return NodeAddress(read_url(url), origin, is_given=True)
     try:
-        running_url = running_node_url(state)
+        running_url = _url_once_started(state)
     except OSError as error:
         reason = f"{state / URL_FILE} cannot be read: {error.strerror}"
     else:
@@ -85,6 +89,14 @@ def find_node(context: typer.Context, url: str, state: Path) -> NodeAddress:
             return NodeAddress(running_url, origin, is_from_folder=True)
         reason = f"no node runs with the state folder {state}"
     return NodeAddress(url, f"the URL is the default, because {reason}: give --state or --url")
+
+
+def _url_once_started(state: Path) -> str | None:
+    """Like `running_node_url`, but waits for a container's node, because `docker run --detach` does not."""
+    deadline = time.monotonic() + CONTAINER_START_TIMEOUT
+    while container_serves(state) and not running_node_url(state) and time.monotonic() < deadline:
+        time.sleep(POLL_INTERVAL)
+    return running_node_url(state)
 
 
 def refuse_state_as_filter(context: typer.Context, state: Path) -> None:

@@ -23,6 +23,7 @@ from trunkline.joining.nodes import port_of
 from trunkline.joining.service import Service, find_service
 from trunkline.reasons.reason import Reason
 from trunkline.reasons.shell import shell_word
+from trunkline.runtime.image import DNS_PORT
 from trunkline.serve import options
 
 MAX_TEXT = 65_536
@@ -92,6 +93,22 @@ def join_command(
         folder = MemberFolder(path, owner)
         joined = join(invitation, folder, service, given, replaces=replaces)
         _print(joined, folder, service, as_json=prints_json)
+        chooses_port = invitation.role is MemberRole.NODE and not service
+        if chooses_port and (note := note_on_port(joined.member.options["dns"], is_given="dns" in given)):
+            print_error(f"note: {note}")
+
+
+def note_on_port(saved: Sequence[str], *, is_given: bool) -> Reason | None:
+    """Says if a node without a service will answer at a port that its operator may not expect."""
+    from_variable = os.environ.get("TRUNKLINE_DNS", "").split()
+    addresses = from_variable or saved
+    if any(address.endswith(f":{DNS_PORT}") for address in addresses):
+        return None
+    if from_variable:
+        wanted = saved if is_given else [f"auto:{DNS_PORT}"]
+        dns_options = " ".join(f"--dns {shell_word(address)}" for address in wanted)
+        return Reason("joined_with_dns_variable", addresses=" ".join(addresses), options=dns_options)
+    return None if is_given else Reason("joined_without_port_53", addresses=" ".join(addresses))
 
 
 def _join_pieces(arguments: list[str]) -> list[str]:

@@ -27,6 +27,7 @@ from trunkline.joining.nodes import CONTACT_TIMEOUT
 from trunkline.joining.service import Service, find_service
 from trunkline.reasons.reason import Reason
 from trunkline.results.nodes import Member
+from trunkline.runtime.image import is_in_image
 from trunkline.runtime.member_file import SavedMember
 from trunkline.serve import options
 from trunkline.serve.listening import bind_http
@@ -80,6 +81,9 @@ def listen_command(
         given["advertise"] = ""
     with exit_codes():
         service = find_service(MemberRole.NODE)
+        if service is None and is_in_image():
+            remedy = Reason("listen_in_container", name=place or "NAME", renamed=None)
+            raise NotFound(Reason("listen_without_service", remedy=remedy))
         if service is None:
             raise NotFound(Reason("listen_without_service"))
         if os.geteuid() != 0:

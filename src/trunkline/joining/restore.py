@@ -10,6 +10,7 @@ from trunkline.joining.restored_node import BackupNodes, member_for, read_nodes
 from trunkline.joining.service import find_service
 from trunkline.node.disk.restore import Restored, restore
 from trunkline.reasons.shell import shell_arguments, shell_word
+from trunkline.runtime.image import is_in_image
 from trunkline.runtime.member_file import SavedMember
 from trunkline.serve.options import read_listen
 from trunkline.serve.own_hosts import url_for_members
@@ -64,6 +65,9 @@ def _next_commands(nodes: BackupNodes, member: SavedMember, state: Path) -> Iter
     if service and service.state.resolve() == state.resolve():
         option = ""
         yield "trunkline listen" if "https" in member.options else f"systemctl enable --now {service.unit}"
+    elif is_in_image():
+        option = ""
+        yield "# start the node's container with this volume, and run in it:"
     else:
         option = f" --state {shell_word(str(state))}"
         yield f"trunkline serve{option} --dns auto:53"

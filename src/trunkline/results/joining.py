@@ -39,7 +39,7 @@ class Welcome:
     `node`      the name of the responding node
     `others`    the URLs of the other nodes, by name
     `primary`   the URL of the primary; empty if the responding node makes writes itself
-    `dns_port`  the port at which the responding node answers queries
+    `dns_port`  the port at which the responding node answers queries; 53 for the default port of the container image
     `address`   the IP address from which the request came
     `reached`   the first of the request's `urls` at which the responding node has reached the machine; empty if none
     `other_carrier`  the carrier of `address`, if the lines of the member's location name only other carriers

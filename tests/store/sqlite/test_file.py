@@ -99,7 +99,7 @@ def test_a_file_without_permission_is_refused(closed: str) -> None:
         for file in (path.parent, path, path.with_name("gtm.db.lock")):
             file.chmod(0o777)
         (path.parent / closed).chmod(0o444)
-        with as_plain_user(), pytest.raises(StoreUnreadable, match=r"gtm.db: .* \(give this user read and write"):
+        with as_plain_user(), pytest.raises(StoreUnreadable, match=r"gtm.db: .* \(give this user, with the ID \d+,"):
             SqliteStore.open(path)
         path.parent.chmod(0o700)
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from typing import Annotated
+from urllib.parse import urlsplit
 
 import typer
 
@@ -12,8 +13,11 @@ from trunkline.cli.options import read_duration
 from trunkline.cli.session import Session, create_group
 from trunkline.documents.role import MemberRole
 from trunkline.documents.values.invitation_text import MAX_LIFETIME
+from trunkline.documents.values.ip_text import is_internal
 from trunkline.reasons.reason import Reason
 from trunkline.results.joining import MadeInvitation
+from trunkline.runtime.addresses import machine_addresses
+from trunkline.runtime.image import is_in_image
 
 Expires = Annotated[str, typer.Option("--expires", help="How long it can be used: 30m, 12h …; at most 7d.")]
 
@@ -62,6 +66,8 @@ def _invite(session: Session, role: MemberRole, names: Sequence[str], lines: Seq
         if not session.as_json:
             if note := _note_on(invitation):
                 print_error(f"{'warning' if invitation.similar_name else 'note'}: {note}")
+            if note := _note_on_url(invitation.urls[0]):
+                print_error(f"note: {note}")
             print_error(f"Run this on {name} within {expires}. It connects to {' or '.join(invitation.urls)}.")
             print(invitation.command, flush=True)
     session.print(invitations if len(names) > 1 else invitations[0], [])
@@ -73,6 +79,14 @@ def _note_on(invitation: MadeInvitation) -> Reason | None:
         role = invitation.role.value
         return Reason("invited_name_is_similar", name=invitation.name, similar=invitation.similar_name, role=role)
     return Reason("invited_location_is_new", name=invitation.name) if invitation.new_location else None
+
+
+def _note_on_url(url: str) -> Reason | None:
+    """Without --advertise, a container names its own address, which other machines usually cannot reach."""
+    host = urlsplit(url).hostname or ""
+    if is_in_image() and host in map(str, machine_addresses()) and is_internal(host):
+        return Reason("invitation_names_container", address=host)
+    return None
 
 
 commands = create_group("Invite another machine as a node or an agent.", {"node": invite_node, "agent": invite_agent})

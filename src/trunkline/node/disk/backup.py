@@ -9,6 +9,8 @@ from contextlib import suppress
 from dataclasses import dataclass
 from datetime import date
 from pathlib import Path
+from tempfile import TemporaryDirectory
+from typing import BinaryIO
 
 from trunkline.errors import LineTableUnreadable, StoreUnreadable
 from trunkline.line_tables.folder import EMBEDDED, Folder, InUse
@@ -41,10 +43,25 @@ class SavedBackup:
 
 
 def save_backup(state: Path, target: Path, *, replace: bool = False) -> SavedBackup:
-    """Writes the backup of a state folder, whose node may be running. Raises StoreUnreadable or Conflict.
+    """Writes the backup of a state folder, whose node may be running. Raises StoreUnreadable or Conflict."""
+    saved = _write_backup(state, target, replace=replace)
+    _note_backup(state, saved)
+    return saved
 
-    An unreadable line table does not prevent the backup, because the store cannot be imported again.
-    """
+
+def send_backup(state: Path, stream: BinaryIO) -> SavedBackup:
+    """Like `save_backup`, but into a stream. SQLite needs a temporary file for that. Also raises OSError."""
+    with TemporaryDirectory() as folder:
+        saved = _write_backup(state, Path(folder, STORE), replace=False)
+        with saved.path.open("rb") as file:
+            shutil.copyfileobj(file, stream)
+        stream.flush()
+    _note_backup(state, saved)
+    return saved
+
+
+def _write_backup(state: Path, target: Path, *, replace: bool) -> SavedBackup:
+    """An unreadable line table does not prevent the backup, because the store cannot be imported again."""
     store = state / STORE
     try:
         line_table = pack_lines(state / LINES)
@@ -52,9 +69,13 @@ def save_backup(state: Path, target: Path, *, replace: bool = False) -> SavedBac
         revision = back_up(store, target, replace=replace)
         return SavedBackup(target, revision, Reason("backup_lacks_lines", cause=reason_of(error)))
     revision = back_up(store, target, replace=replace, extras=(line_table, origin_of(state)))
-    with suppress(OSError):  # a user who can only read the folder can still make backups
-        _touch(state / LAST_BACKUP)
     return SavedBackup(target, revision)
+
+
+def _note_backup(state: Path, saved: SavedBackup) -> None:
+    if not saved.warning:
+        with suppress(OSError):  # a user who can only read the folder can still make backups
+            _touch(state / LAST_BACKUP)
 
 
 def save_daily_backup(state: Path, folder: Path, day: date, keep: int) -> SavedBackup:

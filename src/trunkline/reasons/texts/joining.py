@@ -39,6 +39,31 @@ TEXTS = {
         "本机没有以 trunkline.service 运行的节点 | "
         "请改为给 `trunkline serve` 加上 --dns auto:53、--https 0.0.0.0:8443 和 --location NAME",
     ),
+    "listen_in_container": Text(
+        "create the container again with the same volume and options, publish port 8443 unless it has the host's "
+        "network, and give `serve` --https 0.0.0.0:8443 --advertise https://HOST-ADDRESS:8443[ --location {name}]"
+        "[; then run `trunkline rename location here {renamed}`]",
+        "请用相同的数据卷和选项重新创建容器，未使用主机网络时发布 8443 端口，"
+        "并给 `serve` 加上 --https 0.0.0.0:8443 --advertise https://HOST-ADDRESS:8443[ --location {name}]"
+        "[；然后运行 `trunkline rename location here {renamed}`]",
+    ),
+    "invitation_names_container": Text(
+        "{address} is a private address of this container | if the invited machine cannot reach it, give `serve` the "
+        "host's URL in --advertise, and invite again",
+        "{address} 是本容器的私有地址 | 如果受邀机器无法访问该地址，请在 `serve` 的 --advertise 中填写主机的 URL，"
+        "然后重新邀请",
+    ),
+    "joined_with_dns_variable": Text(
+        "the node will answer at {addresses}, because TRUNKLINE_DNS overrides the saved address | publish that port "
+        "of a container as port 53; with the host's network, add {options}",
+        "TRUNKLINE_DNS 优先于已保存的地址，因此节点将在 {addresses} 上应答 | 请把容器的该端口发布为 53 端口；"
+        "使用主机网络时，请加上 {options}",
+    ),
+    "joined_without_port_53": Text(
+        "the node will answer at {addresses}, but resolvers query only port 53 | add --dns auto:53, unless that port "
+        "is forwarded",
+        "节点将在 {addresses} 上应答，但 Local DNS 只查询 53 端口 | 如果该端口没有转发，请加上 --dns auto:53",
+    ),
     "node_has_name": Text(
         "this node has another name already[: {name}] | leave out --location",
         "本节点已有其他名称[：{name}] | 请去掉 --location",

@@ -31,6 +31,10 @@ TEXTS = {
         "{path} already exists | choose another name, or replace it with --force",
         "{path} 已存在 | 请换一个名称，或用 --force 替换",
     ),
+    "backup_not_copied": Text(
+        "the backup could not be copied: {error} | check the file or pipe, and that TMPDIR names a writable folder",
+        "无法复制备份：{error} | 请检查文件或管道，并确认 TMPDIR 指向可写的目录",
+    ),
     "backup_missing": Text(
         "there is no file {path} | name a file that `trunkline backup` has written",
         "文件 {path} 不存在 | 请指定由 `trunkline backup` 生成的文件",
@@ -113,8 +117,8 @@ TEXTS = {
     "restore_or_name_other": Text("restore it from a backup, or name another file", "请从备份恢复，或指定其他文件"),
     "restore_damaged": Text("the file is damaged: restore it from a backup", "文件已损坏：请从备份恢复"),
     "let_user_write": Text(
-        "give this user read and write access to the file and its directory",
-        "请允许当前用户读写该文件及其目录",
+        "give this user[, with the ID {user},] read and write access to the file and its directory",
+        "请允许当前用户[（ID 为 {user}）]读写该文件及其目录",
     ),
     "make_room": Text(
         "free some disk space, then try again; nothing was saved",

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import sqlite3
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -46,9 +47,14 @@ def translate_errors(path: Path) -> Iterator[None]:
     except sqlite3.Error as error:
         raise _sqlite_failure(path, error) from error
     except OSError as error:
-        remedy = Reason("let_user_write")
+        remedy = _remedy("let_user_write")
         reason = Reason("file_failed", path=str(path), error=error.strerror or str(error), remedy=remedy)
         raise StoreUnreadable(reason) from error
+
+
+def _remedy(code: str) -> Reason:
+    """Names the user by number, because a container's user has no name on the host."""
+    return Reason(code, user=str(os.geteuid())) if code == "let_user_write" else Reason(code)
 
 
 def primary_code(error: sqlite3.Error) -> int:
@@ -63,7 +69,7 @@ def _extended_code(error: sqlite3.Error) -> int:
 
 def _sqlite_failure(path: Path, error: sqlite3.Error) -> StoreUnreadable:
     code = primary_code(error)
-    remedy = Reason(_REMEDIES[code]) if code in _REMEDIES else None
+    remedy = _remedy(_REMEDIES[code]) if code in _REMEDIES else None
     reason = Reason("file_failed", path=str(path), error=str(error), remedy=remedy)
     if code in _WRITE_ERRORS or _extended_code(error) in _WRITE_ERRORS:
         return StoreNotWritable(reason)
