@@ -85,7 +85,7 @@ def share_token(pod: dict[str, Any]) -> None:
     Path("account/token").write_text(output(f"kubectl create token {pod['serviceAccountName']}").strip())
     Path("account/ca.crt").write_text(Path("ca.crt").read_text())
     Path("token").write_text("admin-token")
-    variables = {variable["name"]: variable.get("value", "") for variable in pod["initContainers"][0]["env"]}
+    variables = {variable["name"]: variable.get("value", "") for variable in pod["initContainers"][-1]["env"]}
     variables |= {"KUBERNETES_SERVICE_HOST": "127.0.0.1", "KUBERNETES_SERVICE_PORT": "6443", "API_ACCOUNT": "account"}
     subprocess.run([sys.executable, "-c", variables["SHARE_TOKEN"]], env=variables, check=True)
 

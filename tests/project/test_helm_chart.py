@@ -187,7 +187,7 @@ def test_the_first_node_writes_its_token_into_the_secret(
     authority.issue_cert("127.0.0.1").configure_cert(context)
     authority.cert_pem.write_to_path(str(account / "ca.crt"))
     (tmp_path / "sitecustomize.py").write_text(STRICT_AS_IN_THE_IMAGE)
-    (first,) = pod(values)["initContainers"]
+    _, first = pod(values)["initContainers"]
     variables = environment(first, tmp_path) | {"API_ACCOUNT": str(account), "KUBERNETES_SERVICE_HOST": "127.0.0.1"}
     variables |= {"PYTHONPATH": str(tmp_path), **WITHOUT_OTHER_NODES}
     with HTTPServer(("127.0.0.1", 0), Cluster) as server:
@@ -221,7 +221,7 @@ def test_an_installation_keeps_its_scheme(
 ) -> None:
     if has_store:
         asyncio.run(SqliteStore.open(tmp_path / "store.sqlite").close())
-    (first,) = pod("default")["initContainers"]
+    _, first = pod("default")["initContainers"]
     variables = environment(first, tmp_path) | secret | WITHOUT_OTHER_NODES | {"POD_NAME": name}
     subprocess.run([sys.executable, "-c", variables["CHOOSE_SCHEME"]], env=variables, cwd=tmp_path, check=True)
     assert (tmp_path / "scheme").read_text().strip() == scheme
@@ -243,10 +243,10 @@ class Pod:
     def start(self, spec: Mapping[str, Any], secret: Mapping[str, str]) -> subprocess.Popen[bytes]:
         """Runs the init containers with these variables from the Secret, and starts the node."""
         for container in spec.get("initContainers", ()):
-            assert self._start(container, secret).wait(TIMEOUT) == 0
-        return self._start(spec["containers"][0], {})
+            assert self.start_container(container, secret).wait(TIMEOUT) == 0
+        return self.start_container(spec["containers"][0], {})
 
-    def _start(self, container: Mapping[str, Any], secret: Mapping[str, str]) -> subprocess.Popen[bytes]:
+    def start_container(self, container: Mapping[str, Any], secret: Mapping[str, str]) -> subprocess.Popen[bytes]:
         variables = environment(container, self.state) | {"POD_NAME": f"gtm-trunkline-{self.number}", **secret}
         return subprocess.Popen([*self._enter, *command(container, variables)], env=variables)
 
@@ -269,6 +269,12 @@ def empty_pod(number: int, folder: Path) -> Iterator[Pod]:
             process.kill()
 
 
+def failed_connections(counters: str) -> int:
+    """Reads the text of /proc/net/snmp."""
+    names, values = (line.split() for line in counters.splitlines() if line.startswith("Tcp:"))
+    return int(values[names.index("AttemptFails")])
+
+
 @contextmanager
 def connected_pods(folder: Path) -> Iterator[tuple[Pod, Pod]]:
     with empty_pod(0, folder) as first, empty_pod(1, folder) as second:
@@ -287,7 +293,11 @@ def test_new_nodes_use_tls_are_ready_with_ipv6_alone_and_answer_until_they_are_s
     spec = pod("default")
     (node,) = spec["containers"]
     with connected_pods(tmp_path) as (first, second):
+        waiting = second.start_container(spec["initContainers"][0], {})
+        eventually(lambda: second.run("cat", "/proc/net/snmp"), lambda counters: failed_connections(counters) > 1)
+        assert waiting.poll() is None
         first.start(spec, {})
+        assert waiting.wait(TIMEOUT) == 0
         token = (first.state / "token").read_text().strip()
         authority = (first.state / "authority.pem").read_text().strip()
 

@@ -39,11 +39,15 @@ scheme={{ ternary "https" "http" (not (empty .Values.tls.secret)) }}
 {{ include "trunkline.name" . }}-nodes.{{ .Release.Namespace }}.svc
 {{- end }}
 
-{{- define "trunkline.env" -}}
+{{- define "trunkline.names" -}}
 - name: POD_NAME
   valueFrom: {fieldRef: {fieldPath: metadata.name}}
 - name: FIRST_NODE
   value: {{ include "trunkline.name" . }}-0.{{ include "trunkline.domain" . }}
+{{- end }}
+
+{{- define "trunkline.env" -}}
+{{ include "trunkline.names" . }}
 {{- if include "trunkline.ownAuthority" . }}
 - name: CHOOSE_SCHEME
   value: {{ .Files.Get "files/choose_scheme.py" | quote }}

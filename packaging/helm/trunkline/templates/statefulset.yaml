@@ -47,6 +47,23 @@ spec:
       {{- if not .Values.store }}
       # The first node starts with the admin token of the Secret; each other one creates its own token, a replica's, with it.
       initContainers:
+        {{- if not .Values.tokenSecret }}
+        # A container reads the Secret only at its start. The first node has written it by the time that it listens.
+        - name: wait
+          image: {{ include "trunkline.image" . }}
+          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          command:
+            - bash
+            - -ec
+            - |
+              [[ $POD_NAME != *-0 && ! -s replica-token ]] || exit 0
+              trap 'exit 1' TERM
+              echo "waiting for $FIRST_NODE"
+              until timeout 5 bash -c ': <"/dev/tcp/$FIRST_NODE/8300"' 2>/dev/null; do sleep 1; done
+          env: {{- include "trunkline.names" . | nindent 12 }}
+          securityContext: {{- include "trunkline.securityContext" . | nindent 12 }}
+          volumeMounts: {{- include "trunkline.mounts" . | nindent 12 }}
+        {{- end }}
         - name: token
           image: {{ include "trunkline.image" . }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
