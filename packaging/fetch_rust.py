@@ -1,4 +1,5 @@
 """Fetches a Rust toolchain into FOLDER, unless the one on PATH can build the engine: `python fetch_rust.py FOLDER`.
+Further arguments are architectures for which it must be able to build, such as aarch64.
 
 It comes from Rust's server or a mirror, as archives with known checksums. If these cannot be had, an installed client
 of conda-forge fetches and verifies it. FOLDER/bin gets the commands, and the caller puts it first on PATH.
@@ -15,9 +16,12 @@ import subprocess
 import sys
 import tarfile
 import tomllib
+from collections.abc import Sequence
+from http import HTTPStatus
 from http.client import HTTPException
 from pathlib import Path
 from tempfile import TemporaryDirectory
+from urllib.error import HTTPError
 from urllib.request import urlopen
 
 MANIFEST = Path(__file__).parents[1] / "engine" / "Cargo.toml"
@@ -59,7 +63,14 @@ Install Rust {needed} or newer from your distribution, and run this again:
     apt install cargo        # Debian 13
     dnf install cargo        # Fedora
 
-Or name a mirror of Rust in RUSTUP_DIST_SERVER: see docs/installing.md."""
+{alternative}: see docs/installing.md."""
+
+WITHOUT_MIRROR = "Or name a mirror of Rust in RUSTUP_DIST_SERVER"
+WITH_MIRROR = "Your mirror's current Rust, installed with rustup, works too"
+
+TARGET_REMEDY = """
+Rust could not be fetched: {cause}
+Run `rustup target add {targets}`, or build only for this machine, with ARCHITECTURES={machine}."""
 
 
 class FetchFailed(Exception):
@@ -70,19 +81,44 @@ class Unavailable(FetchFailed):
     """The archives cannot be had, so another source may be tried. A changed archive ends the build instead."""
 
 
-def main(folder: Path) -> None:
+class NotOnServer(Unavailable):
+    """The server responds, but lacks an archive. Some mirrors keep only the current Rust."""
+
+
+def main(folder: Path, architectures: Sequence[str] = ()) -> None:
     needed = tomllib.loads(MANIFEST.read_text())["package"]["rust-version"]
     versions = [version_of(command) for command in ("cargo", "rustc")]
     oldest = min(versions, key=numbers)
-    if numbers(oldest) >= numbers(needed):
+    if unknown := set(architectures) - {*SHA256, platform.machine()}:
+        sys.exit(f"trunkline is not built for {min(unknown)}: choose from {' and '.join(SHA256)}")
+    others = [architecture for architecture in architectures if architecture != platform.machine()]
+    targets = " ".join(map(target_of, others))
+    if numbers(oldest) < numbers(needed):
+        finding = f"this machine has {oldest}" if oldest else "none was found"
+        print(f"trunkline's engine needs Rust {needed} or newer, and {finding}.")
+    elif all(map(can_build_for, others)):
         return
-    finding = f"this machine has {oldest}" if oldest else "none was found"
-    print(f"trunkline's engine needs Rust {needed} or newer, and {finding}.")
+    else:
+        print(f"This machine's Rust lacks the target {targets}.")
     print(f"Fetching Rust into {folder}.", flush=True)
     try:
-        fetch(folder.absolute())
+        fetch(folder.absolute(), others)
     except (FetchFailed, OSError) as error:
-        sys.exit(REMEDY.format(cause=error, needed=needed))
+        if others:
+            sys.exit(TARGET_REMEDY.format(cause=error, targets=targets, machine=platform.machine()))
+        alternative = WITH_MIRROR if os.environ.get("RUSTUP_DIST_SERVER") else WITHOUT_MIRROR
+        sys.exit(REMEDY.format(cause=error, needed=needed, alternative=alternative))
+
+
+def target_of(architecture: str) -> str:
+    return f"{architecture}-unknown-linux-gnu"
+
+
+def can_build_for(architecture: str) -> bool:
+    """Whether the Rust on PATH has that standard library."""
+    command = ["rustc", "--print", "target-libdir", "--target", target_of(architecture)]
+    library = subprocess.run(command, capture_output=True, text=True).stdout.strip()
+    return bool(library) and Path(library).is_dir()
 
 
 def version_of(command: str) -> str:
@@ -99,16 +135,16 @@ def numbers(version: str) -> list[int]:
     return [int(number) for number in re.findall(r"\d+", version)]
 
 
-def fetch(folder: Path) -> None:
+def fetch(folder: Path, other_architectures: Sequence[str] = ()) -> None:
     """Writes the commands last, so that a failed download does not hide a Rust that is installed afterwards."""
     toolchain = folder / "toolchain"
     shutil.rmtree(toolchain, ignore_errors=True)
     folder.mkdir(parents=True, exist_ok=True)
     with TemporaryDirectory(dir=folder) as downloads:
         try:
-            archives = download_all(Path(downloads))
+            archives = download_all(Path(downloads), other_architectures)
         except Unavailable as cause:
-            install_from_conda_forge(toolchain, Path(downloads), cause)
+            install_from_conda_forge(toolchain, Path(downloads), other_architectures, cause)
         else:
             for archive in archives:
                 unpack(archive, toolchain)
@@ -119,16 +155,32 @@ def fetch(folder: Path) -> None:
         link.symlink_to(f"../toolchain/bin/{command}")
 
 
-def download_all(folder: Path) -> list[Path]:
+def download_all(folder: Path, other_architectures: Sequence[str]) -> list[Path]:
     """Returns the verified archives."""
     machine = platform.machine()
     if machine not in SHA256:
         raise Unavailable(f"its archives are known for {' and '.join(SHA256)}, and this machine is {machine}")
     server = (os.environ.get("RUSTUP_DIST_SERVER") or OFFICIAL_SERVER).rstrip("/")
+    parts = [(part, machine) for part in SHA256[machine]]
+    parts += [("rust-std", architecture) for architecture in other_architectures]
+    try:
+        return download_from(server, parts, folder)
+    except NotOnServer:
+        if server == OFFICIAL_SERVER:
+            raise
+    print(f"The mirror lacks Rust {RUST_VERSION}, so Rust's own server is tried.", flush=True)
+    try:
+        return download_from(OFFICIAL_SERVER, parts, folder)
+    except Unavailable as cause:
+        raise Unavailable(f"the mirror lacks Rust {RUST_VERSION}; {cause}") from None
+
+
+def download_from(server: str, parts: Sequence[tuple[str, str]], folder: Path) -> list[Path]:
+    """`parts` has the name and the architecture of each archive."""
     archives = []
-    for part, sha256 in SHA256[machine].items():
-        archive = folder / f"{part}-{RUST_VERSION}-{machine}-unknown-linux-gnu.tar.xz"
-        download(f"{server}/dist/{RELEASE_DATE}/{archive.name}", archive, sha256)
+    for part, architecture in parts:
+        archive = folder / f"{part}-{RUST_VERSION}-{target_of(architecture)}.tar.xz"
+        download(f"{server}/dist/{RELEASE_DATE}/{archive.name}", archive, SHA256[architecture][part])
         archives.append(archive)
     return archives
 
@@ -139,6 +191,10 @@ def download(url: str, file: Path, sha256: str) -> None:
     try:
         with urlopen(url, timeout=TIMEOUT) as response, file.open("wb") as content:
             shutil.copyfileobj(response, content)
+    except HTTPError as error:
+        error.close()
+        failure = NotOnServer if error.code == HTTPStatus.NOT_FOUND else Unavailable
+        raise failure(f"{url}: {error}") from None
     except (OSError, ValueError, HTTPException) as error:
         raise Unavailable(f"{url}: {error}") from None
     with file.open("rb") as content:
@@ -163,7 +219,9 @@ def unpack(archive: Path, toolchain: Path) -> None:
         raise FetchFailed(f"{sys.executable} cannot unpack it, because it was built without the module lzma") from None
 
 
-def install_from_conda_forge(toolchain: Path, downloads: Path, cause: Unavailable) -> None:
+def install_from_conda_forge(
+    toolchain: Path, downloads: Path, other_architectures: Sequence[str], cause: Unavailable
+) -> None:
     """The client knows the user's mirror, and compares each package with the checksum in the channel's index."""
     client = next(filter(shutil.which, CONDA_CLIENTS), None)
     if not client:
@@ -171,12 +229,13 @@ def install_from_conda_forge(toolchain: Path, downloads: Path, cause: Unavailabl
     print(f"{cause}\nFetching Rust from conda-forge instead, with {client}.", flush=True)
     options = ["--yes", "--quiet", "--prefix", str(toolchain), "--override-channels", "--channel", "conda-forge"]
     environment = os.environ | {"CONDA_PKGS_DIRS": str(downloads)}
-    if subprocess.run([client, "create", *options, f"rust={RUST_VERSION}"], env=environment).returncode:
+    libraries = [f"rust-std-{target_of(architecture)}={RUST_VERSION}" for architecture in other_architectures]
+    if subprocess.run([client, "create", *options, f"rust={RUST_VERSION}", *libraries], env=environment).returncode:
         raise FetchFailed(f"{cause}; {client} has failed too")
 
 
 if __name__ == "__main__":
     try:
-        main(Path(sys.argv[1]))
+        main(Path(sys.argv[1]), sys.argv[2:])
     except KeyboardInterrupt:
         sys.exit(130)

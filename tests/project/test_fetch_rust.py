@@ -22,13 +22,14 @@ MACHINE = platform.machine()
 CARGO = f"dist/{FETCH['RELEASE_DATE']}/cargo-{FETCH['RUST_VERSION']}-{MACHINE}-unknown-linux-gnu.tar.xz"
 
 
-def fetch_offline(home: Path, **scripts: str) -> subprocess.CompletedProcess[str]:
+def fetch_offline(home: Path, *architectures: str, **scripts: str) -> subprocess.CompletedProcess[str]:
     """Runs the script on a machine that has only these commands, and a mirror without Rust."""
     for command, script in scripts.items():
         (home / command).write_text(f"#!/bin/sh\n{script}\n")
         (home / command).chmod(0o755)
     environment = {"PATH": str(home), "HOME": str(home), "RUSTUP_DIST_SERVER": (home / "mirror").as_uri()}
-    return subprocess.run([sys.executable, SCRIPT, home / "rust"], env=environment, capture_output=True, text=True)
+    arguments = [sys.executable, SCRIPT, home / "rust", *architectures]
+    return subprocess.run(arguments, env=environment, capture_output=True, text=True)
 
 
 @pytest.mark.parametrize("version", ["1.85.0", "1.100.0-nightly"])
@@ -107,3 +108,29 @@ def test_a_mirror_needs_only_the_archives_and_may_redirect(tmp_path: Path, monke
         FETCH["fetch"](tmp_path / "rust")
         mirror.shutdown()
     assert subprocess.check_output([tmp_path / "rust/bin/cargo"], text=True) == "cargo 1.95.0\n"
+
+
+def test_rusts_own_server_is_tried_if_the_mirror_lacks_the_version(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    fetch = FETCH["fetch"]
+    official = tmp_path / "official"
+    monkeypatch.setitem(fetch.__globals__, "OFFICIAL_SERVER", official.as_uri())
+    monkeypatch.setenv("PATH", str(tmp_path))
+    monkeypatch.setenv("no_proxy", "127.0.0.1")
+    with HTTPServer(("127.0.0.1", 0), partial(SimpleHTTPRequestHandler, directory=tmp_path)) as mirror:
+        threading.Thread(target=mirror.serve_forever, args=[0.01], daemon=True).start()
+        monkeypatch.setenv("RUSTUP_DIST_SERVER", f"http://127.0.0.1:{mirror.server_port}")
+        with pytest.raises(SystemExit, match=r"(?s)the mirror lacks Rust.*installed with rustup"):
+            FETCH["main"](tmp_path / "rust")
+        monkeypatch.setitem(FETCH["SHA256"], MACHINE, {"cargo": put(official / CARGO, archive_of_cargo())})
+        fetch(tmp_path / "rust")
+        mirror.shutdown()
+    assert (tmp_path / "rust/bin/cargo").exists()
+
+
+def test_a_missing_target_is_fetched(tmp_path: Path) -> None:
+    other = min(FETCH["SHA256"].keys() - {MACHINE})
+    done = fetch_offline(tmp_path, other, cargo="echo 1.95.0", rustc="echo 1.95.0", conda='echo "$@"; exit 1')
+    assert f"rust-std-{other}-unknown-linux-gnu=" in done.stdout
+    assert f"rustup target add {other}-unknown-linux-gnu" in done.stderr
