@@ -22,19 +22,25 @@ export PATH := $(CURDIR)/$(TOOLS)/bin:$(PATH)
 export MATURIN_NO_MISSING_BUILD_BACKEND_WARNING := 1
 export SOURCE_DATE_EPOCH := $(shell git log -1 --format=%ct)
 
-.PHONY: dist wheels native sbom chart dist-image image source test test-wheel test-files test-deb test-image-file test-native test-image test-upgrade test-systemd
+.PHONY: dist wheels native sbom chart dist-image image source test test-wheel test-files test-deb test-image-file test-native test-image test-upgrade test-systemd test-aarch64
 
 dist: wheels native sbom chart dist-image
 	cd dist && sha256sum -- $$(ls | grep -v SHA256SUMS) > SHA256SUMS
+	@du --apparent-size --si dist/*
 	@$(foreach one,$(filter-out $(ARCHITECTURES),$(KNOWN)),$(if $(call has_rust,$(one)),,\
-		echo "NOT BUILT: the packages for $(one), which need: rustup target add $(one)-unknown-linux-gnu";))
+		echo "NOT BUILT: the packages for $(one), which need: make dist ARCHITECTURES='$(KNOWN)'";))
+
+# Builds wheels for the architectures $(1) in the folder $(2). If Rust lacks one of them, another is fetched for this alone.
+CROSS_RUST := .cache/cross-rust
+build_wheels = PATH="$(CURDIR)/$(CROSS_RUST)/bin:$$PATH" && $(PYTHON) packaging/fetch_rust.py $(CROSS_RUST) $(1) && \
+	cd $(SOURCE) && for architecture in $(1); do \
+		CARGO_TARGET_DIR=$(CURDIR)/build/target maturin build --release --zig --compatibility manylinux2014 \
+			--target $$architecture-unknown-linux-gnu --out $(CURDIR)/$(2) || exit 1; done
 
 wheels: source
 	rm -f dist/*.whl dist/*.tar.gz
 	cd $(SOURCE) && maturin sdist --manifest-path engine/Cargo.toml --out $(CURDIR)/dist
-	cd $(SOURCE) && for architecture in $(ARCHITECTURES); do \
-		CARGO_TARGET_DIR=$(CURDIR)/build/target maturin build --release --zig --compatibility manylinux2014 \
-			--target $$architecture-unknown-linux-gnu --out $(CURDIR)/dist || exit 1; done
+	$(call build_wheels,$(ARCHITECTURES),dist)
 	$(VERSIONS) stamp dist/*.whl dist/*.tar.gz
 	twine check --strict dist/*.whl dist/*.tar.gz
 
@@ -43,9 +49,15 @@ native: wheels
 	for architecture in $(filter $(MACHINE),$(ARCHITECTURES)) $(filter-out $(MACHINE),$(ARCHITECTURES)); do \
 		packaging/native/build.sh $$architecture dist/*_$$architecture.whl dist deb rpm || exit 1; done
 
-# The Python packages. The wheel has the list of the engine's Rust crates.
+# The Python packages, which are installed because only then are their licences known. The wheel has the list of the engine's Rust crates.
 sbom: $(INSTALLED)
-	cyclonedx-py requirements --pyproject pyproject.toml --output-reproducible --output-file dist/trunkline.cdx.json packaging/requirements.txt
+	@mkdir -p dist
+	rm -rf dist/*.cdx.json build/sbom
+	$(PYTHON) -m venv --without-pip build/sbom
+	uv pip install --quiet --link-mode copy --python build/sbom --require-hashes --requirement packaging/requirements.txt
+	sed "s/^version = .*/version = \"$$($(VERSIONS))\"/" pyproject.toml > build/sbom/pyproject.toml
+	cyclonedx-py environment --pyproject build/sbom/pyproject.toml --output-reproducible \
+		--output-file dist/trunkline-$$($(VERSIONS)).cdx.json build/sbom
 
 # What `helm package` makes, without Helm.
 chart: $(INSTALLED)
@@ -57,16 +69,18 @@ chart: $(INSTALLED)
 		--directory build/chart trunkline | gzip -9n > dist/trunkline-$$($(VERSIONS) helm).tgz
 
 dist-image: wheels
-	rm -f dist/trunkline-image*.tar
+	rm -f dist/*-image*.tar
 	@if reason=$$(packaging/container/tools.sh); then $(MAKE) --no-print-directory --file packaging/Makefile image; \
 		else echo "NOT BUILT: the container image: $$reason"; fi
 
 # The image is for this machine's architecture. It contains the wheel in dist/, which is built if there is none of this version.
 VARIANT ?=
+IMAGE_SUFFIX := image$(if $(VARIANT),-$(VARIANT)).tar
 image: $(INSTALLED)
 	@packaging/container/tools.sh
 	@ls dist/trunkline-$$($(VERSIONS))-*_$(MACHINE).whl >/dev/null 2>&1 || $(MAKE) --file packaging/Makefile wheels ARCHITECTURES=$(MACHINE)
-	packaging/container/build.sh dist/trunkline-*_$(MACHINE).whl dist/trunkline-image$(if $(VARIANT),-$(VARIANT)).tar $(VARIANT)
+	rm -f dist/*-$(IMAGE_SUFFIX)
+	packaging/container/build.sh dist/trunkline-*_$(MACHINE).whl dist/trunkline-$$($(VERSIONS))-$(IMAGE_SUFFIX) $(VARIANT)
 
 # Uses the engine that `make install` has compiled; with SOURCE_DATE_EPOCH, Cargo would compile it again.
 test-wheel: $(INSTALLED)
@@ -94,6 +108,12 @@ test-native:
 test-image:
 	@if reason=$$(packaging/container/tools.sh); then packaging/container/test.sh $(TEST)/image.tar; \
 		else echo "NOT TESTED: the container image: $$reason"; fi
+
+test-aarch64: source
+	rm -rf build/aarch64
+	$(call build_wheels,aarch64,build/aarch64)
+	$(VERSIONS) stamp build/aarch64/*.whl
+	packaging/test/aarch64.sh build/aarch64/*.whl
 
 # The packages of an older commit are built once, by its own scripts.
 FROM ?= c06590c5

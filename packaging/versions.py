@@ -1,5 +1,5 @@
-"""The version of a build: `python versions.py [FORMAT]` prints it, `python versions.py stamp FILE ...` writes it into
-wheels and source archives.
+"""The version of a build: `python versions.py [FORMAT [VERSION]]` prints it, `python versions.py stamp FILE ...` writes
+it into wheels and source archives.
 
 Between releases the source has a version such as 0.2.0.dev0. A build of it gets the time (UTC) and the name of its
 commit, so that package managers take a newer build as an upgrade, and the release as newer than all of them:
@@ -28,6 +28,9 @@ UNRELEASED = ".dev0"
 
 VERSION_LINE = re.compile(r'^(Version: |version = "|__version__ = "|version: |appVersion: ")[^"\n]+', re.MULTILINE)
 """In the metadata of a Python package, pyproject.toml, `__init__.py` and Chart.yaml."""
+
+BUILD_FOLDER = re.compile(rb'(?<=path\+file://)[^"#]*(?=/engine[/#])')
+"""In a wheel's list of crates. It is removed, because it says only where the wheel was built."""
 
 
 def source_version(root: Path = ROOT) -> str:
@@ -79,12 +82,13 @@ def with_version(text: str, version: str) -> str:
 def stamp(file: Path, version: str) -> Path:
     """Replaces a wheel or source archive with one of this version, and returns the new file."""
     old = file.name.removesuffix(".tar.gz").split("-")[1]
-    if old == version:
+    if old == version and file.suffix != ".whl":
         return file
     target = file.with_name(file.name.replace(old, version))
-    (_stamp_wheel if file.suffix == ".whl" else _stamp_source)(file, target, old, version)
+    draft = file.with_name("draft")
+    (_stamp_wheel if file.suffix == ".whl" else _stamp_source)(file, draft, old, version)
     file.unlink()
-    return target
+    return draft.replace(target)
 
 
 def _stamp_wheel(file: Path, target: Path, old: str, version: str) -> None:
@@ -96,6 +100,8 @@ def _stamp_wheel(file: Path, target: Path, old: str, version: str) -> None:
             entry.filename = entry.filename.replace(f"trunkline-{old}.dist-info", info)
             if entry.filename in (f"{info}/METADATA", "trunkline/__init__.py"):
                 data = with_version(data.decode(), version).encode()
+            elif entry.filename.startswith(f"{info}/sboms/"):
+                data = BUILD_FOLDER.sub(b"", data)
             elif entry.filename == f"{info}/RECORD":
                 data = f"{record}{entry.filename},,\n".encode()
             digest = base64.urlsafe_b64encode(hashlib.sha256(data).digest()).rstrip(b"=").decode()
@@ -117,9 +123,9 @@ def _stamp_source(file: Path, target: Path, old: str, version: str) -> None:
 
 
 if __name__ == "__main__":
-    command, *files = sys.argv[1:] or ["python"]
+    command, *arguments = sys.argv[1:] or ["python"]
     if command == "stamp":
-        for name in files:
+        for name in arguments:
             print(stamp(Path(name), build_version()))
     else:
-        print(spelled(build_version(), command))
+        print(spelled(arguments[0] if arguments else build_version(), command))

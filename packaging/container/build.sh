@@ -6,6 +6,8 @@
 set -euo pipefail
 wheel=$1 archive=$2 variant=${3:-}
 requirements=requirements${variant:+-$variant}.txt tag=trunkline${variant:+-$variant}
+version=$(basename "$wheel" | cut -d- -f2)
+version=$(python3 packaging/versions.py helm "$version") # the tag that the chart asks for
 suite=trixie python=3.13
 cache=$PWD/.cache/image packages=$PWD/.cache/image/packages
 platform=$(uname -m)
@@ -32,8 +34,10 @@ cp -r packaging "$context"
 "${podman[@]}" build --quiet --format docker --layers=false --isolation chroot --volume "$packages:/packages:ro" \
     --build-arg BUILD_BASE="localhost/base-build:$suite" --build-arg BASE="localhost/base-run:$suite" \
     --build-arg PIP_NO_INDEX=1 --build-arg PIP_FIND_LINKS=/packages --build-arg REQUIREMENTS="$requirements" \
+    --label org.opencontainers.image.version="$version" \
     --file "$context/packaging/container/Containerfile" --tag "$tag" "$context"
 rm -f "$archive"
 # Podman and Docker expand a short name differently, so the archive has the name of each.
-"${podman[@]}" tag "localhost/$tag" "docker.io/library/$tag"
-"${podman[@]}" save --quiet --format docker-archive --output "$archive" "localhost/$tag" "docker.io/library/$tag"
+names=({localhost,docker.io/library}/"$tag":{latest,"$version"})
+"${podman[@]}" tag "localhost/$tag" "${names[@]}"
+"${podman[@]}" save --quiet --format docker-archive --output "$archive" "${names[@]}"

@@ -23,7 +23,8 @@ fail() {
 }
 
 image=$("${podman[@]}" load --quiet --input "$archive" | sed -n '$s|.*/||p')
-for name in "localhost/$image" "docker.io/library/$image"; do
+version=$("${podman[@]}" image inspect --format '{{index .Labels "org.opencontainers.image.version"}}' "$image")
+for name in {localhost,docker.io/library}/"${image%:*}":{latest,"$version"}; do
     "${podman[@]}" image exists "$name" || fail "the archive lacks the name $name"
 done
 size=$("${podman[@]}" image inspect --format '{{.Size}}' "$image")

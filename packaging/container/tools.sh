@@ -15,6 +15,7 @@ for program in podman runc mmdebstrap; do
 done
 if [ ${#missing[@]} -gt 0 ]; then
     command -v apt-get >/dev/null || fail "there is no ${missing[*]}"
+    echo "Installing ${missing[*]} with apt, for the container image." >&2
     apt-get install --yes --quiet=2 --no-install-recommends "${missing[@]}" >/dev/null || fail "apt-get cannot install ${missing[*]}"
 fi
 

@@ -1,6 +1,6 @@
 """Runs `trunkline demo` of an installation as a user would, and tries the commands that it prints.
 
-`installed_demo.py PROGRAM` needs only the standard library and dig. demo.sh starts it.
+`installed_demo.py PROGRAM SECONDS` needs only the standard library and dig. demo.sh starts it.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ from urllib.parse import urlencode
 
 MOBILE, TELECOM, UNICOM = "127.1.1.1", "127.2.2.2", "127.3.3.3"
 ZONE_RECORD = "127.9.9.9"
-TIME_LIMIT = 30.0
+TIME_LIMIT = float(sys.argv[2])
 
 
 def require(condition: object, failure: str) -> None:

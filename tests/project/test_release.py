@@ -104,10 +104,14 @@ def test_pip_installs_a_wheel_with_the_version_of_the_build(clone: Path, tmp_pat
         wheel.writestr(f"{info}/METADATA", "Metadata-Version: 2.4\nName: trunkline\nVersion: 0.2.0.dev0\n")
         wheel.writestr(f"{info}/WHEEL", "Wheel-Version: 1.0\nRoot-Is-Purelib: true\nTag: py3-none-any\n")
         wheel.write(clone / "src/trunkline/__init__.py", "trunkline/__init__.py")
+        wheel.writestr(f"{info}/sboms/crates.json", '"path+file:///home/builder/engine/xdp#trunkline-xdp"')
     stamped = versions(clone, "stamp", file)
+    assert versions(clone, "stamp", stamped) == stamped  # a release has its version already
     output(tmp_path, sys.executable, "-m", "pip", "install", "--no-index", "--target", "site", stamped)
     show = "import importlib.metadata as m, trunkline; print(m.version('trunkline'), trunkline.__version__)"
     assert output(tmp_path / "site", sys.executable, "-c", show).split() == [versions(clone)] * 2
+    (crates,) = tmp_path.glob("site/*/sboms/crates.json")
+    assert crates.read_text() == '"path+file:///engine/xdp#trunkline-xdp"'
 
 
 def test_a_source_distribution_keeps_the_version_of_its_build(clone: Path, tmp_path: Path) -> None:

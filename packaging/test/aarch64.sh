@@ -1,0 +1,38 @@
+#!/usr/bin/env bash
+# Installs a wheel for aarch64 with Debian's Python for that processor, and runs the demo under QEMU: aarch64.sh WHEEL
+# Needs root, Debian, and uv.
+set -euo pipefail
+wheel=$1
+suite=trixie python=3.13
+for program in mmdebstrap:mmdebstrap qemu-aarch64:qemu-user; do
+    command -v "${program%:*}" >/dev/null || apt-get install --yes --quiet=2 --no-install-recommends "${program#*:}"
+done
+root=$(mktemp --directory /tmp/aarch64.XXXXXX)
+trap 'rm -rf "$root"' EXIT
+mmdebstrap --quiet --variant=extract --architectures=arm64 --include=python3,libstdc++6 "$suite" "$root"
+[ -e "$root/lib" ] || ln -s usr/lib "$root/lib"
+rm -rf "${root:?}"/{dev,proc,sys,tmp} # QEMU would prefer them to those of this machine
+
+environment=$root/trunkline
+options=(--quiet --link-mode copy --target "$environment/lib/python$python/site-packages"
+    --python-version "$python" --python-platform aarch64-manylinux_2_28)
+uv pip install "${options[@]}" --only-binary :all: --require-hashes --requirement packaging/requirements.txt
+uv pip install "${options[@]}" --no-deps "$wheel"
+
+# Python takes this script for its own program, so its child processes are emulated too, without a kernel setting.
+# They share their bytecode, because compiling is slow under emulation.
+mkdir "$environment/bin"
+echo "home = $root/usr/bin" >"$environment/pyvenv.cfg"
+cat >"$environment/bin/python3" <<END
+#!/bin/sh
+export PYTHONPYCACHEPREFIX=$root/bytecode
+exec qemu-aarch64 -cpu cortex-a72 -L $root -0 "\$0" $root/usr/bin/python$python "\$@"
+END
+sed "1c#!$environment/bin/python3" "$environment/lib/python$python/site-packages/bin/trunkline" >"$environment/bin/trunkline"
+chmod +x "$environment"/bin/*
+env --unset PYTHONDONTWRITEBYTECODE "$environment/bin/python3" -c '
+import platform, trunkline.local_commands, trunkline.serve.process, trunkline.console.app
+print("trunkline", trunkline.__version__, "on", platform.machine())'
+chmod -R go+rX "$root"
+chown -R nobody "$root/bytecode"
+TIME_LIMIT=300 packaging/test/demo.sh "$environment/bin/trunkline"
