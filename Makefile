@@ -239,7 +239,14 @@ test-packages: install ## install a wheel and a Debian package on new systems, a
 	@$(MAKE) $(PACKAGING) test
 
 test-image: image ## run the tutorial in the container image
-	@packaging/container/test.sh dist/trunkline-image$(if $(VARIANT),-$(VARIANT)).tar
+	@packaging/container/test.sh dist/trunkline-*-image$(if $(VARIANT),-$(VARIANT)).tar
+
+.PHONY: test-containers test-aarch64
+test-containers: $(if $(IMAGE),,image) ## paste the manual's container commands on two simulated machines, with Docker or else Podman (needs root); IMAGE=: an existing archive, ENGINE=podman
+	@python3 -u packaging/container/paste_manual.py $(or $(IMAGE),dist/trunkline-*-image.tar) $(ENGINE)
+
+test-aarch64: rust ## build the wheel for aarch64, and run `trunkline demo` with it under emulation (needs root, and Debian)
+	@$(MAKE) $(PACKAGING) test-aarch64
 
 test-git-install: ## install the last commit with pip from its git URL, which builds the engine, and run `trunkline demo` (needs root, and Debian)
 	@packaging/test/git.sh

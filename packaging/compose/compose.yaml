@@ -1,5 +1,5 @@
 # Two nodes that share their documents, and Prometheus. In the source folder, with the image `trunkline`:
-#   docker compose --file packaging/compose/compose.yaml up
+#   docker compose --file packaging/compose/compose.yaml up --detach --wait
 # All published ports are on loopback. For users in the Internet, run each node on a machine of its own.
 name: trunkline
 

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
+from tests.guides.pages import PAGES, Page
+
 
 @dataclass(frozen=True)
 class NotRun:
@@ -13,6 +15,12 @@ class NotRun:
     needs: str
     checked_by: str
     instead: str
+
+
+def commands_of_blocks(page: str, *texts: str) -> tuple[str, ...]:
+    """The commands of the page's blocks that contain one of the texts."""
+    blocks = tuple((language, block) for language, block in PAGES[page].blocks if any(text in block for text in texts))
+    return tuple(command.text for command in Page(page, blocks).commands)
 
 
 NOT_RUN = (
@@ -107,31 +115,12 @@ NOT_RUN = (
     ),
     NotRun(
         (
-            "make image",
-            "podman load --input dist/trunkline-image.tar",
-            "podman run --detach --name ns1 --restart always --sysctl net.ipv4.ping_group_range='5353 5353'"
-            " --publish 192.0.2.53:53:5300/udp --publish 192.0.2.53:53:5300/tcp"
-            " --volume ns1:/var/lib/trunkline trunkline",
-            "podman run --detach --name ns1 --restart always --network host --user 0 --volume ns1:/var/lib/trunkline"
-            " trunkline serve --dns 192.0.2.53:53 --user trunkline",
-            "podman exec -i ns1 trunkline apply - < gtm.yaml",
-            "podman run --rm --network host --volume agent:/var/lib/trunkline trunkline join tl1.…",
-            "podman run --detach --name agent --restart always --network host --volume agent:/var/lib/trunkline"
-            " trunkline agent",
+            *commands_of_blocks("installing", "--volume ns", "docker compose"),
+            *commands_of_blocks("health-checks", "--volume agent"),
         ),
-        needs="a built image and a container network",
-        checked_by="make test-packages",
-        instead="podman loads the image and runs the tutorial and an agent in it, without the host's network",
-    ),
-    NotRun(
-        (
-            "docker compose --file packaging/compose/compose.yaml up --detach",
-            "docker compose --file packaging/compose/compose.yaml exec -T ns1 trunkline apply - < gtm.yaml",
-            "dig @127.0.0.1 -p 5302 www.example.com",
-        ),
-        needs="Docker and an image registry",
-        checked_by="tests/project/test_container_options.py",
-        instead="`trunkline serve` accepts the options of both nodes in that file",
+        needs="a built image, and Docker or Podman",
+        checked_by="make test-containers",
+        instead="it pastes them on two machines that are namespaces",
     ),
     NotRun(
         ("docker run --rm -it -v \"$PWD:/source:ro\" python:3.13 sh -c 'cp -r /source /demo && make -C /demo demo'",),
@@ -140,7 +129,7 @@ NOT_RUN = (
         instead="the same command runs without a container",
     ),
     NotRun(
-        ("helm install gtm packaging/helm/trunkline --set image.repository=registry.example.com/trunkline",),
+        commands_of_blocks("installing", "helm install"),
         needs="a Kubernetes cluster",
         checked_by="tests/project/test_helm_chart.py",
         instead="Helm renders the chart, the result is validated, and the scripts of its pods run",
@@ -197,4 +186,4 @@ def bare(command: str) -> str:
     return " ".join(command.partition("  # ")[0].replace("\\\n", " ").split())
 
 
-LISTED = {command for entry in NOT_RUN for command in entry.commands}
+LISTED = {bare(command) for entry in NOT_RUN for command in entry.commands}
