@@ -86,7 +86,7 @@ class NotOnServer(Unavailable):
 
 
 def main(folder: Path, architectures: Sequence[str] = ()) -> None:
-    needed = tomllib.loads(MANIFEST.read_text())["package"]["rust-version"]
+    needed = needed_version()
     versions = [version_of(command) for command in ("cargo", "rustc")]
     oldest = min(versions, key=numbers)
     if unknown := set(architectures) - {*SHA256, platform.machine()}:
@@ -108,6 +108,10 @@ def main(folder: Path, architectures: Sequence[str] = ()) -> None:
             sys.exit(TARGET_REMEDY.format(cause=error, targets=targets, machine=platform.machine()))
         alternative = WITH_MIRROR if os.environ.get("RUSTUP_DIST_SERVER") else WITHOUT_MIRROR
         sys.exit(REMEDY.format(cause=error, needed=needed, alternative=alternative))
+
+
+def needed_version() -> str:
+    return str(tomllib.loads(MANIFEST.read_text())["package"]["rust-version"])
 
 
 def target_of(architecture: str) -> str:
@@ -229,8 +233,11 @@ def install_from_conda_forge(
     print(f"{cause}\nFetching Rust from conda-forge instead, with {client}.", flush=True)
     options = ["--yes", "--quiet", "--prefix", str(toolchain), "--override-channels", "--channel", "conda-forge"]
     environment = os.environ | {"CONDA_PKGS_DIRS": str(downloads)}
-    libraries = [f"rust-std-{target_of(architecture)}={RUST_VERSION}" for architecture in other_architectures]
-    if subprocess.run([client, "create", *options, f"rust={RUST_VERSION}", *libraries], env=environment).returncode:
+    libraries = [f"rust-std-{target_of(architecture)}" for architecture in other_architectures]
+    # A channel may lack other architectures for some versions. Each library requires its own version of Rust.
+    versions = f">={needed_version()},<={RUST_VERSION}" if libraries else f"={RUST_VERSION}"
+    packages = [name + versions for name in ("rust", *libraries)]
+    if subprocess.run([client, "create", *options, *packages], env=environment).returncode:
         raise FetchFailed(f"{cause}; {client} has failed too")
 
 

@@ -132,5 +132,5 @@ def test_rusts_own_server_is_tried_if_the_mirror_lacks_the_version(
 def test_a_missing_target_is_fetched(tmp_path: Path) -> None:
     other = min(FETCH["SHA256"].keys() - {MACHINE})
     done = fetch_offline(tmp_path, other, cargo="echo 1.95.0", rustc="echo 1.95.0", conda='echo "$@"; exit 1')
-    assert f"rust-std-{other}-unknown-linux-gnu=" in done.stdout
+    assert f"rust-std-{other}-unknown-linux-gnu" in done.stdout
     assert f"rustup target add {other}-unknown-linux-gnu" in done.stderr
