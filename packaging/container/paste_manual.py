@@ -23,9 +23,12 @@ ROOT = Path(__file__).resolve().parents[2]
 FIRST_ADDRESS = "192.0.2.53"
 SECOND_ADDRESS = "192.0.2.54"
 UNICOM_CLIENT = "123.123.123.123"
-UNICOM_SERVER = "127.3.3.3"
+UNICOM_SERVER = "203.0.113.3"
+SERVERS = {"127.3.3.3": UNICOM_SERVER, "127.2.2.2": "203.0.113.2"}
+"""Where the README's web servers are instead of on loopback, which each container has for itself."""
+
 INVITATION = "tl1.…"
-TIME_LIMIT = 180.0
+TIME_LIMIT = 120.0
 
 BOOT = """
 mount -t tmpfs none /run
@@ -129,6 +132,8 @@ def new_machine(folder: Path, archive: Path, engine: str) -> Iterator[Machine]:
     (folder / "dist/trunkline-0-image.tar").symlink_to(archive)
     shutil.copytree(ROOT / "packaging", folder / "packaging")
     configuration = re.findall(r"```yaml\n(.*?)```", (ROOT / "README.md").read_text(), re.DOTALL)[0]
+    for loopback, address in SERVERS.items():
+        configuration = configuration.replace(loopback, address)
     (folder / "gtm.yaml").write_text(configuration)
     unshare = ["unshare", "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc"]
     with subprocess.Popen([*unshare, "bash", "-ec", BOOT], cwd=folder, stdout=subprocess.PIPE) as parent:
@@ -146,12 +151,15 @@ def new_machine(folder: Path, archive: Path, engine: str) -> Iterator[Machine]:
 
 
 def connect(first: Machine, second: Machine) -> None:
-    """The second machine also has the address of a resolver of China Unicom."""
+    """The second machine also has the web servers, and the address of a resolver of China Unicom."""
     peer = ["peer", "eth0", "netns", str(second.process)]
     subprocess.run(["ip", "link", "add", "eth0", "netns", str(first.process), "type", "veth", *peer], check=True)
     for machine, address, other in ((first, FIRST_ADDRESS, SECOND_ADDRESS), (second, SECOND_ADDRESS, FIRST_ADDRESS)):
         machine.paste(f"ip address add {address}/24 dev eth0; ip link set eth0 up; ip route add default via {other}")
-    second.paste(f"ip address add {UNICOM_CLIENT} dev lo")
+    for address in (UNICOM_CLIENT, *SERVERS.values()):
+        second.paste(f"ip address add {address} dev lo")
+    second.paste("mkdir site; python3 -m http.server --directory site 8080 &>/dev/null &")
+    first.expect(f"curl --silent --head http://{UNICOM_SERVER}:8080/", "200 OK")
 
 
 def with_invitation(commands: str, output: str) -> str:
