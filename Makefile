@@ -43,9 +43,9 @@ help:
 run: install ## start the tutorial: three HTTP servers and one node, DNS on 127.0.0.1:5300, HTTP on 127.0.0.1:8300, the console on 127.0.0.1:8301
 	@$(BIN)/trunkline demo --state .trunkline
 
-# Tests spend much of their time waiting, the slow ones most of it, so two cores can run more than two processes.
-test: WORKERS ?= 3
-test: install ## run the quick tests, Python's in WORKERS processes and the engine's; they need no other programs
+# Each worker would load all tests and start its own nodes, which takes about a minute of CPU time.
+test: WORKERS ?= 0
+test: install ## run the quick tests, Python's and the engine's; they need no other programs; WORKERS=4: in four processes
 	@$(MAKE) --no-print-directory --jobs 2 test-python test-engine WORKERS=$(WORKERS) MARKERS="not slow"
 
 check: lint types ## check format, lint rules, types and layers
@@ -75,6 +75,7 @@ cluster: install ## start three nodes that share their documents in etcd, with t
 
 ##@ More tests
 
+# Slow tests spend most of their time waiting, so two cores can run more than two processes.
 test-all: WORKERS ?= 4
 test-all: install $(SITE_TOOLS) ## run the quick tests and the slow ones: browser, stories, guides, other servers; `make tools` installs what they need; SHORT=1: without repetitions
 	@$(MAKE) --no-print-directory --jobs 3 test-python test-engine test-load WORKERS=$(WORKERS) $(if $(SHORT),MARKERS="$(if $(ONLY_SLOW),slow and )not repeated",LONG_RUNS=1)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import gc
 import logging
 import os
+import re
 import sys
 import threading
 from collections.abc import Iterator
@@ -13,16 +14,24 @@ from pathlib import Path
 import pytest
 import structlog
 from hypothesis import settings
+from hypothesis.internal.conjecture import providers
 
 from tests.support import cpu_time
 from tests.support.forked_worker import fork_workers
 from tests.support.marks import SKIP_TRANSLATIONS, runs
 from tests.support.memory_folder import keep_files_in_memory
 from tests.support.normal_priority import keep_priority
+from tests.support.timers import use_timers
 from trunkline.runtime import supervise
 
 SLOW_FOLDERS = ("guides", "stories", "secondaries", "bench")
 """All tests of these folders have the marker `slow`."""
+
+SLOW_FILE = re.compile(rb"^pytestmark = .*\bpytest\.mark\.slow\b", re.MULTILINE)
+"""The line that gives all tests of a file the marker `slow`."""
+
+TIMER_FOLDERS = ("simulation", "previews")
+"""All tests of these folders have the marker `timers`: they have their own clock, or wait for the loops."""
 
 FIRST_FOLDERS = ("console", *SLOW_FOLDERS, "cli", "api", "replication", "line_tables", "node", "importers")
 """The folders with the longest files start first, so that no process is left alone with such a file at the end."""
@@ -33,6 +42,8 @@ keep_priority()
 fork_workers()
 settings.register_profile("trunkline", deadline=None, derandomize=True, max_examples=runs(100))  # always the same ones
 settings.load_profile("trunkline")
+# Hypothesis would parse all loaded modules for constants. That takes seconds, and gives a lone test other examples.
+providers.is_local_module_file = lambda path: False
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -47,9 +58,14 @@ def pytest_configure(config: pytest.Config) -> None:
 
 
 def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
-    """A quick run does not load the folders that have only slow tests."""
-    is_slow = collection_path.name in SLOW_FOLDERS and collection_path.parent == Path(__file__).parent
-    return True if is_slow and _is_quick_run(config) else None
+    """A quick run does not load the folders and files that have only slow tests."""
+    return True if _is_quick_run(config) and _has_only_slow_tests(collection_path) else None
+
+
+def _has_only_slow_tests(path: Path) -> bool:
+    if path.match("test_*.py"):
+        return bool(SLOW_FILE.search(path.read_bytes()))
+    return path.name in SLOW_FOLDERS and path.parent == Path(__file__).parent
 
 
 def _is_quick_run(config: pytest.Config) -> bool:
@@ -69,6 +85,10 @@ def pytest_itemcollected(item: pytest.Function) -> None:
     if item.get_closest_marker("translation"):
         item.add_marker("slow")
         item.add_marker(pytest.mark.skipif(SKIP_TRANSLATIONS, reason="SKIP_TRANSLATIONS is set"))
+    if top_folder(item) in TIMER_FOLDERS or item.get_closest_marker("slow"):
+        item.add_marker("timers")
+    if item.get_closest_marker("slow_cases") and any(item.callspec.indices.values()):
+        item.add_marker("slow")
 
 
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
@@ -82,6 +102,12 @@ def pytest_collection_finish() -> None:
     gc.freeze()
     gc.set_threshold(10_000)
     gc.enable()
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_runtest_setup(item: pytest.Item) -> None:
+    """This is no fixture, because it must precede those that start a node for a whole file."""
+    use_timers(item.get_closest_marker("timers") is not None)
 
 
 @pytest.fixture(scope="session")

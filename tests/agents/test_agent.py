@@ -11,6 +11,7 @@ from typing import Any
 import pytest
 
 from tests.support.given import monitor
+from tests.support.waiting import TIMEOUT
 from trunkline.agents import agent as agent_module
 from trunkline.agents.agent import Agent, NodeLink
 from trunkline.agents.learned_urls import UrlRules
@@ -130,7 +131,7 @@ async def test_stops_if_the_node_refuses_the_first_request(refusal: TrunklineErr
     node = SimulatedNode()
     node.answers.put(refusal)
     with pytest.raises(type(refusal)):
-        async with asyncio.timeout(5):
+        async with asyncio.timeout(TIMEOUT):
             await agent(RecordingProber(), node).run()
 
 

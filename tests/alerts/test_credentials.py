@@ -21,6 +21,7 @@ FORMS = {
 SPECIAL = f"{string.punctuation} é"
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("form", FORMS)
 @pytest.mark.parametrize("around", ["ab{}cd", "12{}zz", "{}x", "x{}"])
 def test_special_characters_in_a_password_are_sent_or_refused(form: str, around: str) -> None:

@@ -91,6 +91,7 @@ def assert_one_lasting_incident(site):
     assert (incident.ended, incident.revision, incident.failures) == (None, None, 1)
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("seconds", [15, 28])
 @pytest.mark.parametrize("fields", EDITS.values(), ids=EDITS)
 def test_nobody_hears_of_an_edit_that_is_soon_undone(fields, seconds):
@@ -113,6 +114,7 @@ def test_an_alert_that_an_edit_has_ended_returns_with_the_machine(fields):
     assert_one_lasting_incident(site)
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("fields", EDITS.values(), ids=EDITS)
 def test_a_repair_during_an_edit_ends_the_outage_and_the_next_one_is_new(fields):
     site = outage()
@@ -162,6 +164,7 @@ def test_a_recovery_has_the_results_of_the_time_at_which_it_is_sent():
     assert "no answer" not in recovery.body
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("seed", range(SEEDS))
 def test_thirty_random_edits_leave_one_outage(seed):
     random = Random(seed)

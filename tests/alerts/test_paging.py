@@ -247,6 +247,7 @@ sys.exit(error_of(sys.argv[1], lambda limit: Message("title", "body"), "info"))
 """
 
 
+@pytest.mark.slow
 async def test_other_channels_work_if_apprise_renames_the_urls_of_paging(monkeypatch: pytest.MonkeyPatch) -> None:
     async with serving(monkeypatch) as (_, port):
         url = f"json://127.0.0.1:{port}/hook"

@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
+from contextlib import ExitStack
 
 import httpx
 import pytest
 
 from tests.support.given import TUTORIAL
 from tests.support.node_process import NodeProcess, running_node
+from tests.support.timers import uses_timers
 from tests.support.waiting import TIMEOUT
 from trunkline.client import Client
 from trunkline.documents.document import Document
@@ -16,9 +18,23 @@ from trunkline.documents.reading.read import read_texts
 
 
 @pytest.fixture(scope="session")
-def node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[NodeProcess]:
-    with running_node(tmp_path_factory.mktemp("node")) as process:
-        yield process
+def shared_node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Callable[[], NodeProcess]]:
+    """Returns the node with timers or the one without, whichever the present test needs. Each starts on first use."""
+    nodes: dict[bool, NodeProcess] = {}
+
+    def choose() -> NodeProcess:
+        has_timers = uses_timers()
+        if has_timers not in nodes:
+            nodes[has_timers] = running.enter_context(running_node(tmp_path_factory.mktemp("node")))
+        return nodes[has_timers]
+
+    with ExitStack() as running:
+        yield choose
+
+
+@pytest.fixture
+def node(shared_node: Callable[[], NodeProcess]) -> NodeProcess:
+    return shared_node()
 
 
 @pytest.fixture

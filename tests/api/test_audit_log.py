@@ -69,6 +69,7 @@ async def test_each_request_has_one_line(tmp_path: Path) -> None:
                 assert line["revision"] == teams.node.stored.revisions[kind, name]
 
 
+@pytest.mark.slow
 async def test_every_route_that_changes_something_is_logged_and_no_other(tmp_path: Path) -> None:
     routes = [(method, route.path_format) for router in ROUTERS for route in router.routes for method in route.methods]
     async with two_teams(tmp_path) as teams:

@@ -29,6 +29,7 @@ def client(gtm: Client) -> Client:
     return gtm
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize(
     ("selection", "filters", "changed"),
     [
@@ -71,6 +72,7 @@ def test_a_used_pool_is_replaced_and_deleted_in_one_write(client: Client) -> Non
     assert "Old" not in {document["name"] for document in client.list("pool").body}
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize(
     ("edit", "error", "message"),
     [

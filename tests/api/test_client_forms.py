@@ -42,6 +42,7 @@ READS: dict[str, Callable[[Client], Any]] = {
 }
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("path", READS)
 def test_a_result_is_the_json_of_its_route(gtm: Client, http: httpx.Client, path: str) -> None:
     result = READS[path](gtm)

@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 import uvicorn
 
-from tests.support.waiting import wait_until
+from tests.support.waiting import TIMEOUT, wait_until
 from trunkline.serve import http as connections
 from trunkline.serve.http import Connection
 
@@ -57,13 +57,13 @@ async def connect(port: int, data: bytes) -> tuple[asyncio.StreamReader, asyncio
 @pytest.mark.parametrize("data", [b"", HEAD])
 async def test_an_unfinished_request_is_closed(port: int, data: bytes) -> None:
     reader, writer = await connect(port, data)
-    assert await asyncio.wait_for(reader.read(), 5) == b""
+    assert await asyncio.wait_for(reader.read(), TIMEOUT) == b""
     writer.close()
 
 
 async def test_a_slow_response_is_delivered(port: int) -> None:
     reader, writer = await connect(port, HEAD + b"\r\n")
-    assert (await asyncio.wait_for(reader.readuntil(b"ok"), 5)).startswith(b"HTTP/1.1 200")
+    assert (await asyncio.wait_for(reader.readuntil(b"ok"), TIMEOUT)).startswith(b"HTTP/1.1 200")
     writer.close()
 
 
@@ -71,21 +71,22 @@ async def test_a_connection_can_be_reused(port: int) -> None:
     reader, writer = await connect(port, b"")
     for _ in range(3):
         writer.write(HEAD + b"\r\n")
-        assert (await asyncio.wait_for(reader.readuntil(b"ok"), 5)).startswith(b"HTTP/1.1 200")
-    assert await asyncio.wait_for(reader.read(), 5) == b""
+        assert (await asyncio.wait_for(reader.readuntil(b"ok"), TIMEOUT)).startswith(b"HTTP/1.1 200")
+    assert await asyncio.wait_for(reader.read(), TIMEOUT) == b""
     writer.close()
 
 
-async def test_a_request_for_a_websocket_gets_a_normal_response(port: int) -> None:
+async def test_a_request_for_a_websocket_gets_a_normal_response(port: int, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(connections, "IDLE_TIMEOUT", 60)
     reader, writer = await connect(port, HEAD + b"Connection: Upgrade\r\nUpgrade: websocket\r\n\r\n")
-    assert (await asyncio.wait_for(reader.readuntil(b"ok"), 5)).startswith(b"HTTP/1.1 200")
+    assert (await asyncio.wait_for(reader.readuntil(b"ok"), TIMEOUT)).startswith(b"HTTP/1.1 200")
     writer.close()
 
 
 async def request(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
     """A request that has its response at once."""
     writer.write(QUICK_REQUEST)
-    assert (await asyncio.wait_for(reader.readuntil(b"ok"), 5)).startswith(b"HTTP/1.1 200")
+    assert (await asyncio.wait_for(reader.readuntil(b"ok"), TIMEOUT)).startswith(b"HTTP/1.1 200")
 
 
 async def test_above_the_limit_the_longest_idle_connection_is_closed(
@@ -96,7 +97,7 @@ async def test_above_the_limit_the_longest_idle_connection_is_closed(
     for connection in (second, first, third):
         await request(*connection)
     await request(*await connect(port, b""))
-    assert await asyncio.wait_for(second[0].read(), 5) == b""
+    assert await asyncio.wait_for(second[0].read(), TIMEOUT) == b""
     for connection in (first, third):
         await request(*connection)
 
@@ -107,9 +108,9 @@ async def test_a_request_without_a_response_is_not_idle(port: int, monkeypatch: 
     idle = await connect(port, b"")
     await request(*idle)
     await request(*await connect(port, b""))
-    assert await asyncio.wait_for(idle[0].read(), 5) == b""
+    assert await asyncio.wait_for(idle[0].read(), TIMEOUT) == b""
     for reader, _ in waiting:
-        assert (await asyncio.wait_for(reader.readuntil(b"ok"), 5)).startswith(b"HTTP/1.1 200")
+        assert (await asyncio.wait_for(reader.readuntil(b"ok"), TIMEOUT)).startswith(b"HTTP/1.1 200")
 
 
 async def test_many_connections_at_once_are_reduced_to_the_limit(port: int) -> None:
@@ -127,14 +128,15 @@ async def test_a_client_that_does_not_read_the_response_is_disconnected(
     await wait_until(lambda: state.connections)
     await wait_until(lambda: not state.connections)
     with pytest.raises((ConnectionError, asyncio.IncompleteReadError)):
-        await asyncio.wait_for(reader.readexactly(LARGE), 5)
+        await asyncio.wait_for(reader.readexactly(LARGE), TIMEOUT)
     writer.close()
 
 
-async def test_without_idle_connections_the_new_one_is_closed(port: int) -> None:
+async def test_without_idle_connections_the_new_one_is_closed(port: int, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(connections, "IDLE_TIMEOUT", 60)
     waiting = [await connect(port, HEAD + b"\r\n") for _ in range(3)]
     with pytest.raises((ConnectionError, asyncio.IncompleteReadError)):
-        await asyncio.wait_for((await connect(port, HEAD + b"\r\n"))[0].readuntil(b"ok"), 5)
+        await asyncio.wait_for((await connect(port, HEAD + b"\r\n"))[0].readuntil(b"ok"), TIMEOUT)
     for reader, writer in waiting:
-        assert (await asyncio.wait_for(reader.readuntil(b"ok"), 5)).startswith(b"HTTP/1.1 200")
+        assert (await asyncio.wait_for(reader.readuntil(b"ok"), TIMEOUT)).startswith(b"HTTP/1.1 200")
         writer.close()

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 import httpx
+import pytest
 
 from tests.support.node_process import NodeProcess
 from trunkline.client import Client
@@ -24,6 +25,7 @@ def ended(gtm: Client, begun: dict[str, Any]) -> dict[str, Any]:
     return begun
 
 
+@pytest.mark.slow
 def test_rollback_to_a_damaged_table_names_a_remedy(node: NodeProcess, http: httpx.Client, gtm: Client) -> None:
     for name in ("one", "two"):
         assert bring(http, gtm, name)["state"] == "done"

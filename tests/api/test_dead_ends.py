@@ -22,6 +22,7 @@ def www(client: Client) -> DomainStatus:
     return status
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize(
     ("sets", "others", "because"),
     [

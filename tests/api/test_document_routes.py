@@ -48,6 +48,7 @@ def test_every_section_has_an_example_here() -> None:
     assert {document.kind for document in OF_EACH_KIND} == {model.kind for model in SECTIONS.values()}
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("number", range(len(OF_EACH_KIND)), ids=[document.kind for document in OF_EACH_KIND])
 def test_a_created_document_can_be_read(gtm: Client, http: httpx.Client, number: int) -> None:
     *needed, document = OF_EACH_KIND[: number + 1]
@@ -109,6 +110,7 @@ CONDITIONS: list[tuple[str, dict[str, str], int]] = [
 ]
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("method", ["PUT", "PATCH", "DELETE"])
 @pytest.mark.parametrize(("case", "headers", "status"), CONDITIONS, ids=[row[0] for row in CONDITIONS])
 def test_a_conditional_write_checks_its_condition(
@@ -177,6 +179,7 @@ def test_documents_of_all_kinds_are_applied_together(gtm: Client) -> None:
     assert {section: len(document) for section, document in gtm.documents().body.items()} == dict.fromkeys(SECTIONS, 1)
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize(
     "name", ["0/25.2.0.192.in-addr.arpa", "a%2fb?c#d.example.com", "delegation/x.example.com", "a\\.b.example.com"]
 )

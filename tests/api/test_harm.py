@@ -106,6 +106,7 @@ def test_the_plan_and_the_write_name_what_stops_resolving(node: NodeProcess, gtm
     assert not any(resolves(node, key) for group in unanswered for key in group.examples)
 
 
+@pytest.mark.slow
 def test_every_kind_of_write_reports_its_harm(gtm: Client) -> None:
     empty = gtm.apply([example(), *SERVERS]).revision
     created = gtm.put(ON).revision
@@ -141,6 +142,7 @@ def test_a_deleted_zone_and_dynamic_records_count_without_a_rate(gtm: Client) ->
     assert not gtm.delete_dynamic_records("pc.example.com").undoable
 
 
+@pytest.mark.slow
 def test_the_loss_of_one_line_has_only_the_traffic_of_that_line(node: NodeProcess, gtm: Client) -> None:
     pools = [{"pool": "One", "lines": ["default"]}, {"pool": "Two", "lines": ["telecom"]}]
     by_line = domain("lines.example.com", pools, policy="source_nearest", all_down="as_if_up")
@@ -162,6 +164,7 @@ def test_the_loss_of_one_line_has_only_the_traffic_of_that_line(node: NodeProces
     assert of_line.groups[0].because.startswith("lines.example.com will have no working server for default; it gets ")
 
 
+@pytest.mark.slow
 def test_the_result_of_a_write_has_the_queries_from_before_it(node: NodeProcess, gtm: Client) -> None:
     busy = domain("busy.example.com", ["One"])
     gtm.apply([example(), *SERVERS, busy])

@@ -40,6 +40,7 @@ def test_new_secondary_zone_does_not_make_a_node_unhealthy(gtm: Client) -> None:
     assert gtm.answering().query == ". SOA"
 
 
+@pytest.mark.timers
 def test_metrics_show_available_addresses(node: NodeProcess, gtm: Client) -> None:
     gtm.apply([zone(), address("up"), pool("P", ["up"]), domain(pools=["P"]), address("down", "192.0.2.2")])
     gtm.put(override("down", "down"))

@@ -34,6 +34,7 @@ def old(gtm: Client) -> None:
     gtm.put(address("old", "127.9.0.1"))
 
 
+@pytest.mark.slow_cases
 @pytest.mark.usefixtures("old")
 @pytest.mark.parametrize(("method", "path", "body"), WRITES, ids=[f"{row[0]} {row[1]} {row[2]}" for row in WRITES])
 def test_a_repeated_request_gets_the_first_response(
@@ -97,6 +98,7 @@ def test_repeated_token_requests_never_reveal_the_secret_again(gtm: Client, http
         gtm.revoke_token("eve")
 
 
+@pytest.mark.slow
 def test_keys_are_remembered_after_a_restart(tmp_path: Path) -> None:
     def put(gtm: Client, url: str, token: str) -> httpx.Response:
         headers = {ONCE: "before and after", "Authorization": f"Bearer {token}"}

@@ -103,6 +103,7 @@ async def answers_during_drains(folder, seed, writes_between):
     return history
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "seed", [1, 2, *(pytest.param(seed, marks=[pytest.mark.slow, pytest.mark.repeated]) for seed in range(3, 11))]
 )

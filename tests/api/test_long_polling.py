@@ -10,6 +10,7 @@ import dns.query
 
 from tests.support.given import address, monitor
 from tests.support.node_process import NodeProcess
+from tests.support.waiting import TIMEOUT
 from trunkline.client import Client
 from trunkline.results.status import AddressStatus, Changes
 
@@ -88,7 +89,7 @@ def test_queries_are_counted_by_access_domain_and_line(gtm: Client, node: NodePr
     )
     host, _, port = node.dns.rpartition(":")
     before = gtm.traffic()
-    dns.query.udp(dns.message.make_query("counted.example.com", "A"), host, port=int(port), timeout=5)
+    dns.query.udp(dns.message.make_query("counted.example.com", "A"), host, port=int(port), timeout=TIMEOUT)
     after = gtm.traffic()
     assert after.queries > before.queries
     assert after.at > before.at

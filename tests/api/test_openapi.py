@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import asyncio
 import threading
+from collections.abc import Callable
 from typing import Any
 
 import httpx
@@ -22,7 +23,8 @@ from trunkline.scenarios.presets import SCENARIOS
 
 
 @pytest.fixture(scope="module")
-def openapi(node: NodeProcess) -> Any:
+def openapi(shared_node: Callable[[], NodeProcess]) -> Any:
+    node = shared_node()
     return httpx.get(f"{node.url}/openapi.json", timeout=60, verify=False).json()
 
 

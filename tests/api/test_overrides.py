@@ -133,6 +133,7 @@ def test_another_reason_has_another_author_but_the_same_start(node: NodeProcess,
     assert (read(gtm)["by"], read(gtm)["since"]) == ("eve", first["since"])
 
 
+@pytest.mark.timers
 @pytest.mark.usefixtures("served")
 def test_an_override_with_an_old_start_ends_at_its_end(gtm: Client) -> None:
     until_expired(lambda end: gtm.put(override("a", "down", since=5, expires=end)))

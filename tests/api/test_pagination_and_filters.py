@@ -195,6 +195,7 @@ FOLLOWED: list[tuple[str, str, dict[str, Any], str, Any]] = [
 ]
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize(("kind", "key", "change", "field", "value"), FOLLOWED, ids=[str(row[2]) for row in FOLLOWED])
 def test_a_cached_row_is_renewed_when_a_dependency_changes(
     gtm: Client, kind: str, key: str, change: dict[str, Any], field: str, value: Any

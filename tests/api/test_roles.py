@@ -130,6 +130,7 @@ def test_each_role_has_exactly_these_permissions(clients: Mapping[Role, httpx.Cl
     assert wrong == []
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("role", [role for role in Role if role is not Role.ADMIN])
 def test_every_route_refuses_all_other_roles(clients: Mapping[Role, httpx.Client], role: Role) -> None:
     closed = [route.split() for route, may in roles_by_route().items() if role not in may]

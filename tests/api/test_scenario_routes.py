@@ -37,6 +37,7 @@ def test_scenarios_are_listed_with_their_parameters(gtm: Client) -> None:
     assert "$ref" not in str(scenarios)
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("name", SCENARIOS)
 def test_each_scenario_is_one_write(gtm: Client, name: str) -> None:
     before = gtm.documents().revision
@@ -48,6 +49,7 @@ def test_each_scenario_is_one_write(gtm: Client, name: str) -> None:
     assert len([past for past in gtm.history() if past.revision > before and past.by == "local"]) == 1
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("name", SCENARIOS)
 def test_a_dry_run_returns_the_documents_to_apply(gtm: Client, name: str) -> None:
     scenario = gtm.set_up(name, {}, dry_run=True)

@@ -268,6 +268,7 @@ async def test_the_new_team_of_a_zone_neither_reads_nor_restores_its_former_keys
     await teams.do("a", f"POST /undo?revision={own_change['revision']}")
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize(
     ("key_names", "is_warned"),
     [([], True), (["buy"], True), (["x.buy"], True), (["_acme-challenge.*"], True), (["www"], False)],

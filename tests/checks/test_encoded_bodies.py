@@ -53,6 +53,7 @@ def test_body_may_arrive_byte_by_byte(encoding: str, body: bytes) -> None:
     assert b"all is well" in b"".join(decode(body[index : index + 1], BODY_LIMIT) for index in range(len(body)))
 
 
+@pytest.mark.slow
 async def test_only_the_searched_part_is_decompressed() -> None:
     bomb = gzip.compress(bytes(50_000_000) + TEXT)
     assert "not in the first 64 KiB" in (await check(bomb, "Content-Encoding: gzip")).detail

@@ -80,6 +80,7 @@ OLD = {
 }
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("old", OLD.values(), ids=OLD)
 async def test_old_ciphers_and_versions_are_accepted(tmp_path: Path, old: dict[str, Any]) -> None:
     seen = await check(server(certificate(tmp_path), **old))

@@ -90,6 +90,7 @@ async def test_unusual_responses_are_accepted(parts: list[bytes]) -> None:
     assert (seen.ok, seen.detail[:12]) == (True, "HTTP 200 in "), seen.detail
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(not shutil.which("curl"), reason="there is no curl")
 async def test_curl_accepts_them_too() -> None:
     async def fetch(parts: list[bytes]) -> int | None:

@@ -19,6 +19,7 @@ NO_VARIABLES = {"TRUNKLINE_URL": "", "TRUNKLINE_STATE": ""}
 SPACED = {"addresses": [{"name": f"www Telecom {number}", "endpoint": f"192.0.2.{number}"} for number in (1, 2)]}
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("selection", ["--state {state}", "--url {url} --token-file {state}/token"])
 def test_hints_reach_the_node_of_their_command(run: Run, node: NodeProcess, gtm: Client, selection: str) -> None:
     gtm.apply(SPACED)

@@ -124,6 +124,7 @@ def run_json(run: Run, tutorial: None) -> Any:
     return read
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("typed", [typed for typed in TYPED if not typed.startswith(("token", "log", "lines"))])
 def test_a_command_prints_json(run_json: Any, gtm: Client, typed: str, request: pytest.FixtureRequest) -> None:
     gtm.put(NOBODY)
@@ -138,11 +139,13 @@ def test_a_command_prints_json(run_json: Any, gtm: Client, typed: str, request: 
     assert run_json(typed.replace("LAST", str(gtm.documents().revision)))
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("typed", [typed for typed in TYPED if typed.startswith("log")])
 def test_logs_are_json(run_json: Any, typed: str) -> None:
     assert isinstance(run_json(typed), list)
 
 
+@pytest.mark.slow
 def test_line_table_commands_print_json(run_json: Any, gtm: Client) -> None:
     Path("list.txt").write_text("8.8.8.0/24\n")
     write_xdb(Path("provinces.xdb"), [("14.18.0.0", "14.18.255.255", "中国|广东省|广州市|电信|CN")])

@@ -53,6 +53,7 @@ READS = {
 WRITES = ("disable {}", "disable domain {}", "set domain {} ttl=7", "delete domain {}")
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("typed", [NAME, "WWW.Example.org.", "中国.example.org", "*.example.net"])
 def test_every_command_takes_a_name_for_both_types(run, gtm, typed):
     gtm.apply(list(site()))

@@ -22,6 +22,7 @@ def output_in(node, gtm, tmp_path):
     return run
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize(("encoding", "name", "arrow"), [("ascii", r"\u7535\u4fe1", "->"), ("gbk", NAME, "→")])
 def test_text_has_substitutes_for_what_the_encoding_lacks(output_in, tmp_path, encoding, name, arrow):
     (tmp_path / "new.yaml").write_text(f"addresses: [{{name: {NAME}, endpoint: 127.0.0.2, remark: 🚢}}]", "utf-8")
@@ -30,6 +31,7 @@ def test_text_has_substitutes_for_what_the_encoding_lacks(output_in, tmp_path, e
     assert f"127.0.0.1 {arrow} 127.0.0.2" in text
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("command", ["export", "show addresses --json"])
 def test_data_stays_utf8(output_in, command):
     assert NAME in output_in("gbk", *command.split()).decode("utf-8")

@@ -96,6 +96,7 @@ def test_an_unreadable_store_is_reported(trunkline: Trunkline, tmp_path: Path) -
     assert "Traceback" not in ended.stderr
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize(
     "listen", ["5300", "localhost:5300", "127.0.0.1:99999", "::1:53", "127.0.0.1", "1.2.3.999:53", "[1::2::3]:53"]
 )

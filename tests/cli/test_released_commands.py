@@ -57,7 +57,8 @@ def sources(tmp_path_factory):
 
 
 @pytest.fixture(scope="module")
-def commands(sources, node):
+def commands(sources, shared_node):
+    node = shared_node()
     with ExitStack() as stack:
         all_sources = sources | {TODAY: ROOT / "src"}
         yield {release: stack.enter_context(command_line_of(source, node)) for release, source in all_sources.items()}

@@ -40,6 +40,7 @@ def servers(run: Run) -> None:
     succeed(run, "apply gtm.yaml")
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize(("order", "end"), ORDERS)
 def test_an_export_revives_an_operation_only_on_request(run: Run, gtm: Client, order: str, end: str) -> None:
     succeed(run, order)
@@ -55,6 +56,7 @@ def test_an_export_revives_an_operation_only_on_request(run: Run, gtm: Client, o
     assert len(operations(gtm)) == 1
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize(
     ("earlier", "later"),
     [
@@ -81,6 +83,7 @@ def test_an_empty_node_takes_the_drains_of_an_export(run: Run, gtm: Client) -> N
     assert len(operations(gtm)) == 1
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize(("order", "end"), ORDERS)
 def test_only_an_address_that_an_export_creates_gets_its_operation(run: Run, gtm: Client, order: str, end: str) -> None:
     succeed(run, order)
@@ -100,6 +103,7 @@ def test_declared_drains_edited_series_and_drains_that_are_written_back_are_appl
     assert [body["reason"] for body in operations(gtm)] == ["fans", "disks"]
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("ended", ENDED)
 def test_what_has_ended_is_refused_only_as_a_new_order(run: Run, gtm: Client, ended: str) -> None:
     declared = ended.replace(", by: alice", "")
@@ -110,6 +114,7 @@ def test_what_has_ended_is_refused_only_as_a_new_order(run: Run, gtm: Client, en
     assert operations(gtm) == []
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("order", [WEEKLY, "drain a --reason x", "silence a --reason x --for 1h"])
 def test_a_prune_names_what_stays_and_how_to_end_it(run: Run, gtm: Client, order: str) -> None:
     succeed(run, order)

@@ -56,6 +56,7 @@ def test_a_cell_has_a_zone_only_if_its_heading_has_another(set_zone: SetZone) ->
     assert [time_cell(WINTER), time_cell(SUMMER)] == expected[time_column("since")]
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("tutorial")
 def test_every_printed_time_has_a_zone_beside_or_above_it(
     run: Run, set_zone: SetZone, monkeypatch: pytest.MonkeyPatch
@@ -134,6 +135,7 @@ def test_a_state_folder_may_be_named_like_a_state(run: Run, node) -> None:
     assert run("show", "domains", "--state", "down").exit_code == 0
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("tutorial")
 def test_an_ip_address_means_all_addresses_that_have_it(run: Run, gtm: Client) -> None:
     gtm.apply([Address(name="twin", endpoint="127.1.1.1")])

@@ -33,6 +33,7 @@ def drawn(ours, theirs, seed=0, count=MAX_DRAWS):
     return draws, len(asked)
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize(
     ("ours", "theirs", "kind", "lines"),
     [
@@ -54,6 +55,7 @@ def test_a_difference_is_found_on_its_lines_in_every_run(ours, theirs, kind, lin
         assert {line for finding in findings for line in finding.lines} == lines
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize(
     ("ours", "theirs"),
     [

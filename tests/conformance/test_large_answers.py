@@ -44,6 +44,7 @@ def large(serve: Serve) -> Iterator[Host]:
         yield host
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize(("name", "type"), [("sixty", "A"), ("pools", "A"), ("sixty", "AAAA")])
 def test_all_addresses_are_returned_equally_often_if_not_all_fit(large: Host, name: str, type: str) -> None:
     """Sixty answers are complete rounds; other queries in between do not change the rotation."""
@@ -72,6 +73,7 @@ def test_steered_answer_over_udp_is_complete_or_truncated(
     assert len(data(large.ask(f"{name}.example.com", type, tcp=True), type)) == 50
 
 
+@pytest.mark.slow
 def test_retrying_over_tcp_returns_all_addresses_equally_often(large: Host) -> None:
     returned: Counter[str] = Counter()
     for _ in range(60):

@@ -95,6 +95,7 @@ def test_a_month_can_be_chosen_and_saved_as_csv(console: TutorialConsole, browse
         assert dict(zip(titles, first, strict=True))["Available at least (%)"] == "0.0"
 
 
+@pytest.mark.slow
 def test_the_command_lists_the_incident_and_prints_its_report(console: TutorialConsole) -> None:
     node = console.tutorial.node
     listed = node.run("log", "incidents", "--name", "GTM.example.com.", "--limit", "1").stdout

@@ -65,6 +65,7 @@ def provider(records, *, knows_subnets=True):
     return respond
 
 
+@pytest.mark.slow_cases
 @pytest.mark.anyio
 @pytest.mark.parametrize(
     ("respond", "host", "detours", "obstacle"),

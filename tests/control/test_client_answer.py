@@ -210,6 +210,7 @@ def share_of_answers(harness: NodeHarness, name: str, client: str, queries: int)
     return {data: count / queries for data, count in hits.items()}
 
 
+@pytest.mark.slow
 async def test_the_engine_answers_with_the_described_records_and_probe_gives_the_reason_of_explain(
     tmp_path: Path,
 ) -> None:

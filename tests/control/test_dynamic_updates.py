@@ -122,6 +122,7 @@ async def test_a_challenge_beside_a_steered_name_is_answered_until_it_is_deleted
     assert [(write.by, write.why) for write in written[:-1]] == [("certbot", "dynamic update from 192.0.2.7")] * 4
 
 
+@pytest.mark.slow
 async def test_updates_for_fifty_names_at_once_all_succeed(tool: Tool) -> None:
     names = [f"_acme-challenge.n{number}" for number in range(50)]
     codes = await asyncio.gather(

@@ -76,6 +76,7 @@ def host_warnings(result):
     return [warning.message for warning in result.warnings if warning.reason.code.endswith("_unresolved")]
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("change", CHANGES)
 async def test_a_plan_shows_the_harm_of_a_new_host_that_its_write_then_does(tmp_path, change):
     before, after, effects, cause = CHANGES[change]

@@ -134,6 +134,7 @@ async def test_a_refused_client_is_reported_with_the_explanation_but_not_the_sec
     assert quote_plus(SECRET) not in str(refusal.value)
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize(
     ("claim", "in_token", "user_info", "outcome"),
     [

@@ -97,6 +97,7 @@ def split(config: Config) -> tuple[dict[Key, Document], dict[Key, Document]]:
     return declared, {key: document for key, document in config.documents.items() if key not in declared}
 
 
+@pytest.mark.slow
 @settings(max_examples=runs(60))
 @for_all(story=st.lists(steps, max_size=10))
 def test_every_revision_can_be_read_again(story: list[Step]) -> None:
@@ -127,6 +128,7 @@ def test_a_rollback_restores_declared_documents_and_keeps_the_others(story: list
     asyncio.run(look())
 
 
+@pytest.mark.slow
 @settings(max_examples=runs(60))
 @for_all(before=st.lists(steps, max_size=6), step=steps, after=st.lists(steps, max_size=3))
 def test_a_repeated_request_returns_the_first_result(before: list[Step], step: Step, after: list[Step]) -> None:

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from tests.support.given import ANN
-from tests.support.in_process_node import NodeHarness, NodeWithoutLoops, healthy
+from tests.support.in_process_node import NodeHarness, healthy
 from tests.support.ports import free_port
 from tests.support.waiting import wait_until
 from trunkline.api import sign_in_limits
@@ -148,7 +148,7 @@ def test_a_released_node_can_read_neither_the_settings_nor_a_users_token() -> No
 
 @pytest.mark.anyio
 async def test_surplus_and_expired_tokens_of_users_are_removed_without_history(tmp_path: Path) -> None:
-    async with healthy(NodeHarness(tmp_path, node_type=NodeWithoutLoops)) as harness:
+    async with healthy(NodeHarness(tmp_path)) as harness:
         node = harness.node
         await harness.put(SETTINGS, Token(name="program", hash="0" * 64, created=0, expires=1))
         earlier_history = await history(node.storage.documents, reader=ANN)

@@ -127,6 +127,7 @@ ERRORS = [
 ]
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("transport", ["udp", "tcp"])
 @pytest.mark.parametrize(("other", "error", "late"), ERRORS)
 async def test_an_invalid_signature_is_refused(

@@ -272,6 +272,7 @@ async def test_running_out_of_time_is_no_failure(company, monkeypatch):
         assert outcome(await request(node, guarded(MOVED))) == "incomplete"
 
 
+@pytest.mark.slow
 async def test_a_large_change_tries_first_what_gets_users_and_counts_the_rest(company):
     unused = [address(f"a{number}", f"127.3.{number // 250}.{number % 250}") for number in range(10_000)]
     async with company({NEW: 404}) as (node, servers):

@@ -102,6 +102,7 @@ def quick_and_slow(monkeypatch: pytest.MonkeyPatch) -> Callable[[Callable[[], It
     return compare
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("seed", range(4))
 def test_random_texts_are_read_as_if_each_document_was_parsed(seed, quick_and_slow) -> None:
     chance = random.Random(seed)
@@ -114,6 +115,7 @@ def test_random_texts_are_read_as_if_each_document_was_parsed(seed, quick_and_sl
     assert 30 < valid < 350
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("seed", range(3))
 def test_random_data_are_read_as_if_each_document_was_validated(seed, quick_and_slow, monkeypatch) -> None:
     chance = random.Random(seed)

@@ -2,6 +2,8 @@
 
 import random
 
+import pytest
+
 from tests.support import given
 from trunkline.documents.config import Config
 from trunkline.documents.validation.check import check
@@ -12,6 +14,7 @@ LABELS = ["a", "b", "*", "a\\.b"]
 TYPES = [("A", "192.0.2.1"), ("NS", "ns.other.example."), ("CNAME", "x.other.example."), ("DNAME", "other.example.")]
 
 
+@pytest.mark.slow
 def test_the_fast_path_finds_the_same_problems(monkeypatch):
     chance = random.Random(7)
     count = 0

@@ -184,6 +184,7 @@ def test_a_name_can_have_an_access_domain_for_a_and_aaaa() -> None:
     assert [written.document.key for written in both] == ["a.b/A", "a.b/AAAA"]
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("value", ["x" * 10**6, [["x"]] * 10**5, 10**30], ids=["long", "wide", "big"])
 def test_long_values_are_shortened_in_errors(value: object) -> None:
     with pytest.raises(DocumentError) as caught:

@@ -47,6 +47,7 @@ def test_when_both_rotate_each_address_comes_first_equally_often(engine: Engine)
     assert Counter(query(engine)[0] for _ in range(40)) == {A: 10, B: 10, C: 10, D: 10}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "drawn",
     [

@@ -105,6 +105,7 @@ def test_queued_queries_are_answered_by_the_engine_that_adopts_the_sockets(
         assert dns.message.from_wire(stream.read(length)).id == 7
 
 
+@pytest.mark.slow
 def test_during_a_handover_between_engines_each_query_gets_one_answer(client: socket.socket) -> None:
     engine = ready(Engine())
     (address,) = engine.bind([("127.0.0.1", 0)], threads=2)

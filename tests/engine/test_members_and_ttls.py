@@ -40,6 +40,7 @@ def query(engine: Engine, client: str = "11.0.0.1") -> dns.message.Message:
     return dns.message.from_wire(engine.answer(message.to_wire(), client) or b"")
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("addresses", [(CDN, OWN), (OWN, CDN)], ids=["first", "last"])
 def test_a_draw_by_weight_answers_with_all_records_of_one_member(
     engine: Engine, addresses: tuple[ChosenAddress, ...]

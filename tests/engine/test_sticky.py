@@ -99,6 +99,7 @@ def test_known_networks_keep_their_members_in_every_release_and_on_every_machine
     assert [node.query(f"2001:db8:{number}::1") for number in range(3)] == ["192.0.2.9", "192.0.2.5", "192.0.2.3"]
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("seed", range(5))
 def test_the_explanation_has_the_member_that_the_engine_answers(seed: int) -> None:
     chance = Random(seed)

@@ -36,6 +36,7 @@ def over_tcp(server: Server) -> Iterator[bytes]:
             yield from (stream.read(int.from_bytes(stream.read(2))) for _ in range(AT_ONCE))
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("send", [over_udp, over_tcp])
 @pytest.mark.parametrize(
     ("weights", "down", "shares"),

@@ -252,6 +252,7 @@ def test_a_partial_update_gives_the_same_as_a_full_one() -> None:
     assert after.reevaluated(found, verdicts(found, ["c"]), keys) == before
 
 
+@pytest.mark.slow
 def test_a_pool_with_ten_thousand_addresses_has_a_status() -> None:
     names = [f"a{number}" for number in range(10_000)]
     crowd = [address(name, f"10.0.{n // 250}.{n % 250 + 1}", enabled=True) for n, name in enumerate(names)]

@@ -58,6 +58,7 @@ class Reports:
         return Availability.of(self.config, self.health.verdicts).addresses["a"].on(chain(line))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("settings", "seconds"), [({}, 3600), ({"stale_seconds": 60}, 60)])
 def test_a_silent_line_keeps_a_server_down_for_the_stated_time_and_says_so(settings, seconds):
     reports = Reports(**settings)

@@ -56,6 +56,7 @@ def judged(reports, voting):
     return health.verdicts, health.reports, health.review_at
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("lines", [(), LINES])
 @pytest.mark.parametrize("avoids_unsteady", [False, True])
 def test_the_verdict_without_a_vote_is_that_of_the_vote(monkeypatch, lines, avoids_unsteady):

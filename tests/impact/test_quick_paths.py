@@ -33,6 +33,7 @@ def monitored(config, names):
     return {name for name in names if config.addresses[name].monitors}
 
 
+@pytest.mark.slow
 def test_a_trial_of_a_layout_has_the_choices_of_the_real_failure() -> None:
     changed_count = 0
     for seed in SEEDS:

@@ -207,6 +207,7 @@ def test_the_load_of_a_failed_server_is_followed(pools: tuple[str, ...], expecte
     assert str(load.reason(["u"], "tud")) == expected
 
 
+@pytest.mark.slow
 @settings(max_examples=60)
 @given(situations())
 def test_every_unavailable_access_domain_is_in_one_outage(situation: Situation) -> None:

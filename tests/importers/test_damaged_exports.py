@@ -127,6 +127,7 @@ def sample(changes, size):
     return changes if size is None or size > len(changes) else Random(0).sample(changes, size)
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("size", SAMPLES)
 @pytest.mark.parametrize("case", CASES)
 def test_an_unknown_setting_is_listed_wherever_it_is(case, size):
@@ -137,6 +138,7 @@ def test_an_unknown_setting_is_listed_wherever_it_is(case, size):
     assert unlisted == []
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("size", SAMPLES)
 @pytest.mark.parametrize("case", CASES)
 def test_no_damage_causes_an_internal_error(case, size):

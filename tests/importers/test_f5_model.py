@@ -57,6 +57,7 @@ def compare(seed):
     return counts
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "seeds", [pytest.param(range(40), id="quick"), pytest.param(range(40, 1040), id="1000", marks=LONG_RUN)]
 )

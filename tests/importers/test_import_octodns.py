@@ -335,6 +335,7 @@ def test_the_subnets_of_rules_are_not_compared_in_pairs():
     assert count_calls(lambda: convert(WWW, data)) < 600 * 200
 
 
+@pytest.mark.slow
 def test_the_work_grows_in_proportion_to_the_zones():
     def calls(count):
         entries = "".join(f"  z{number}.test.: {{sources: [files]}}\n" for number in range(count))

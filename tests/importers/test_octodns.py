@@ -313,6 +313,7 @@ def test_without_strict_supports_the_rest_is_applied(node, tmp_path, caplog):
     assert "their clients get the answer for their country" in caplog.text
 
 
+@pytest.mark.slow
 def test_wildcards_long_names_and_records_for_other_targets_are_accepted(node, tmp_path):
     long_name = f"{'a' * 60}.{'b' * 60}"
     for_others = _dynamic({"geos": ["NA-US-CA"]}, excluded=["trunkline"])
@@ -347,6 +348,7 @@ def test_a_wrong_token_or_url_is_explained(node):
         TrunklineProvider("trunkline", f"http://127.0.0.1:{free_port()}", "any").list_zones()
 
 
+@pytest.mark.slow
 def test_the_line_of_subnets_goes_with_its_last_rule(node, tmp_path):
     old = _dynamic({"subnets": ["10.2.0.0/16"]})
     new = _dynamic({"subnets": ["10.3.0.0/16"]})
@@ -362,6 +364,7 @@ def test_the_subnets_of_one_record_do_not_hide_those_of_another(node, tmp_path):
     assert [_addresses(node, "10.5.1.1", f"{name}.nested.test") for name in records] == [{NEAR}, {NEAR}]
 
 
+@pytest.mark.slow
 def test_a_name_changes_between_all_kinds_of_records(node, tmp_path):
     steps = [
         (_dynamic(), FAR),
@@ -379,6 +382,7 @@ def test_a_name_changes_between_all_kinds_of_records(node, tmp_path):
     assert _objects(node, "kinds.test") == []
 
 
+@pytest.mark.slow
 def test_changes_on_the_node_are_undone_and_the_objects_of_others_stay(node, tmp_path, caplog):
     _sync(node, tmp_path, {"www": _dynamic()}, "edited.test")
     edited_pool = {"name": "www.edited.test A far", "addresses": [f"www.edited.test A near {NEAR}"]}
@@ -392,6 +396,7 @@ def test_changes_on_the_node_are_undone_and_the_objects_of_others_stay(node, tmp
     assert "so it is not deleted" in caplog.text
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("is_deleted", [False, True])
 def test_objects_of_the_released_provider_are_updated_and_deleted(node, tmp_path, is_deleted):
     _request(node, "/v1/apply", json.loads((Path(__file__).parent / "octodns_release_0.2.json").read_text()))

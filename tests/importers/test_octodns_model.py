@@ -49,6 +49,7 @@ def import_of(zone):
     return imported("octodns", {f"{model.ZONE}.yaml": json.dumps(zone)})
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seeds", [range(25), pytest.param(range(25, 1025), marks=LONG_RUN)], ids=["few", "many"])
 def test_every_name_that_is_not_listed_gets_the_answers_of_the_model(seeds):
     name_count = 0
@@ -71,6 +72,7 @@ def test_every_name_that_is_not_listed_gets_the_answers_of_the_model(seeds):
     assert listed_count < name_count / 8
 
 
+@pytest.mark.slow
 @pytest.mark.filterwarnings("ignore:`geo` records")
 @pytest.mark.parametrize("seeds", [range(15), pytest.param(range(15, 75), marks=LONG_RUN)], ids=["few", "many"])
 def test_the_provider_and_the_import_give_the_same_answers(seeds):

@@ -213,6 +213,7 @@ LISTED = {
 }  # fmt: skip
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("case", LISTED)
 def test_what_differs_is_listed_and_the_other_names_are_converted(case):
     record_sets, difference, answer = LISTED[case]

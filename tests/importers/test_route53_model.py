@@ -65,6 +65,7 @@ def compare_with_model(seed):
     return len(names), len(export.names)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seeds", [range(40), pytest.param(range(40, 1040), marks=LONG_RUN)], ids=str)
 def test_names_that_are_not_listed_get_the_answers_of_route_53(seeds):
     unlisted_counts, name_counts = zip(*map(compare_with_model, seeds), strict=True)

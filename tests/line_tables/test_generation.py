@@ -161,6 +161,7 @@ async def test_the_last_table_survives_jobs_after_in_use_was_lost(
     assert read_table(folder.of(2)) == READ
 
 
+@pytest.mark.slow
 async def test_a_job_has_a_time_limit(folder: Folder, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(tables, "JOB_TIMEOUT", 0.5)
     os.mkfifo(tmp_path / "list.txt")

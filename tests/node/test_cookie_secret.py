@@ -88,6 +88,7 @@ async def test_rotation_without_a_secret_is_refused(tmp_path: Path) -> None:
             await rotate_cookie_secret(harness.node, why="")
 
 
+@pytest.mark.timers
 async def test_old_secret_is_rotated_automatically(tmp_path: Path) -> None:
     harness = NodeHarness(tmp_path)
     old = CookieSecret(present="ab" * 16, made=time.time() - SECRET_LIFETIME)
@@ -98,6 +99,7 @@ async def test_old_secret_is_rotated_automatically(tmp_path: Path) -> None:
         )
 
 
+@pytest.mark.timers
 async def test_previous_secret_is_deleted_when_its_cookies_have_expired(tmp_path: Path) -> None:
     harness = NodeHarness(tmp_path)
     created_at = time.time() - COOKIE_LIFETIME

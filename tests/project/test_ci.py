@@ -65,6 +65,7 @@ def test_a_full_run_has_all_tests_and_all_runs_with_faults(run: Run) -> None:
     assert result.targets >= {"check", "demo", "cluster-faults", "test-all", "test-carriers", "faults", "test-packages"}
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("stage", sorted(STAGES))
 def test_a_stage_runs_alone_with_targets_that_exist(run: Run, stage: str) -> None:
     result = run(stage)
@@ -73,6 +74,7 @@ def test_a_stage_runs_alone_with_targets_that_exist(run: Run, stage: str) -> Non
     assert targets <= set(re.findall(r"^([a-z-]+):", (ROOT / "Makefile").read_text(), re.MULTILINE))
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize(
     ("target", "stage"),
     [("check", "check"), ("demo", "demo"), ("test-newest-python", "quick-tests"), ("test-packages", "packages")],

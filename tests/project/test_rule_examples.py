@@ -113,6 +113,7 @@ DOWN_IN_TURN = (
 """For each row of the example of the brake: the servers that are down, step by step."""
 
 
+@pytest.mark.slow_cases
 @pytest.mark.anyio
 @pytest.mark.parametrize(("row", "steps"), list(zip(table("failover", "within a minute"), DOWN_IN_TURN, strict=True)))
 async def test_the_brake(row: list[str], steps: list[list[str]], harness: NodeHarness) -> None:

@@ -47,6 +47,7 @@ def assert_can_be_shown_and_sent(reason: Reason) -> None:
     assert read_reason(json.loads(sent), "") == reason
 
 
+@pytest.mark.slow
 @settings(max_examples=150)
 @given(bodies(SCALARS | st.lists(SCALARS, max_size=2) | bodies(SCALARS)))
 def test_whatever_is_read_can_be_shown_in_both_languages(body: dict[str, Any]) -> None:

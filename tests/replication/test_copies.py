@@ -151,6 +151,7 @@ async def join(tmp_path: Path) -> AsyncIterator[Callable[[str], Any]]:
             await store.close()
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize(
     "limits",
     [
@@ -173,6 +174,7 @@ async def test_a_node_joins_by_a_checkpoint_after_old_writes_are_deleted(
     assert await second.revision() == 9
 
 
+@pytest.mark.slow
 async def test_a_write_larger_than_etcd_takes_at_once_is_whole_at_every_node(join: Callable[[str], Any]) -> None:
     first = await join("first")
     second = await join("second")
@@ -181,6 +183,7 @@ async def test_a_write_larger_than_etcd_takes_at_once_is_whole_at_every_node(joi
     await holds(second, [large, {}])
 
 
+@pytest.mark.slow
 async def test_parts_that_a_failed_node_has_left_in_etcd_are_deleted(
     join: Callable[[str], Any], monkeypatch: pytest.MonkeyPatch
 ) -> None:

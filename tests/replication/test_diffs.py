@@ -140,6 +140,7 @@ async def test_large_object_is_sent_without_being_parsed(tmp_path: Path, closing
     await has_version(writer, 2)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("has_checkpoint", [False, True])
 async def test_node_over_etcd_rebuilds_an_object_that_a_diff_does_not_fit(
     tmp_path: Path, closing: Any, etcd: str, has_checkpoint: bool

@@ -90,6 +90,7 @@ def has_failure(member: Member) -> bool:
     )
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize(
     "links",
     ["21 31", "21 32", "12 13", "12 23 31", "12 21 13 31 23 32"],

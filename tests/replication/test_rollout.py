@@ -167,6 +167,7 @@ async def test_new_node_answers_by_what_the_others_answer_by_and_by_nothing_that
         await wait_until(lambda: fifth.node.ready and fifth.query("two.example.com") == {"192.0.2.2"})
 
 
+@pytest.mark.slow
 async def test_line_table_waits_for_the_first_node_and_can_be_discarded(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -133,6 +133,7 @@ REFUSED: dict[str, tuple[Change, Change, type[Exception], str]] = {
 """What is written first, and what is refused then."""
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize(("first", "second"), ACCEPTED.values(), ids=ACCEPTED)
 async def test_write_is_accepted_though_another_node_was_faster(
     writers: Writers, first: Change, second: Change
@@ -162,6 +163,7 @@ async def test_write_is_checked_once_if_no_other_node_has_written(
     assert checks
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize(("first", "second", "error", "why"), REFUSED.values(), ids=REFUSED)
 async def test_of_two_writes_that_do_not_fit_together_only_the_first_is_accepted(
     writers: Writers, first: Change, second: Change, error: type[Exception], why: str

@@ -15,5 +15,4 @@ def test_tuning_switches_the_collector_on() -> None:
         assert gc.isenabled()
     finally:
         gc.enable()
-        gc.unfreeze()
         gc.set_threshold(*thresholds)

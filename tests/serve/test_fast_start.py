@@ -173,6 +173,7 @@ def test_sigterm_is_not_lost_in_a_callback(tmp_path: Path) -> None:
     assert (ended.returncode, ended.stderr) == (0, b"")
 
 
+@pytest.mark.slow
 def test_sighup_while_loading_is_ignored(tmp_path: Path) -> None:
     asyncio.run(save_state(tmp_path))
     with starting(tmp_path) as process:
@@ -209,6 +210,7 @@ main()
 """
 
 
+@pytest.mark.slow
 def test_sighup_at_the_first_answer_is_ignored(tmp_path: Path) -> None:
     asyncio.run(save_state(tmp_path))
     with starting(tmp_path, ["-c", SIGHUP_AT_FAST_START]) as process:

@@ -8,6 +8,7 @@ import socket
 import pytest
 from fastapi import FastAPI
 
+from tests.support.waiting import TIMEOUT
 from trunkline.serve.http import HttpServer, HttpSockets
 
 pytestmark = pytest.mark.anyio
@@ -21,10 +22,10 @@ async def test_a_stopping_server_leaves_new_connections_to_the_process_that_shar
         while not server.started:  # noqa: ASYNC110  # uvicorn has no event for it
             await asyncio.sleep(0)
         server.stop()
-        with socket.create_connection(shared.getsockname(), timeout=5) as client:
+        with socket.create_connection(shared.getsockname(), timeout=TIMEOUT) as client:
             client.sendall(b"GET / HTTP/1.1\r\nHost: node\r\n\r\n")
             await serving
-            shared.settimeout(5)
+            shared.settimeout(TIMEOUT)
             taken, _ = shared.accept()
             with taken:
                 assert taken.recv(100).startswith(b"GET / ")
@@ -44,7 +45,7 @@ async def test_a_request_that_outlasts_the_stop_is_logged_without_a_traceback(ca
         server = HttpServer(app, HttpSockets(listening), asyncio.Event())
         server.config.timeout_graceful_shutdown = 0
         serving = asyncio.create_task(server.serve([listening]))
-        with socket.create_connection(listening.getsockname(), timeout=5) as client:
+        with socket.create_connection(listening.getsockname(), timeout=TIMEOUT) as client:
             client.sendall(b"GET / HTTP/1.1\r\nHost: node\r\n\r\n")
             await has_begun.wait()
             requests = set(server.server_state.tasks)

@@ -10,6 +10,7 @@ from pathlib import Path
 
 import pytest
 
+from tests.support.waiting import TIMEOUT
 from trunkline.serve.systemd import Systemd
 
 
@@ -19,7 +20,7 @@ def notify_socket(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[tu
     name = str(tmp_path / "notify") if request.param == "path" else f"@trunkline-test-{os.getpid()}"
     with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as client:
         client.bind(name.replace("@", "\0"))
-        client.settimeout(5)
+        client.settimeout(TIMEOUT)
         yield name, client
 
 

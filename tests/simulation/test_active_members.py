@@ -41,6 +41,7 @@ def test_a_failover_outlasts_a_restart_and_reaches_the_node_that_returns(restart
     assert not has_split_alert(judge)
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("seed", [0, 1], ids=["addresses", "pools"])
 def test_a_returning_node_does_not_leave_the_active_member_for_a_failure_that_it_has_saved(seed):
     faults = stops(STANDBY).at(20, 50), stops("ns1").at(50, 130), stops(PRIMARY).at(90, 30)

@@ -21,6 +21,7 @@ def incidents_after(seconds, *faults, installation=ONE_NODE):
     return record.displays["ns1", seconds].incidents
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("avoid_unsteady", [True, False])
 def test_a_half_dead_server_is_one_incident_from_its_first_failed_check(avoid_unsteady):
     installation = replace(ONE_NODE, avoid_unsteady=avoid_unsteady)
@@ -31,6 +32,7 @@ def test_a_half_dead_server_is_one_incident_from_its_first_failed_check(avoid_un
     assert incident.cause_kind == "server"
 
 
+@pytest.mark.slow
 def test_the_lossy_uplink_of_one_agent_is_not_called_an_outage():
     installation = replace(ONE_NODE, avoid_unsteady=True, within=10)
     incident, *_ = incidents_after(70, link_loses("mobile", 0.2).at(10, 50), installation=installation)
@@ -39,6 +41,7 @@ def test_the_lossy_uplink_of_one_agent_is_not_called_an_outage():
     assert not re.search(r"no service|no connection|\d s to \d", str(report_of(incident)))
 
 
+@pytest.mark.slow
 def test_a_failover_that_overloads_the_next_server_has_no_upper_bound():
     faults = reserves_are_small().at(0, 200), stops(MOBILE).at(10, 50)
     incidents = incidents_after(130, *faults, installation=replace(ONE_NODE, avoid_unsteady=True, flapping_seconds=300))

@@ -100,6 +100,7 @@ def test_all_servers_die_together():
     assert servers_in(begin) == servers_in(end, "resolved") == set(SERVERS)
 
 
+@pytest.mark.slow
 def test_users_are_not_said_to_be_moved_to_a_server_whose_checks_are_undecided():
     """One server refuses connections, which is decided at once. The others are silent, and each check takes 5 s."""
     faults = stops(MOBILE).at(25, 40), loses_power(TELECOM).at(25, 40), loses_power(UNICOM).at(25, 40)
@@ -109,6 +110,7 @@ def test_users_are_not_said_to_be_moved_to_a_server_whose_checks_are_undecided()
     assert "are down for all users" in worse.title
 
 
+@pytest.mark.slow
 def test_a_carrier_reaches_no_server():
     messages = messages_of(GOING_LIVE, carrier_loses("mobile", *SERVERS).at(10, 45), seconds=110)
     assert "are down for users on China Mobile" in messages[0].title
@@ -116,6 +118,7 @@ def test_a_carrier_reaches_no_server():
     assert messages[-1].type == "success"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("server", "expected"),
     [
@@ -132,6 +135,7 @@ def test_a_site_is_lost(server, expected):
     assert [(message.node, message.type) for message in messages] == expected
 
 
+@pytest.mark.slow
 def test_the_brake_is_part_of_the_failure_that_it_holds():
     brake = Settings.model_validate({"brake": {"per_cent": 1}}).brake
     begin, end = messages_of(Installation(TWO_NODES), stops(MOBILE).at(10, 30), seconds=90, brake=brake)
@@ -139,6 +143,7 @@ def test_the_brake_is_part_of_the_failure_that_it_holds():
     assert servers_in(begin) == servers_in(end, "resolved") == {MOBILE}
 
 
+@pytest.mark.slow
 def test_two_unrelated_failures_stay_two():
     faults = stops(MOBILE).at(10, 40), stops(UNICOM).at(30, 30)
     messages = messages_of(Installation(TWO_NODES), *faults, seconds=100)
@@ -154,6 +159,7 @@ def test_a_server_that_flaps_is_three_messages():
     assert len(messages) <= 3
 
 
+@pytest.mark.slow
 def test_a_flapping_server_that_stays_down_gets_a_message():
     faults = stops(MOBILE).at(10, 20).repeated(2, pause=40), loses_power(MOBILE).at(130, 100)
     messages = messages_of(Installation((on("", "ns1"),)), *faults, seconds=600)
@@ -162,6 +168,7 @@ def test_a_flapping_server_that_stays_down_gets_a_message():
     assert "It failed on and off before, and now stays down" in message.body
 
 
+@pytest.mark.slow
 def test_a_hold_does_not_prolong_the_alert_about_two_short_outages():
     installation = Installation((on("", "ns1"),), carriers=("mobile", "telecom"), avoid_unsteady=True)
     faults = (stops(server).at(20, 15).repeated(2, pause=38) for server in installation.servers)
@@ -169,6 +176,7 @@ def test_a_hold_does_not_prolong_the_alert_about_two_short_outages():
     assert end.type == "success"
 
 
+@pytest.mark.slow
 def test_a_half_dead_server_is_three_messages():
     """It stays out for longer than `flapping_seconds`."""
     installation = Installation((on("", "ns1"),), avoid_unsteady=True)
@@ -176,11 +184,13 @@ def test_a_half_dead_server_is_three_messages():
     assert len(messages) <= 3
 
 
+@pytest.mark.slow
 def test_a_half_dead_server_that_locations_find_down_in_turn_is_three_messages():
     installation = replace(GOING_LIVE, avoid_unsteady=True)
     assert len(messages_of(installation, refuses_some(MOBILE, 0.5).at(10, 60), seconds=530, seed=1)) <= 3
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(3))
 def test_the_first_message_about_a_half_dead_server_blames_no_carrier(seed):
     installation = replace(GOING_LIVE, avoid_unsteady=True)
@@ -193,6 +203,7 @@ def test_a_silent_agent_is_one_calm_message_and_its_end():
     assert types_of(messages_of(installation, stops("mobile").at(15, 120), seconds=460)) == ["warning", "success"]
 
 
+@pytest.mark.slow
 def test_an_uplink_that_comes_and_goes_ten_times():
     installation = Installation(TWO_NODES, within=90)
     messages = messages_of(installation, loses_uplink("ns1").at(15, 25).repeated(10, pause=15), seconds=740)

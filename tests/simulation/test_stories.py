@@ -34,11 +34,13 @@ def faults_of(written):
     return faults
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("title", WRITTEN)
 def test_a_written_story_ends_well(title):
     assert faults_of(WRITTEN[title]) == [], str(WRITTEN[title].story)
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("seed", [238, 413, 470, 515, 591, 814, 1579, 1626, 1899])
 def test_a_random_story_breaks_no_property(seed):
     story = draw_story(seed)
@@ -68,11 +70,13 @@ def test_users_who_reach_no_node_count_for_no_regret():
     assert not lost_seconds(cut_off, play(cut_off))
 
 
+@pytest.mark.slow
 def test_a_story_is_the_same_each_time():
     story = replace(STORIES["a carrier loses a server, with loss between carriers"].story, seconds=65)
     assert play(story) == play(story)
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("exception", EXCEPTIONS)
 def test_a_story_fails_without_this_exception(exception):
     edit, title = EXCEPTIONS[exception]

@@ -122,6 +122,7 @@ def messages_of(*faults, days, daily_from):
     return record.messages
 
 
+@pytest.mark.slow
 def test_what_lasts_or_runs_out_is_told_in_time_by_one_of_two_nodes():
     messages = messages_of(stops("mail").at(STANDBY_DIES * DAY, 100 * DAY), days=730, daily_from=LAST_BACKUP)
     reminders = [message for message in messages if message.title.startswith("weekly reminder")]
@@ -141,6 +142,7 @@ def test_what_lasts_or_runs_out_is_told_in_time_by_one_of_two_nodes():
     assert len(messages) == len(reminders) + 1, "only the standby's failure has a message of its own"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("dead", "survivor"), [("ns2", "ns1"), ("ns1", "ns2")])
 def test_a_dead_node_stays_a_problem(dead, survivor):
     messages = messages_of(stops(dead).at(DAY, 300 * DAY), days=242, daily_from=241)

@@ -252,6 +252,7 @@ def take_step(world: World, kind: str, chance: Random) -> None:
 KINDS = [*["failure"] * 3, *["recovery"] * 3, "drain", "order", "remark", "release", "demand", "waiting"]
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("spill_over", [False, True])
 @pytest.mark.parametrize("by_line", [False, True])
 def test_the_rule_holds_in_any_series_of_steps(by_line: bool, spill_over: bool) -> None:

@@ -176,6 +176,7 @@ def test_a_step_waits_until_servers_have_stated_the_effect_of_the_last_one():
     assert min(later - earlier for earlier, later in pairwise(steps)) * TICK >= 6 * TTL
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize(
     ("capacity", "utilisation", "expected"),
     [

@@ -143,6 +143,7 @@ def test_the_answer_is_explained_and_still_counts_as_an_outage():
     assert {"nothing_available", "among_responding", "no_answer"} <= choice.reason.codes
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("more", [(), [BY_LINE], [BY_LINE, *one_pool()]])
 def test_answers_follow_from_the_last_reports_whatever_came_before(more):
     chance = random.Random(1)

@@ -139,6 +139,7 @@ async def test_only_one_of_several_concurrent_conditional_writes_succeeds(store:
     assert (await store.read()).revision == 1
 
 
+@pytest.mark.slow_cases
 async def test_a_write_of_ten_thousand_edits_is_one_revision(store: Store) -> None:
     edits = [put(f"p{n:05}", {"n": n}) for n in range(10_000)]
     assert await store.write(edits, **ACCOUNT) == 1

@@ -33,6 +33,7 @@ async def store_with_versions(path: Path, records: int, versions: range, kind: s
     return store
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize(("kind", "records"), [("zone", 10), ("pool", 100), ("zone", 1000)])
 async def test_a_small_change_takes_little_space_and_can_be_read(tmp_path: Path, kind: str, records: int) -> None:
     path = tmp_path / "store"

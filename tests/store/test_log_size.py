@@ -20,6 +20,7 @@ async def fill(store: Store, start: int, count: int) -> None:
         await store.record([*changes, LogEntry(DELIVERY, at, "contact_group", "ops", {"detail": TEXT, "alert": at})])
 
 
+@pytest.mark.slow_cases
 async def test_the_last_status_of_each_subject_stays(store: Store) -> None:
     await store.record([LogEntry(TABLE, 0, "line_table", "import", {}), LogEntry(ALERT, 0, "address", "a", {})])
     await store.record([LogEntry(STATUS, at, "address", name, {"at": at}) for at in (0, 1) for name in "ab"])
@@ -46,6 +47,7 @@ async def test_large_documents_do_not_reduce_the_logs(tmp_path: Path) -> None:
     await store.close()
 
 
+@pytest.mark.slow
 async def test_freed_space_is_reused(tmp_path: Path) -> None:
     store = SqliteStore.open(tmp_path / "store.sqlite")
     file = tmp_path / "store.sqlite"

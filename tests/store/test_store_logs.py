@@ -120,6 +120,7 @@ async def test_pruning_keeps_the_last_status(store: Store) -> None:
     assert [await store.last_per_subject(STATUS, until=time) for time in (3.5, 4, None)] == after
 
 
+@pytest.mark.slow_cases
 async def test_ten_thousand_entries_are_recorded_at_once(store: Store) -> None:
     await store.record([alert(n, f"a{n % 100}", detail="refused " * 8) for n in range(10_000)])
     assert await numbers(store, key="a7", limit=2) == [9908, 9808]

@@ -21,6 +21,7 @@ from unittest.mock import patch
 
 from tests.support.forked_worker import fork_workers
 from tests.support.normal_priority import keep_priority
+from tests.support.timers import use_timers, uses_timers
 from trunkline.__main__ import LOCAL_COMMANDS, main
 from trunkline.cli.command_table import COMMANDS
 from trunkline.lines.embedded import embedded
@@ -66,7 +67,7 @@ class ForkedProcess:
         entry: Callable[[], None] = main,
     ) -> None:
         ends = [Connection(os.dup(end), readable=False) for end in (output, errors)]
-        args = (entry, list(arguments), dict(environment), folder or Path.cwd(), *ends)
+        args = (entry, list(arguments), dict(environment), folder or Path.cwd(), uses_timers(), *ends)
         _start_fork_server()
         self._process = _FORKS.Process(target=_run_main, args=args, daemon=True)
         self._process.start()
@@ -117,6 +118,7 @@ def _run_main(
     arguments: list[str],
     environment: dict[str, str],
     folder: Path,
+    has_timers: bool,
     output: Connection,
     errors: Connection,
 ) -> None:
@@ -130,5 +132,6 @@ def _run_main(
     os.environ.update(environment)
     keep_priority()
     fork_workers()
+    use_timers(has_timers)
     sys.argv = ["trunkline", *arguments]
     entry()

@@ -71,6 +71,7 @@ def weak_point_warnings(result: Plan) -> list[str]:
     return [str(warning) for warning in result.warnings if warning.reason.code in created.WEAK_POINT_CODES]
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize(("documents", "expected"), CHANGES.values(), ids=CHANGES)
 async def test_a_plan_names_the_new_weak_points(tmp_path: Path, documents: list, expected: list[str]) -> None:
     async with running(tmp_path, PRESENT, RATES) as harness:

@@ -106,6 +106,7 @@ def test_servers_that_cannot_be_taken_are_refused(run, scenario, options, error)
     assert error in " ".join(done.output.split())
 
 
+@pytest.mark.slow
 def test_the_name_of_a_server_means_all_its_addresses(run, gtm):
     create(run, "www", CARRIERS)
     create(run, "shop", "--mobile 127.1.1.1 --telecom 127.2.2.2")
@@ -117,6 +118,7 @@ def test_the_name_of_a_server_means_all_its_addresses(run, gtm):
     assert drained(gtm) == set()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("option", "count"), [("--pools-of", 2), ("--pools-of", 200), ("--servers-of", 20)])
 def test_a_drain_and_its_end_are_short_with_any_number_of_names(run, gtm, option, count):
     def short_output(command):
@@ -141,6 +143,7 @@ def test_a_drain_and_its_end_are_short_with_any_number_of_names(run, gtm, option
     assert "ended: the drain or forced state of telecom-1" in short_output("undrain telecom-1")
 
 
+@pytest.mark.slow
 def test_a_drain_of_one_address_is_uncertain_while_its_server_is_answered(run, gtm):
     create(run, "www", CARRIERS)
     (gap,) = json.loads(run("drain", "127.1.1.1", "--reason", "disks", "--yes", "--json").stdout)["gaps"]
@@ -160,6 +163,7 @@ def test_without_the_field_a_drain_names_the_other_version(run, gtm):
     assert "2 addresses are no longer in any answer" in done.stdout
 
 
+@pytest.mark.slow
 def test_beside_an_older_node_the_field_is_left_out_and_that_is_said(tmp_path):
     with running_node(tmp_path) as process, process.client() as client:
         announce_node_without(client, "address/server")
@@ -173,6 +177,7 @@ def members(gtm, pool):
     return [row["address"] for row in gtm.get("pool", pool).body["addresses"]]
 
 
+@pytest.mark.slow
 def test_a_server_beside_two_others_joins_each_of_their_pools_once_and_one_undo_removes_it(run, gtm):
     create(run, "www", f"{CARRIERS} --unicom 127.3.3.3,2001:db8::3,127.3.3.4,2001:db8::4")
     before = servers(gtm)
@@ -191,6 +196,7 @@ def test_a_server_beside_two_others_joins_each_of_their_pools_once_and_one_undo_
     assert servers(gtm) == before
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize(
     ("command", "error"),
     [
@@ -248,6 +254,7 @@ def test_given_names_are_for_ipv4_and_a_host_is_flattened_for_both():
     }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("option", "count"), [("--pools-of", 2), ("--pools-of", 200), ("--servers-of", 10)])
 def test_the_preview_of_a_drain_is_short_with_traffic(run, gtm, node, option, count):
     """The node remembers these queries for a minute, so no other test uses their names."""
@@ -274,6 +281,7 @@ def thresholds(gtm):
     return {body["name"]: body["status_threshold"] for body in gtm.list("monitor").body}
 
 
+@pytest.mark.slow
 def test_further_names_and_ipv6_follow_the_advised_options(run, gtm):
     create(run, "www", f"--mobile 127.1.1.1 --evaluation-count 100 --interval 60 {ADVISED}")
     create(run, "www", f"{MOBILE} --path /six")

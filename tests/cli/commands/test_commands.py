@@ -128,6 +128,7 @@ def test_an_export_has_the_documents_as_they_were_written(run: Run) -> None:
     assert "addresses: [server-mobile, server-telecom, server-unicom]" in run("export").stdout
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("remark", ["1e3", "010", "no", "~", "# not a comment", "a: b", "两行\n", "0x1f", "1_000"])
 def test_an_export_quotes_text_that_yaml_takes_for_another_type(run: Run, gtm: Client, remark: str) -> None:
     gtm.put(address("odd", remark=remark))

@@ -52,6 +52,7 @@ class TestWithNode:
         assert json.loads(drained.stdout)["address"] == "server-unicom"
         assert "warning: 2 names will have no available address" in drained.stderr
 
+    @pytest.mark.slow_cases
     @pytest.mark.parametrize("options", [(), ("--for", "1h"), ("--at", "3h", "--for", "1h")])
     def test_the_printed_way_back_ends_it_for_all_servers(
         self, run: Run, gtm: Client, options: tuple[str, ...]

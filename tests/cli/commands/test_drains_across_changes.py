@@ -66,6 +66,7 @@ UNDONE = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("earlier", "undone", "later", "drained"), UNDONE.values(), ids=UNDONE)
 def test_an_undo_leaves_all_names_with_the_drain_of_their_server(do, gtm, earlier, undone, later, drained):
     for command in (BOTH, *earlier):
@@ -76,6 +77,7 @@ def test_an_undo_leaves_all_names_with_the_drain_of_their_server(do, gtm, earlie
     assert reasons(gtm) == dict.fromkeys(drained, "disks")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("later", ["server set mobile-1 203.0.113.9", "server remove mobile-1"])
 def test_an_undo_brings_no_copy_of_a_retired_ip_address_back(do, gtm, later):
     *_, shared, retired = map(do, (BOTH, COPY, SHARE, later))

@@ -3,6 +3,7 @@
 import json
 import random
 
+import pytest
 import yaml
 
 from trunkline.cli.commands.export import _list_item, _with_short_references, body_to_yaml, sections_to_yaml, to_yaml
@@ -80,6 +81,7 @@ DATA = [
 ]
 
 
+@pytest.mark.slow
 def test_records_are_written_as_by_pyyaml():
     chance = random.Random(2)
     names = [

@@ -75,6 +75,7 @@ def test_a_rollback_switches_between_two_tables(run: Run, tutorial: None) -> Non
     assert "unicom" in shown
 
 
+@pytest.mark.slow
 def test_changes_of_the_table_are_logged_with_author_and_reason(run: Run, tutorial: None) -> None:
     Path("list.txt").write_text(GOOGLE)
     run("lines", "import", "list.txt", "--line", "unicom", "--name", "google", "--reason", "a trial")
@@ -86,6 +87,7 @@ def test_changes_of_the_table_are_logged_with_author_and_reason(run: Run, tutori
     assert "too many moved" in run("log", "tables").stdout
 
 
+@pytest.mark.slow
 def test_a_removed_layer_has_no_effect(run: Run, tutorial: None) -> None:
     Path("list.txt").write_text(GOOGLE)
     run("lines", "import", "list.txt", "--line", "unicom")
@@ -95,6 +97,7 @@ def test_a_removed_layer_has_no_effect(run: Run, tutorial: None) -> None:
     assert (ended.exit_code, ended.stderr.split(";")[0]) == (4, "there is no layer list that was imported")
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize(
     ("text", "typed", "expected"),
     [

@@ -62,6 +62,7 @@ def test_provinces_of_both_families_are_one_change_that_leaves_carriers_alone(ru
     assert best_lines(gtm) == ["mobile", "mobile"]
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize(
     ("second", "message"),
     [

@@ -92,6 +92,7 @@ def test_each_data_centre_is_an_option_and_weights_are_a_list(run: Run, gtm: Cli
     assert len(gtm.get("pool", "www DC-1").body["addresses"]) == 2
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("name", TYPED)
 def test_a_dry_run_writes_yaml_that_apply_takes(run: Run, gtm: Client, name: str) -> None:
     shown = run("scenario", name, "--dry-run")

@@ -76,6 +76,7 @@ def test_servers_are_listed_and_shown(do, gtm):
     assert "only copy Unicom 1" in do(f"show server {UNICOM}")
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize(
     ("command", "client", "expected"),
     [
@@ -98,6 +99,7 @@ def test_a_change_covers_all_names_and_one_undo_takes_it_back(do, gtm, command, 
     assert configuration(gtm) == before
 
 
+@pytest.mark.slow
 def test_twenty_names_with_copies_get_one_warning_and_one_write(do, gtm, web):
     for number in range(17):
         check = {"protocol": "http", "port": web[MOBILE].server_address[1], "within": "90s", "enable": True}
@@ -110,6 +112,7 @@ def test_twenty_names_with_copies_get_one_warning_and_one_write(do, gtm, web):
     assert configuration(gtm) == before
 
 
+@pytest.mark.slow
 def test_the_others_keep_their_proportions(do, gtm):
     do(f"server add second {NEW} --beside mobile-1")
     assert "no DNS answers change" not in do("server set second --share 25")
@@ -159,6 +162,7 @@ def test_a_preview_sends_no_credentials_and_says_so(do, web):
     assert web[NEW].keys == {None}
 
 
+@pytest.mark.slow
 def test_what_stays_with_the_former_machine_is_named(do, gtm):
     do(f"set address 'www Mobile 1' 'monitors=[{{monitor: www check, endpoint: {UNICOM}}}]'")
     for option in ("--dry-run", ""):

@@ -37,6 +37,7 @@ def remove_names(gtm):
     gtm.apply({"addresses": [body | {"server": None} for body in gtm.list("address").body]})
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize(
     ("second", "changes"),
     [

@@ -117,6 +117,7 @@ def test_a_script_can_refuse_every_way_to_lose_a_setting(run: Run, gtm: Client) 
     assert (result.exit_code, warning in result.stderr) == (0, True)
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize(
     ("before", "protocol", "after", "lost"),
     [

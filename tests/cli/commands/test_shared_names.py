@@ -94,6 +94,7 @@ REFUSED = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("www")
 def test_a_mistake_is_explained_and_changes_nothing(run, gtm):
     revision = gtm.documents().revision
@@ -104,6 +105,7 @@ def test_a_mistake_is_explained_and_changes_nothing(run, gtm):
     assert gtm.documents().revision == revision
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("www")
 def test_twenty_copies_become_shared_with_the_same_answers_drains_and_maintenance(do, gtm):
     labels = [f"n{number}" for number in range(19)]
@@ -138,6 +140,7 @@ DIFFERENCES = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("www")
 def test_copies_that_differ_are_named_and_left(do, run, gtm):
     for label in ("same", *DIFFERENCES):
@@ -169,6 +172,7 @@ def test_own_checks_are_those_of_a_copy_and_keep_a_drain(do, gtm):
     assert configuration(gtm) == shared
 
 
+@pytest.mark.slow_cases
 @pytest.mark.usefixtures("www")
 @pytest.mark.parametrize(
     "later", [f"--type AAAA {IPV6} --enable", f"{BOTH} {CHECK}", "--servers-of www.example.com --enable"]
@@ -182,6 +186,7 @@ def test_ipv6_that_is_added_later_gives_what_it_gives_from_the_start(do, gtm, la
     assert configuration(gtm) == from_the_start
 
 
+@pytest.mark.slow
 def test_names_on_the_same_pools_get_ipv6_with_the_printed_command(do, gtm):
     do(f"scenario multi-isp www.example.com {ZONE} {IPV4} {CHECK}")
     do("scenario custom a.example.com '*.example.com' --pools-of www.example.com --enable")
@@ -202,6 +207,7 @@ def test_a_second_domain_and_a_wildcard_need_no_further_option(do, gtm):
     }
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("www")
 @pytest.mark.parametrize("servers", ["--servers-of www.example.com", BOTH, IPV4])
 def test_what_was_ordered_for_a_server_holds_for_a_later_name(do, gtm, servers):
@@ -238,6 +244,7 @@ def commands_of(gtm, code):
     return [command.removeprefix("trunkline ") for gap in gaps for command in gap.commands]
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("www")
 def test_one_command_of_doctor_has_names_without_public_names_watched(do, gtm):
     do("scenario multi-isp pay.example.com shop.example.com wiki.example.com --pools-of www.example.com --enable")
@@ -271,6 +278,7 @@ def test_the_scenario_says_where_shared_names_are_asked_for(do, check, note):
     assert note in do("scenario multi-isp pay.example.com --pools-of www.example.com --dry-run")
 
 
+@pytest.mark.slow
 def test_beside_an_older_node_names_share_pools_and_what_is_missing_is_said(tmp_path):
     with running_node(tmp_path, *DENIED) as process, process.client() as client:
         announce_node_without(client, "access_domain/public_names")

@@ -29,6 +29,7 @@ EXPECTED_OUTPUT = {
 }
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("typed", EXPECTED_OUTPUT)
 def test_a_name_alone_shows_its_document(run: Run, gtm: Client, typed: str) -> None:
     gtm.put(pool("server-telecom"))

@@ -42,6 +42,7 @@ def meanwhile(monkeypatch: pytest.MonkeyPatch) -> Callable[[Callable[[], object]
     return due.append
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize(
     "command",
     [

@@ -33,6 +33,7 @@ def type_all(run: Run, *commands: str) -> None:
         assert result.exit_code == 0, result.output
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize(
     ("commands", "expected"),
     [

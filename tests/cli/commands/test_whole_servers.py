@@ -67,6 +67,7 @@ def test_both_versions_of_a_database_move_together_and_return_on_purpose(run, gt
     take_out_briefly(run, gtm, "backup-dc-1", expected=PRIMARY)
 
 
+@pytest.mark.slow
 def test_without_the_field_the_versions_move_apart_with_a_warning_until_it_is_set(run, gtm):
     create_database(run, gtm, PRIMARY[:1], STANDBY[:1])
     create_database(run, gtm, PRIMARY[1:], STANDBY[1:], "--type", "AAAA")
@@ -79,6 +80,7 @@ def test_without_the_field_the_versions_move_apart_with_a_warning_until_it_is_se
     eventually(lambda: answers(gtm) == STANDBY and "split between servers" not in run("status").stdout)
 
 
+@pytest.mark.slow
 def test_a_second_name_begins_with_the_active_member_and_keeps_it_with_any_pools(run, gtm):
     create_database(run, gtm, PRIMARY, STANDBY)
     take_out_briefly(run, gtm, PRIMARY[0], expected=STANDBY)
@@ -91,6 +93,7 @@ def test_a_second_name_begins_with_the_active_member_and_keeps_it_with_any_pools
     assert [change.after for change in gtm.plan({"access_domains": [by_hand]}).answers] == [STANDBY[:1]]
 
 
+@pytest.mark.slow
 def test_an_undo_of_sharing_after_a_failover_keeps_the_standby(run, gtm):
     create_database(run, gtm, PRIMARY, STANDBY)
     succeed(run, "scenario", "custom", "sql.example.com", "--pools-of", "db.example.com", "--enable")

@@ -83,6 +83,7 @@ async def test_servers_of_other_zones_are_notified(tmp_path: Path, monkeypatch: 
         running.cancel()
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("change", ["apply", "put", "rollback"])
 async def test_others_are_written_while_a_large_zone_is_read(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, change: str

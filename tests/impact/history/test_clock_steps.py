@@ -25,6 +25,7 @@ def seconds_of_one_outage():
     return site.incidents()[0].timelines[0].seconds
 
 
+@pytest.mark.slow_cases
 @STEPS
 @pytest.mark.parametrize("is_wrong_at_start", [False, True])
 def test_a_step_during_an_outage_leaves_its_duration_and_is_reported(step, is_wrong_at_start) -> None:
@@ -45,6 +46,7 @@ def test_a_step_during_an_outage_leaves_its_duration_and_is_reported(step, is_wr
     assert is_wrong_at_start or "The clock of this node was set" in str(report_of(incident))
 
 
+@pytest.mark.slow_cases
 @STEPS
 @pytest.mark.parametrize(("go_wrong", "correct"), list(product([Site.set_clock, restart], repeat=2)))
 def test_a_clock_that_is_wrong_for_a_while_changes_neither_the_past_nor_what_expires(step, go_wrong, correct) -> None:

@@ -15,6 +15,7 @@ def cause_names(incident):
     return sorted(cause.name for cause in incident.causes)
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("order", ORDERS[::2], ids=" ".join)
 @pytest.mark.parametrize("earlier", [["mobile"], ["telecom"], ["unicom"], ["mobile", "unicom"]], ids=" ".join)
 def test_failures_that_begin_together_are_one_incident_although_some_recur(earlier, order) -> None:

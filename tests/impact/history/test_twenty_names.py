@@ -33,6 +33,7 @@ def addresses_with(words, config):
     return [name for name in config.addresses if set(words.split()) <= set(name.split())]
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("are_shared", [True, False])
 @pytest.mark.parametrize(
     ("words", "fault", "subject"),

@@ -169,6 +169,7 @@ REFUSED = {
 }
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("message", REFUSED)
 def test_other_files_are_refused_with_what_to_do(message):
     source, content = REFUSED[message]

@@ -206,6 +206,7 @@ def test_damaged_files_give_rows_or_an_error(name: str, tmp_path: Path) -> None:
         content[at] = before
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("name", MADE)
 @unhurried
 @given(st.binary(max_size=300))

@@ -62,6 +62,7 @@ async def test_active_member_stays_when_earlier_members_recover(tmp_path: Path) 
         await wait_for_answer(harness, P1)
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize(
     "failure",
     [{"broken": "the disk is gone"}, {"full": True}, {"hangs": True}],

@@ -128,6 +128,7 @@ async def test_deleting_documents_while_reports_arrive_leaves_nothing_behind(tmp
         assert harness.query("one.example.com") == {"192.0.2.1"}
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize(
     "edit", [{"interval": 30}, {"path": "/health"}, {"evaluation_count": 3}, {"timeout": 0.5}, {"port": 8081}]
 )
@@ -155,6 +156,7 @@ async def test_override_takes_precedence_over_health_until_cleared(tmp_path: Pat
         assert harness.query("one.example.com") == {"192.0.2.1"}
 
 
+@pytest.mark.slow
 async def test_simultaneous_document_and_status_changes_are_both_published(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         for number in range(30):

@@ -97,6 +97,7 @@ async def problem(harness):
     return reported.message
 
 
+@pytest.mark.timers
 @pytest.mark.parametrize("documents", [[given.zone(APEX, ALIAS)], with_failover()], ids=["alias", "address"])
 async def test_each_line_gets_its_own_result_which_outlasts_a_dead_dns_and_a_restart(tmp_path, documents):
     harness = await with_cdn(tmp_path, *documents)
@@ -131,6 +132,7 @@ async def test_each_line_gets_its_own_result_which_outlasts_a_dead_dns_and_a_res
         await answers_become(harness, {NEAR_NODE}, MOBILE)
 
 
+@pytest.mark.timers
 async def test_a_host_that_does_not_exist_is_down_and_one_that_never_resolved_is_no_empty_answer(tmp_path):
     harness = NodeHarness(tmp_path)
     harness.resolver.fail(CDN)
@@ -312,6 +314,7 @@ async def test_the_brake_does_not_hold_new_ip_addresses_but_keeps_the_last_ones_
         assert harness.query(APEX) == {"198.51.100.9"}
 
 
+@pytest.mark.timers
 @pytest.mark.parametrize(
     ("ips", "fields", "cause"),
     [

@@ -84,6 +84,7 @@ async def test_an_empty_answer_is_cached_for_a_minute_at_most(harness, exists):
     assert negative_ttls["A"] == 60 < negative_ttls["TXT"]
 
 
+@pytest.mark.timers
 async def test_a_resolver_that_seems_to_drop_subnets_is_a_problem_until_a_host_shows_otherwise(harness, quick_lookups):
     harness.resolver.drops_subnets = True
     await harness.put(ZONE)
@@ -95,6 +96,7 @@ async def test_a_resolver_that_seems_to_drop_subnets_is_a_problem_until_a_host_s
         await problems_become(harness)
 
 
+@pytest.mark.timers
 async def test_late_lookups_are_a_problem(harness, monkeypatch):
     await harness.put(ZONE)
     async with harness.running():
@@ -102,6 +104,7 @@ async def test_late_lookups_are_a_problem(harness, monkeypatch):
         await problems_become(harness, "lookups_late")
 
 
+@pytest.mark.timers
 async def test_an_internal_ip_address_is_answered_with_a_warning_and_a_problem(harness, quick_lookups):
     harness.resolver.set(CDN, "10.1.2.3", ttl=20)
     async with harness.running():

@@ -123,6 +123,7 @@ async def compare_simulation(harness: PreviewedNode, names, line: str | None, se
     seen.update(simulated_answers=bool(simulated.answers), simulated_harm=bool(fallen_back))
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("features", [*combinations(FEATURES, 2), FEATURES], ids="+".join)
 async def test_previews_agree_with_what_then_happens(tmp_path: Path, features: tuple[str, ...]) -> None:
     chance = Random("+".join(features))

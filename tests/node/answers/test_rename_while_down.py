@@ -14,6 +14,7 @@ from tests.support.waiting import wait_until
 pytestmark = pytest.mark.anyio
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize(("kind", "name"), [("address", "left"), ("monitor", "web"), ("pool", "Left")])
 async def test_rename_changes_no_answer(tmp_path: Path, kind: str, name: str) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:

@@ -193,6 +193,7 @@ MONITORS = [
 ]
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("failure", FAILURES)
 @pytest.mark.parametrize(("fields", "moment"), list(zip(MONITORS, (4.6, 0, 2), strict=True)))
 def test_users_leave_a_hanging_host_in_the_promised_time_and_stay_away_until_it_works(run, failure, fields, moment):
@@ -242,6 +243,7 @@ def test_a_host_with_few_ip_addresses_waits_for_its_delay_and_then_stays_up(run)
     run(story())
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("agents", [(), ("mobile", "telecom")])
 @pytest.mark.parametrize("delay", [0, None], ids=["refuses", "hangs"])
 def test_a_dead_ip_address_that_returns_is_left_out_until_it_passes_a_check(run, agents, delay):

@@ -168,6 +168,7 @@ async def test_a_clock_that_is_set_back_does_not_hide_that_all_agents_are_silent
         await wait_until(lambda: not node.monitoring.health.reporting_locations(time.time()))
 
 
+@pytest.mark.timers
 async def test_a_node_that_cannot_check_shows_it_until_it_can(tmp_path):
     harness = NodeHarness(tmp_path)
     harness.prober.set_result("192.0.2.1", CannotProbe(Reason("may_not_ping")))

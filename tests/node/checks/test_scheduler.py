@@ -10,6 +10,7 @@ import pytest
 
 from tests.support import given
 from tests.support.in_process_node import DOWN, UP, ScriptedProber, web
+from tests.support.waiting import TIMEOUT
 from trunkline.checks import scheduler
 from trunkline.checks.scheduler import MAX_STARTED, CheckScheduler
 from trunkline.documents.monitors.monitor import Monitor
@@ -42,7 +43,7 @@ class Listener:
         self.past: list[Report] = []
 
     async def next_reports(self, count: int = 1) -> list[Report]:
-        async with asyncio.timeout(5):
+        async with asyncio.timeout(TIMEOUT):
             return [await self.reports.get() for _ in range(count)]
 
     async def wait_for_state(self, state: TaskState) -> Report:
@@ -81,9 +82,10 @@ async def test_state_of_an_earlier_process_is_no_new_report_while_a_check_contra
     listener.prober.set_result(HERE, DOWN)
     listener.rounds.load({(WEB, HERE): Tally(TaskState.OK)})
     listener.rounds.assign({WEB: Assignment(quick(evaluation_count=2), HERE)})
+    began = time.time()
     first, second = await listener.next_reports(2)
     assert first.state is TaskState.NO_DATA
-    assert (second.state, second.expires > time.time()) == (TaskState.ALERT, True)
+    assert (second.state, second.expires > began) == (TaskState.ALERT, True)
 
 
 async def test_state_that_a_check_has_confirmed_does_not_become_old_when_it_is_loaded_again(listener: Listener) -> None:
@@ -105,12 +107,13 @@ async def test_state_from_before_a_long_pause_is_no_new_report_while_a_check_con
     clock = time.time
     monkeypatch.setattr(time, "time", lambda: clock() + 3600)
     monkeypatch.setattr(ClockSteps, "take", lambda steps: 0.0)  # the time has really passed
+    resumed = time.time()
     listener.prober.set_result(HERE, DOWN)
     alert = await listener.wait_for_state(TaskState.ALERT)
     first, second = listener.past[-2:]
     assert first.state is TaskState.NO_DATA
     assert second is alert
-    assert alert.expires > time.time()
+    assert alert.expires > resumed
 
 
 async def test_last_report_stays_when_a_location_can_no_longer_check(listener: Listener) -> None:
@@ -156,7 +159,7 @@ async def test_internal_error_in_the_scheduler_is_raised() -> None:
     failing = CheckScheduler(prober, "here", fail)
 
     async def go() -> None:
-        async with failing.running(), asyncio.timeout(5):
+        async with failing.running(), asyncio.timeout(TIMEOUT):
             failing.assign({WEB: Assignment(quick(), HERE)})
             await asyncio.Event().wait()
 

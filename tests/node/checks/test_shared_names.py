@@ -188,6 +188,7 @@ def numbered(count: int) -> list[str]:
     return [f"n{number:02}.example.com" for number in range(count)]
 
 
+@pytest.mark.slow
 async def test_among_a_hundred_names_each_fault_is_one_alert_within_ten_minutes(company: Company) -> None:
     names = numbered(100)[::-1]
     company.configure(names)
@@ -200,6 +201,7 @@ async def test_among_a_hundred_names_each_fault_is_one_alert_within_ten_minutes(
     assert len(company.alerts) == 2
 
 
+@pytest.mark.slow
 async def test_twenty_names_are_all_in_the_first_alert(company: Company) -> None:
     company.configure(numbered(20))
     company.certificates = dict.fromkeys([("standby", name) for name in numbered(20)], certified("other.example"))
@@ -208,6 +210,7 @@ async def test_twenty_names_are_all_in_the_first_alert(company: Company) -> None
     assert "n04.example.com and 15 more: browsers refuse its certificate: it was issued for another name" in alert
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize(
     ("statuses", "message"),
     [
@@ -232,6 +235,7 @@ async def test_a_failure_counts_only_beside_a_better_response(
         assert f"`trunkline unshare {PAY}`" in alert
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize(
     ("servers", "certificate", "codes"),
     [
@@ -261,6 +265,7 @@ async def test_a_short_failure_is_not_reported(company: Company) -> None:
     assert company.alerts == []
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("state", ["down", "drained", "denied"])
 async def test_a_server_that_is_out_is_neither_asked_nor_reported(company: Company, state: str) -> None:
     company.statuses["primary", PAY] = 502
@@ -277,6 +282,7 @@ async def test_a_server_that_is_out_is_neither_asked_nor_reported(company: Compa
     assert {server for server, _ in company.requests} == {"standby"}
 
 
+@pytest.mark.slow
 async def test_a_failure_waits_until_a_slow_monitor_has_shown_that_the_server_lives(company: Company) -> None:
     company.configure([PAY], interval=600)
     company.last_checked = company.now
@@ -307,6 +313,7 @@ async def test_faults_outlast_a_restart_and_the_loss_of_the_good_server_and_end_
     assert company.alerts == [*problems.values(), "resolved", "resolved"]
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("fault", FAULTS)
 async def test_only_a_good_response_resolves_a_fault(company: Company, fault: str) -> None:
     company.spoil(fault, "primary")
@@ -331,6 +338,7 @@ async def test_only_a_good_response_resolves_a_fault(company: Company, fault: st
     assert company.alerts[2:] == ["resolved"]
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("fault", FAULTS)
 async def test_a_change_on_all_servers_is_a_fault_until_it_is_accepted(company: Company, fault: str) -> None:
     await company.after(0.2)
@@ -350,6 +358,7 @@ async def test_a_change_on_all_servers_is_a_fault_until_it_is_accepted(company: 
     assert len(company.gaps()) == 1
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize(("second", "endings"), [("502", []), ("chain", [CLOSED])])
 async def test_a_fault_that_moves_is_not_resolved(company: Company, second: str, endings: list[str]) -> None:
     company.spoil("502", "primary")
@@ -376,6 +385,7 @@ async def test_a_repair_is_seen_while_the_server_is_drained(company: Company) ->
     assert company.alerts[1:] == ["resolved"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("change", [{"names": []}, {"names": [PAY], "host": PAY}])
 async def test_a_fault_is_closed_while_its_name_is_not_asked_for(company: Company, change: dict[str, Any]) -> None:
     await company.after(0.2)
@@ -388,6 +398,7 @@ async def test_a_fault_is_closed_while_its_name_is_not_asked_for(company: Compan
     assert company.alerts == [message, CLOSED, message]
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("status", [200, 502])
 async def test_a_new_machine_is_asked_at_once_and_answers_only_for_itself(company: Company, status: int) -> None:
     names = [PAY, "shop.example.com", "wiki.example.com"]
@@ -413,6 +424,7 @@ async def test_the_last_report_on_a_former_machine_does_not_blame_the_new_one(co
     assert message.startswith("last seen: 127.0.0.1: ")
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("ban", [0, 400, 403, 405, 501])
 async def test_a_ban_on_head_hides_no_fault_and_is_remembered(company: Company, ban: int) -> None:
     company.head_status = ban
@@ -471,6 +483,7 @@ async def test_faults_are_resumed_from_the_older_format(company: Company) -> Non
     assert company.alerts == []
 
 
+@pytest.mark.slow
 async def test_a_tolerated_fault_does_not_hide_a_later_one(company: Company) -> None:
     company.configure(numbered(2))
     for count, name in enumerate(numbered(2), start=1):

@@ -26,6 +26,7 @@ def planned(starts: float, ends: float) -> Maintenance:
     return Maintenance.model_validate({"name": "left", "reason": "disks", "starts": starts, "ends": ends})
 
 
+@pytest.mark.timers
 async def test_maintenance_drains_from_its_start_to_its_end(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         starts = time.time() + 0.5
@@ -71,6 +72,7 @@ async def test_a_node_that_was_down_for_days_runs_only_the_present_occurrence(
         assert bool(node.stored.overrides) == is_drained
 
 
+@pytest.mark.timers
 async def test_a_silence_changes_no_answer_and_ends_with_an_alert(tmp_path: Path) -> None:
     async with Webhook().serving() as hook, healthy(NodeHarness(tmp_path)) as harness:
         node = harness.node

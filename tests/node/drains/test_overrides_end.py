@@ -12,6 +12,7 @@ from tests.support.waiting import wait_until
 pytestmark = pytest.mark.anyio
 
 
+@pytest.mark.timers
 async def test_expired_override_is_deleted_and_the_address_answers_again(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         await harness.put(given.override("left", "down", expires=time.time() + 3600))

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.support.in_process_node import NodeHarness, NodeWithoutLoops, healthy
+from tests.support.in_process_node import NodeHarness, healthy
 from trunkline.control.logs import read_moments
 from trunkline.node.events.entries import PendingEvents, entries_of, switch_entry
 from trunkline.reasons.reason import text
@@ -20,7 +20,7 @@ def changes(count: int) -> list[AnswerChange]:
 
 @pytest.mark.parametrize("size", [1, 3, 10])
 async def test_each_moment_is_listed_once_with_all_its_access_domains_counted(tmp_path: Path, size: int) -> None:
-    async with healthy(NodeHarness(tmp_path, node_type=NodeWithoutLoops)) as harness:  # retention would delete them
+    async with healthy(NodeHarness(tmp_path)) as harness:
         await harness.store.record([switch_entry(at, change) for at in (1.0, 2.0) for change in changes(int(at) * 60)])
         await harness.store.record(entries_of([PendingEvents(at, switches=changes(70)) for at in (3.0, 4.0)], {})[0])
         moments = []

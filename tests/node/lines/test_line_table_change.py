@@ -64,6 +64,7 @@ async def test_custom_lines_override_the_new_table(tmp_path: Path) -> None:
         assert harness.node.answers.publisher.compiler.table.find("10.1.0.9").lines == ("telecom", "default")
 
 
+@pytest.mark.slow
 async def test_custom_line_by_as_number_follows_the_networks_in_the_table(tmp_path: Path) -> None:
     pools = [{"pool": "Left", "lines": ["partner"]}, {"pool": "Right", "lines": ["default"]}]
     async with healthy(NodeHarness(tmp_path)) as harness:
@@ -88,6 +89,7 @@ async def test_unknown_as_number_gives_a_warning(tmp_path: Path) -> None:
         assert (await plan(harness.node, [CustomLine(name="partner", asns=(4134,))])).warnings == ()
 
 
+@pytest.mark.slow
 async def test_search_engine_line_works_once_its_networks_are_configured(tmp_path: Path) -> None:
     (tmp_path / "google.txt").write_text("1.0.0.0/24\n2400::/32\n")
     rows = open_rows(tmp_path / "google.txt", formats()["cidr"], ImportOptions(line="google"), lambda done, of: None)

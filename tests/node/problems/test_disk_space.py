@@ -31,6 +31,7 @@ async def test_too_little_space_is_a_problem_until_there_is_clearly_enough(
     assert [len((await watch.step(Now(0.0, 0.0))).findings) for _ in free] == expected
 
 
+@pytest.mark.timers
 async def test_a_node_measures_its_folder_and_reports_the_problem(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

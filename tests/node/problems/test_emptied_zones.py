@@ -49,6 +49,7 @@ def messages(harness: NodeHarness) -> list[str]:
     return [problem.message for problem in harness.node.problems.present if problem.type.code == "zone_emptied"]
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize(
     ("versions", "pause", "is_problem"),
     [

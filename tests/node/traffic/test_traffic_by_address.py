@@ -116,6 +116,7 @@ async def test_an_overloaded_survivor_is_a_problem_and_is_named_in_the_alert_of_
         assert await problems({TELECOM: 3}) == []
 
 
+@pytest.mark.timers
 async def test_a_large_network_overloads_its_server_whatever_the_weights_say_and_is_named(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -291,6 +292,7 @@ def test_an_address_without_a_capacity_is_written_as_earlier_versions_read_it() 
     assert given.address("a", capacity=5).model_dump()["capacity"] == 5
 
 
+@pytest.mark.timers
 async def test_queries_are_sampled_only_while_a_name_is_disabled_and_show_that_it_is_missed(tmp_path: Path) -> None:
     async with serving(tmp_path, *BY_CARRIER, given.domain("off.example.com", ["Global"], enabled=False)) as clients:
         node = clients.node
@@ -305,6 +307,7 @@ async def test_queries_are_sampled_only_while_a_name_is_disabled_and_show_that_i
         await wait_until(lambda: not node.engine.default_sampling)
 
 
+@pytest.mark.timers
 async def test_a_name_without_ipv6_is_missed_only_if_it_has_no_ipv4(tmp_path: Path) -> None:
     names = GTM, "static.example.com", "z.example.com"
     disabled = [given.domain(name, type="AAAA", enabled=False) for name in names]

@@ -36,6 +36,7 @@ REQUESTS: dict[str, Callable[[Node], Awaitable[ApplyResult]]] = {
 }
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("request_", REQUESTS.values(), ids=REQUESTS)
 async def test_repeated_request_gets_the_first_result_even_after_a_restart(
     tmp_path: Path, request_: Callable[[Node], Awaitable[ApplyResult]]

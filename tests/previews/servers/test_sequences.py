@@ -97,6 +97,7 @@ SEQUENCES = {
 }
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize(("lines", "answers", "text"), SEQUENCES.values(), ids=SEQUENCES)
 def test_a_command_covers_the_server_or_says_what_it_leaves(site, lines, answers, text):
     assert text in site.do(*lines)

@@ -87,6 +87,7 @@ def test_a_standby_from_another_site_stays_last_and_does_not_keep_the_site(compa
     assert company.answers() == "1 2 1 2"
 
 
+@pytest.mark.slow
 def test_later_ipv6_is_paired_by_site_and_the_site_without_it_is_named(company):
     command = f"{SET_UP} --type AAAA --site singapore={IP6}3 --site eu-central-1={IP6}1"
     for line in (f"{command} --dry-run", command):
