@@ -222,6 +222,7 @@ def test_the_alert_about_a_dead_server_continues_under_its_new_name() -> None:
     assert titles == ["a was deleted or renamed, which ends its alert", "c is down"]
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize(
     "states", [states for states, _ in STORIES.values() if "-" not in states and "briefly" not in states]
 )

@@ -5,7 +5,7 @@ import pytest
 from tests.previews.servers.story import Story
 
 
-@pytest.mark.slow_cases
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", [5, 6], ids=["carriers", "sites"])
 def test_commands_for_servers_do_what_they_say(tmp_path, seed):
     story = Story(seed)
