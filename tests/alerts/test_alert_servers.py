@@ -65,6 +65,7 @@ async def test_a_refused_recipient_does_not_repeat_the_mail_to_the_others() -> N
     assert result.detail == "the mail server refused 1 of 3 recipients; the others got the message"
 
 
+@pytest.mark.slow
 async def test_a_full_mailbox_does_not_repeat_a_critical_mail_to_the_others_for_a_day() -> None:
     results = Results()
     delivery = Delivery(results, sleep=no_pause, monotonic=partial(next, itertools.count(step=60)))

@@ -48,6 +48,7 @@ async def outcome(url):
     return result.detail
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize(
     ("server", "url", "variable"),
     [

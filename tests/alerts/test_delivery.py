@@ -331,6 +331,7 @@ def critical(number: int) -> Alert:
     return replace(alert(number), severity=Severity.CRITICAL)
 
 
+@pytest.mark.slow
 @given(st.lists(st.tuples(st.floats(0, 8), st.booleans()), min_size=40, max_size=120))
 def test_no_minute_has_more_messages_than_robots_accept(arrivals: list[tuple[float, bool]]) -> None:
     pace = Pace()

@@ -102,6 +102,7 @@ def test_nobody_hears_of_an_edit_that_is_soon_undone(fields, seconds):
     assert_one_lasting_incident(site)
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("fields", AWAY.values(), ids=AWAY)
 def test_an_alert_that_an_edit_has_ended_returns_with_the_machine(fields):
     site = outage()
@@ -133,6 +134,7 @@ def test_a_repair_during_an_edit_ends_the_outage_and_the_next_one_is_new(fields)
     assert len(site.messages) == 3
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("fields", KEPT.values(), ids=KEPT)
 def test_no_edit_brings_a_name_back_whose_servers_are_all_dead(fields):
     site = outage(dead=(DEAD, STANDBY))

@@ -26,6 +26,7 @@ def documents(servers, versions):
             yield given.domain(f"w{number}.example.com", pools, policy="proximity", type=record_type)
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize(("servers", "versions", "by_line"), [(1, 1, True), (2, 2, False), (5, 1, False)])
 def test_the_failure_of_a_site_sends_one_message_of_a_few_lines(servers, versions, by_line) -> None:
     site = EditedSite(list(documents(servers, versions)), by_line=by_line, table=embedded())

@@ -145,6 +145,7 @@ STORIES = {
 """The alerts of each message, and what happens at the service. With `-`, it gets no request."""
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("url", URLS.values(), ids=URLS)
 @pytest.mark.parametrize("story", STORIES.values(), ids=STORIES)
 async def test_one_incident_opens_and_closes_one_alert(

@@ -321,6 +321,7 @@ def _latin_words(message: Message) -> set[str]:
     return set(re.findall("[A-Za-z]{2,}", f"{message.title} {message.body}"))
 
 
+@pytest.mark.slow
 def test_every_alert_of_these_stories_is_in_chinese_also_after_a_restart() -> None:
     names = {"trunkline", "one", "two", "example", "com", "http", "tcp", "seen", "disks", "known", "UTC"}
     command = {"status"}

@@ -56,6 +56,7 @@ BAD: list[tuple[str, dict[str, Any], str, str]] = [
 ]
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("action", ["apply", "plan"])
 @pytest.mark.parametrize(("case", "body", "field", "remedy"), BAD, ids=[row[0] for row in BAD])
 def test_documents_are_refused_by_field_with_a_remedy(

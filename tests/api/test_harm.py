@@ -93,6 +93,7 @@ CASES: dict[str, tuple[Sequence[Document], Sequence[Document], list[str]]] = {
 }
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("case", CASES)
 def test_the_plan_and_the_write_name_what_stops_resolving(node: NodeProcess, gtm: Client, case: str) -> None:
     before, change, expected = CASES[case]

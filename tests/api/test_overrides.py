@@ -43,6 +43,7 @@ def test_author_and_start_are_filled_in(gtm: Client) -> None:
     assert before <= read(gtm)["since"] <= time.time()
 
 
+@pytest.mark.slow_cases
 @pytest.mark.usefixtures("served")
 @pytest.mark.parametrize("way", ["apply", "put", "plan"])
 def test_applying_the_same_file_again_changes_nothing(gtm: Client, way: str) -> None:

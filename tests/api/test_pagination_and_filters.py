@@ -169,6 +169,7 @@ def test_an_unknown_parameter_is_refused(http: httpx.Client, path: str, name: st
     assert remedy in problem["remedy"]
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("path", ["/v1/addresses", "/v1/addresses/a", "/v1/status/addresses", "/v1/status/pools"])
 def test_an_unchanged_list_is_not_sent_again(gtm: Client, http: httpx.Client, path: str) -> None:
     gtm.apply([address("a", "127.9.0.1"), pool("P", ["a"])])  # no monitor, whose checks would change the status

@@ -195,6 +195,7 @@ def test_advice_fits_the_role(viewer: Client, operator: Client) -> None:
     assert str(refused.value).endswith("`trunkline token create NAME --role agent`")
 
 
+@pytest.mark.slow
 def test_operators_can_apply_unchanged_settings_and_contact_groups(gtm: Client, operator: Client) -> None:
     gtm.apply([GROUP, SETTINGS])
     before = gtm.documents()

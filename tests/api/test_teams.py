@@ -181,6 +181,7 @@ def requests_with_guess(guess: str) -> list[tuple[str, Any]]:
     ]
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("token", ["a", "viewer-a", "orphan"])
 async def test_no_response_confirms_a_guess_of_a_secret(teams: TwoTeams, token: str) -> None:
     for right, wrong in zip(requests_with_guess(SECRET), requests_with_guess("d3JvbmctZ3Vlc3M="), strict=True):

@@ -35,6 +35,7 @@ def test_creations_changes_deletions_and_drains_are_taken_back(gtm: Client) -> N
     assert "already undone" in refusal(gtm, revision)
 
 
+@pytest.mark.slow
 def test_later_changes_of_other_fields_stay_and_those_of_the_same_field_are_named(gtm: Client) -> None:
     gtm.put(address("a"))
     disabled = gtm.patch("address", "a", {"enabled": False}).revision

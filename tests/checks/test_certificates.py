@@ -28,6 +28,7 @@ async def check(context: ssl.SSLContext, at: str = "127.0.0.1", **fields: Any) -
         return await NetworkProber().check(secure(**fields), at, port)
 
 
+@pytest.mark.slow
 async def test_untrusted_certificate_passes_unless_verification_is_enabled(tls: ssl.SSLContext) -> None:
     assert (await check(tls, host="other.example")).ok
     seen = await check(tls, host="other.example", verify=True)

@@ -137,6 +137,7 @@ async def test_private_authority_without_key_usage_is_trusted_on_every_python(
     assert seen.ok, seen.detail
 
 
+@pytest.mark.slow
 async def test_body_ending_with_the_connection_needs_no_tls_close_notify(tmp_path: Path) -> None:
     async def answer(head: bytes, writer: asyncio.StreamWriter) -> None:
         writer.write(b"HTTP/1.1 200 OK\r\n\r\nall is well")

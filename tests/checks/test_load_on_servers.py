@@ -48,6 +48,7 @@ def times_of_checks(monitor, endpoints, failing=()):
     return [at - times[0] for at in times]
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize(("within", "names"), [(30, 10), (30, 50), (10, 10)])
 def test_the_first_checks_of_one_server_are_spread_over_at_most_an_interval(within, names):
     monitor = web(within)

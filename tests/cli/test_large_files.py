@@ -37,6 +37,7 @@ def test_an_included_file_above_the_limit_is_refused(tmp_path: Path) -> None:
         read_paths([tmp_path / "example.com.zone"])
 
 
+@pytest.mark.slow
 def test_documents_above_the_limit_are_not_sent() -> None:
     large = Address.model_construct(name="a", endpoint="192.0.2.1", remark="x" * MAX_BODY)
     with Client("http://127.0.0.1:1") as client, pytest.raises(DocumentError, match="apply fewer files at a time"):

@@ -99,6 +99,7 @@ def test_a_wildcard_covers_other_names_in_queries_but_not_in_writes(run, gtm):
     assert run("delete", "domain", "blog.example.net").exit_code == 4
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("keeper", ["another name", "all teams"])
 def test_a_deletion_takes_only_what_is_its_own(run, gtm, keeper):
     gtm.apply([*site(), given.override("server IPv6", "drain")])

@@ -55,6 +55,7 @@ def test_a_port_in_use_is_reported_with_its_address(trunkline: Trunkline, option
     assert "Traceback" not in ended.stderr
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("option", ["--dns", "--http"])
 @pytest.mark.parametrize("listen", ["192.0.2.1:0", "[2001:db8::1]:0"])
 def test_an_address_of_another_machine_is_refused_with_a_remedy(trunkline: Trunkline, option: str, listen: str) -> None:

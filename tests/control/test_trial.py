@@ -149,6 +149,7 @@ CASES = {
 }
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize(("responses", "change", "expected"), CASES.values(), ids=CASES)
 async def test_a_plan_and_both_kinds_of_write_agree(company, responses, change, expected):
     async with company(responses) as (node, _):
@@ -209,6 +210,7 @@ OTHER_SETUPS = {
 }
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize(("responses", "setup", "change", "expected"), OTHER_SETUPS.values(), ids=OTHER_SETUPS)
 async def test_the_comparison_suits_the_setup(company, responses, setup, change, expected):
     async with company(responses, *setup) as (node, _):

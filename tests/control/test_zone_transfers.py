@@ -249,6 +249,7 @@ PERMISSIONS: list[tuple[list[dict[str, object]], set[str]]] = [
 ]
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize(("permissions", "expected"), PERMISSIONS)
 async def test_a_limited_key_gets_what_it_may_change(
     tmp_path: Path, permissions: list[dict[str, object]], expected: set[str]

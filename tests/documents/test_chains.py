@@ -32,6 +32,7 @@ def test_a_name_has_no_address_if_none_can_be_reached(graph: dict[str, Step], or
             assert reason.code == "cname_loop"
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("last", [None, MISSING, {"0"}], ids=["address", "missing name", "loop"])
 @pytest.mark.parametrize("direction", [1, -1])
 def test_each_name_of_a_long_chain_is_looked_up_once(last: Step, direction: int) -> None:

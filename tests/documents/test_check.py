@@ -137,6 +137,7 @@ def test_ten_thousand_missing_names_are_reported_quickly() -> None:
     assert "(declare the address first, or in the same apply)" in messages[-1]
 
 
+@pytest.mark.slow
 def test_thousands_of_duplicates_are_all_reported() -> None:
     crowd = [address(f"a{number}", f"10.0.{number // 250}.{number % 250 + 1}") for number in range(5_000)]
     assert (

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import pytest
 from hypothesis import given as for_all
 from hypothesis import strategies as st
 
@@ -24,6 +25,7 @@ def configs_of(changed: list[tuple[Document, bool]], config: Config) -> list[Con
     return configs
 
 
+@pytest.mark.slow
 @for_all(situations(), CHANGES)
 def test_updated_indexes_equal_new_ones(situation: Situation, changed: list[tuple[Document, bool]]) -> None:
     last = configs_of(changed, situation.config)[-1]

@@ -51,6 +51,7 @@ def moves(before: Sequence[int], after: Sequence[int]) -> set[tuple[int, int]]:
     return {(old, new) for old, new in zip(before, after, strict=True) if old != new}
 
 
+@pytest.mark.slow
 def test_shares_of_100_000_networks_follow_the_weights() -> None:
     weights = (1, 2, 3, 5, 8, 13, 21, 34, 55, 100)
     counts = Counter(servers_of(published(sticky_pool(weights), domain(pools=["P"])), 100_000))

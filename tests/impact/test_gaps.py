@@ -392,6 +392,7 @@ def test_a_well_made_installation_has_no_gap_and_nothing_unchecked(plants: tuple
     assert (checkup.gaps, checkup.unchecked) == ((), ())
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize(("id", "plants"), CLOSED_BY_COMMANDS, ids=[id for id, _ in CLOSED_BY_COMMANDS])
 def test_the_printed_commands_close_a_gap(id: str, plants: tuple[Plant, ...]) -> None:
     installation = planted(*plants, facts(reporting={*CARRIERS, "-it's", "office"}))
@@ -422,6 +423,7 @@ def test_a_faulty_delegation_names_the_nodes_that_do_not_listen_on_port_53() -> 
     assert "start ns1 with --dns auto:53" in gap.remedy
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize(("id", "plants", "remedy"), CLOSED_ELSEWHERE, ids=[id for id, *_ in CLOSED_ELSEWHERE])
 def test_a_gap_is_found_alone_and_has_its_remedy(id: str, plants: tuple[Plant, ...], remedy: str) -> None:
     (gap,) = examined(planted(*plants)).gaps

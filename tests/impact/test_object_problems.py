@@ -190,6 +190,7 @@ def test_every_address_that_is_down_is_one_incident(situation: Situation) -> Non
         assert incident.unavailable <= incident.access_domains <= len(compiled.choices)
 
 
+@pytest.mark.slow
 @given(situations(), some([*ADDRESSES, *HOSTS, "deleted"]))
 def test_the_effects_of_some_addresses_are_as_in_their_incidents(situation: Situation, asked: frozenset[str]) -> None:
     compiled = Compiler(carriers()).compile(situation.config, situation.availability)

@@ -109,6 +109,7 @@ CASES = {
 }
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("case", CASES)
 def test_host_names_are_converted(tmp_path, case):
     export, expected = CASES[case]

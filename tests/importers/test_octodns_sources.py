@@ -20,6 +20,7 @@ def configuration(common):
     return yaml.safe_dump({"providers": providers, "zones": zones})
 
 
+@pytest.mark.slow_cases
 @pytest.mark.filterwarnings("ignore:SplitYamlProvider")
 @pytest.mark.parametrize("folder", [".", "zones"])
 @pytest.mark.parametrize(

@@ -82,6 +82,7 @@ def test_the_forms_of_an_export(form):
     assert not result.differences
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("page", [api_page, cli_page])
 def test_pages_in_any_order_in_one_file_or_in_many(page):
     for pages in permutations(map(page, range(len(SETS)))):

@@ -190,6 +190,7 @@ def test_a_full_disk_leaves_no_partial_table(folder: Folder, monkeypatch: pytest
     assert not folder.of(1).exists()
 
 
+@pytest.mark.slow
 def test_the_embedded_table_is_the_last_fallback(folder: Folder) -> None:
     (folder.path / "in_use.json").write_text("{")
     with pytest.raises(LineTableUnreadable):
@@ -217,6 +218,7 @@ def test_a_layer_imported_again_keeps_its_position() -> None:
     assert [layer.name for layer in without_layer(brought, "a")] == ["b"]
 
 
+@pytest.mark.slow
 def test_a_node_with_provinces_keeps_no_other_table_in_memory(tmp_path: Path) -> None:
     embedded.cache_clear()
     tables = LineTables(tmp_path)

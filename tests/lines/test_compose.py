@@ -88,6 +88,7 @@ def test_the_table_equals_its_combined_layers(layers: list[Layer]) -> None:
         assert explain_layers(layers, ip_address(client))[1] == known
 
 
+@pytest.mark.slow
 @unhurried
 @given(LAYERS, LAYERS)
 def test_a_prepared_base_gives_the_same_table(lower: list[Layer], upper: list[Layer]) -> None:

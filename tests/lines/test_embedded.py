@@ -51,6 +51,7 @@ def test_lines_of_a_class_are_in_order_of_precedence() -> None:
         assert lines[-1] == "default"
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("family", [4, 6])
 def test_representatives_match_their_lines(family: int) -> None:
     representatives = embedded().representatives(family=family)

@@ -79,6 +79,7 @@ def test_too_many_different_facts_are_refused(monkeypatch: pytest.MonkeyPatch) -
         build_layer("a", many)
 
 
+@pytest.mark.slow
 def test_a_layer_can_have_more_facts_than_a_table_has_classes() -> None:
     many = ((32, number, number, Facts(asn=str(number))) for number in range(1, 1 << 17))
     assert build_layer("a", many).find(ip_address("0.1.1.1")).facts.asn == "65793"

@@ -1,5 +1,7 @@
 """The embedded provinces: how much of the carriers' networks they cover, and which cities are left out."""
 
+import pytest
+
 from tests.support.line_table import table
 from trunkline.lines.catalogue import catalogue
 from trunkline.lines.embedded import embedded, provinces, with_provinces
@@ -22,6 +24,7 @@ def _carrier_of_province(line):
     return area is not None and area.parent in UNRELIABLE_CITIES
 
 
+@pytest.mark.slow
 def test_most_addresses_of_the_carriers_have_a_province():
     assert known_share(with_provinces()) >= 0.78
     assert known_share(embedded()) < 0.25

@@ -6,6 +6,8 @@ from tests.previews.judge_answers import judge_answers
 from tests.previews.judge_harm import judge_harm
 from tests.previews.story import Story
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture(scope="module")
 def story(tmp_path_factory):

@@ -36,6 +36,7 @@ def repository(tmp_path, monkeypatch):
     commit()
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize(
     ("script", "verdict"),
     [

@@ -95,6 +95,7 @@ def test_every_language_has_every_code_with_the_same_parameters(language: str) -
         assert required_names(templates[code]) == required_names(english), code
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("language", REASONS)
 @pytest.mark.parametrize("names", [names_in, required_names], ids=["all parameters", "required ones"])
 def test_every_template_is_a_sentence_in_every_language(language: str, names: Callable[[str], set[str]]) -> None:

@@ -117,6 +117,7 @@ async def test_new_replica_gets_the_history_of_a_large_object(tmp_path: Path, cl
     assert await replica.history() == await primary.history()
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("do_all_read_diffs", [False, True])
 async def test_log_in_etcd_has_diffs_only_if_all_nodes_read_them(
     tmp_path: Path, closing: Any, etcd: str, do_all_read_diffs: bool

@@ -21,6 +21,7 @@ BY_NAME = "https://ns2.example.com:8443"
 BY_ADDRESS = "https://192.0.2.2:8443"
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize(("resolved", "has_moved"), [("192.0.2.2", False), ("192.0.2.7", True), (None, True)])
 async def test_slow_node_has_not_moved_while_its_name_resolves_to_its_address(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, resolved: str | None, has_moved: bool

@@ -115,6 +115,7 @@ async def join(harness: NodeHarness, *documents: Document) -> None:
 PLANNED = {"name": "a", "reason": "disks", "starts": "2030-01-01T00:00Z", "ends": "2030-01-02T00:00Z"}
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize(
     ("version", "kind", "fields", "message"),
     [

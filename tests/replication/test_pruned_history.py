@@ -94,6 +94,7 @@ async def test_a_replica_that_copies_everything_again_saves_what_the_primary_has
     assert "ann, a test: pool 2" in saved_text(second)
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("later", [(), (7, 8, 9, 10)], ids=["ahead", "behind"])
 @pytest.mark.parametrize("pruned", [("ns1",), ("ns2",), ("ns1", "ns2")], ids=" and ".join)
 async def test_a_former_primary_that_returns_much_later_saves_its_own_writes(

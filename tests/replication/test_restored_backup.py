@@ -98,6 +98,7 @@ async def test_writes_that_a_restored_node_makes_by_itself_wait_for_the_other_no
         await write(first, 3)
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("own", [(), (5,), (5, 6, 7)], ids=["no write", "one write", "as many writes"])
 async def test_forced_promotion_keeps_the_backup_everywhere(
     restored: tuple[ReplicatedStore, ReplicatedStore], own: tuple[int, ...]

@@ -60,6 +60,7 @@ print("went on")
 """
 
 
+@pytest.mark.slow
 def test_unread_log_pipe_does_not_block_the_process() -> None:
     """A hanging disk of the log reader, for example: checks and failover continue, and log lines are lost."""
     command = [sys.executable, "-c", TALKATIVE]
@@ -83,6 +84,7 @@ threading.Thread(target=lambda: 1 / 0).start()
 """
 
 
+@pytest.mark.slow
 def test_what_python_and_libraries_report_is_json_too() -> None:
     log = subprocess.run([sys.executable, "-c", EVERY_SOURCE, "json"], capture_output=True, text=True).stderr
     lines = [json.loads(line) for line in log.splitlines()]
@@ -91,6 +93,7 @@ def test_what_python_and_libraries_report_is_json_too() -> None:
     assert "ZeroDivisionError" in lines[3]["exception"]
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("is_journal", [True, False])
 def test_only_journald_gets_the_priority_of_each_line(tmp_path: Path, is_journal: bool) -> None:
     with (tmp_path / "log").open("w") as log:

@@ -164,6 +164,7 @@ main()
 """
 
 
+@pytest.mark.slow
 def test_sigterm_is_not_lost_in_a_callback(tmp_path: Path) -> None:
     """Each import has such callbacks, and Python ignores exceptions in them."""
     asyncio.run(save_state(tmp_path))

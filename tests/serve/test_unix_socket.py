@@ -50,6 +50,7 @@ def is_ready(client: Client) -> bool:
         return False
 
 
+@pytest.mark.slow
 def test_commands_find_the_socket_of_a_running_node(tmp_path: Path) -> None:
     path = tmp_path / "api.sock"
     state = tmp_path / "state"

@@ -32,6 +32,7 @@ def test_the_standby_stays_while_its_checks_fail_too(seed):
     assert not has_split_alert(judge)
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("restart", [stops, loses_power])
 def test_a_failover_outlasts_a_restart_and_reaches_the_node_that_returns(restart):
     faults = loses_power(PRIMARY).at(20, 60), loses_power("ns1").at(20, 180), restart("ns2").at(140, 5)
@@ -61,6 +62,7 @@ def test_nodes_that_chose_differently_while_apart_agree_and_send_an_alert():
     assert any("different active members" in sent.title and sent.type == "failure" for sent in judge.record.messages)
 
 
+@pytest.mark.slow
 def test_sites_that_lose_each_other_agree_afterwards_and_send_an_alert():
     judge = judged(Story(TWO_SITES, (loses_uplink("ns1").at(20, 100),), 200))
     assert (judge.answer("ns1", 110), judge.answer("ns2", 110)) == ({PRIMARY}, {STANDBY})

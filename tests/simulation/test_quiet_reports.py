@@ -30,6 +30,7 @@ def messages_and_failover(story, max_delay):
     return *counts.values(), max(history[-1].since for history in record.answers.values())
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("within", [10, 30])
 def test_waiting_saves_messages_and_delays_no_failover(within):
     installation = Installation(NODES_BESIDE_SERVERS, AGENTS, by_line=True, within=within)

@@ -78,6 +78,7 @@ def overloads(loads):
     return sum(old <= 105 < new for old, new in pairwise(loads))
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("is_stated", [False, True], ids=["counted", "stated"])
 @pytest.mark.parametrize(("position", "size"), [(35, 30), (20, 35), (8, 45), (3, 50)])
 def test_an_overload_ends_within_five_steps_and_stays_away(position, size, is_stated):
@@ -96,6 +97,7 @@ def test_a_resolver_that_is_too_large_leaves_even_if_it_comes_first():
     assert Failover(with_large(0, 60)).run(6)[3:] == [0, 0, 0]
 
 
+@pytest.mark.slow
 def test_shares_that_overloaded_are_tried_again_ever_more_rarely_and_briefly():
     loads = Failover(with_large(35, 30)).run(200)
     overloaded_at = [step for step, load in enumerate(loads) if load > 105]
@@ -136,6 +138,7 @@ def test_a_new_deciding_node_keeps_the_ceilings():
     assert set(node.run(25)) == {rested}
 
 
+@pytest.mark.slow
 def test_a_resolver_that_fits_nowhere_stays_at_one_server_and_is_named_as_the_cause():
     node = Failover(with_large(50, 80), room=60, cloud_room=65)
     node.run(10)

@@ -199,6 +199,7 @@ def test_shares_stand_without_figures_and_clients_return_to_a_server_that_was_bu
     assert node.run(25, 100, lambda staying: {"mobile": staying / 200})[-1] == 100
 
 
+@pytest.mark.slow
 def test_clients_return_in_steps_to_a_server_that_was_busy_while_the_demand_was_much_lower():
     node = stating()
     node.run(25, 1, lambda staying: {"mobile": 1.5})

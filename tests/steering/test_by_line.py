@@ -96,6 +96,7 @@ def test_without_the_setting_one_verdict_applies_to_all():
     assert responses(tutorial(), cut)["mobile"][0] == {"telecom"}
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("policy", ["source_nearest", "round_robin", "sequence", "fastest"])
 def test_if_all_locations_agree_answers_are_as_without_it(policy):
     domain = given.tutorial_config().access_domains[KEY].model_copy(update={"policy": policy})

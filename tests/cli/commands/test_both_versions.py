@@ -91,6 +91,7 @@ def test_a_second_name_takes_later_changes_of_the_first(run, gtm):
     ]
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize(
     ("scenario", "options", "error"),
     [
@@ -151,6 +152,7 @@ def test_a_drain_of_one_address_is_uncertain_while_its_server_is_answered(run, g
     assert gap["because"].startswith("only a part of the server mobile-1 is drained, and not www AAAA Mobile 1")
 
 
+@pytest.mark.slow
 def test_without_the_field_a_drain_names_the_other_version(run, gtm):
     create(run, "www", "--mobile 127.1.1.1 --telecom 127.2.2.2")
     create(run, "www", "--type AAAA --mobile 2001:db8::1 --telecom 2001:db8::2")

@@ -178,6 +178,7 @@ def test_a_custom_line_is_shown_with_its_networks_and_title(run: Run, gtm: Clien
     assert [line for line in shown.splitlines() if line.count("The laboratory") > 1] == []
 
 
+@pytest.mark.slow
 def test_a_custom_line_is_shown_with_its_as_numbers(run: Run, gtm: Client) -> None:
     gtm.put(CustomLine(name="lab", asns=(4134, 64500)))
     shown = run("lines", "tree", "lab").stdout

@@ -121,6 +121,7 @@ def test_a_drain_without_a_preview_reports_its_harm(run: Run, gtm: Client, monke
     assert run(*command).stderr.count(warning) == 1
 
 
+@pytest.mark.slow
 def test_in_a_script_the_warning_and_the_undo_go_to_standard_error(run: Run, gtm: Client) -> None:
     revision = gtm.put(domain(NAME, ["Unicom"])).revision + 1
     disabled = run("disable", NAME)

@@ -45,6 +45,7 @@ def test_an_imported_list_of_networks_changes_answers(run: Run, tutorial: None) 
     assert lines_of(run, "8.8.8.8") == "unicom"
 
 
+@pytest.mark.slow
 def test_a_dry_run_shows_the_same_and_changes_nothing(run: Run, tutorial: None) -> None:
     Path("list.txt").write_text(GOOGLE)
     ended = run("lines", "import", "list.txt", "--line", "unicom", "--dry-run")

@@ -174,11 +174,13 @@ def test_what_stays_with_the_former_machine_is_named(do, gtm):
     assert "of mail.example.com" in do("server remove telecom-1")
 
 
+@pytest.mark.slow
 def test_commas_separate_new_names(do, gtm):
     do("scenario multi-isp a.example.com,b.example.com, c.example.com --pools-of www.example.com --enable")
     assert set(gtm.server("mobile-1").names) == {*NAMES, "a.example.com", "b.example.com", "c.example.com"}
 
 
+@pytest.mark.slow
 def test_deleting_the_name_that_shared_checks_ask_for_warns(do):
     assert "still ask for" not in do("delete domain copy.example.com --yes")
     assert do("delete domain www.example.com --with-unused --yes").count("still ask for www.example.com") == 1

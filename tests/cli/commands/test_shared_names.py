@@ -232,6 +232,7 @@ def test_what_was_ordered_for_a_server_holds_for_a_later_name(do, gtm, servers):
     assert {body["name"] for body in gtm.list("maintenance").body} == {"www Telecom 1", "www AAAA Telecom 1"}
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("www")
 def test_the_drain_of_one_address_is_not_that_of_its_server(do, gtm):
     do("drain 'www Mobile 1' --reason alone --yes")
@@ -265,6 +266,7 @@ def test_doctor_has_the_command_that_moves_the_check_of_a_retired_name(do, gtm):
     assert commands_of(gtm, "check_of_other_name") == ["set monitor 'www check' host=pay.example.com"]
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize(
     ("check", "note"),
     [

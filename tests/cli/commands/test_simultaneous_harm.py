@@ -68,6 +68,7 @@ def test_a_change_that_is_still_harmless_succeeds(run: Run, gtm: Client, meanwhi
     assert gtm.get("address", "a").body["enabled"] is False
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize(("other", "code", "planned"), [("b", 14, ["b"]), ("spare", 0, ["a", "spare"])])
 def test_maintenance_is_judged_with_that_planned_meanwhile(
     run: Run, gtm: Client, meanwhile: Any, other: str, code: int, planned: list[str]

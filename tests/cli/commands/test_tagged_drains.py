@@ -57,6 +57,7 @@ def test_a_server_stays_out_while_any_reason_lasts(
     assert reasons(gtm) == expected
 
 
+@pytest.mark.slow
 def test_the_other_drain_keeps_its_author_and_end_and_is_shown(run: Run, gtm: Client) -> None:
     type_all(run, "drain --reason disk --for 1h")
     before = gtm.get("override", SERVER).body
@@ -78,6 +79,7 @@ def test_a_tag_without_a_drain_ends_nothing(run: Run, gtm: Client) -> None:
     assert reasons(gtm) == ["disk"]
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize(("command", "expected"), [(DEPLOYED, ["backup"]), ("undrain --series", ["deploy"])])
 def test_maintenance_that_starts_during_a_deployment_is_a_reason_of_its_own(
     run: Run, gtm: Client, command: str, expected: list[str]

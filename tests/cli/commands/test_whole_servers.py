@@ -112,6 +112,7 @@ def test_a_drill_takes_out_all_addresses_of_a_server(run, gtm):
     assert not gtm.list("override").body
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("site")
 def test_maintenance_and_a_drain_of_a_server_are_one_line_each(run, gtm):
     succeed(run, "drain", "mobile-1", "--reason", "disks", "--at", "02:00", "--for", "1m", "--yes")

@@ -38,6 +38,7 @@ FAILURES = {
 }
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("order", ORDERS[::2], ids=" ".join)
 @pytest.mark.parametrize(("broken", "by_line", "level", "hurt", "cause"), FAILURES.values(), ids=FAILURES)
 def test_a_failure_is_one_incident_whose_bounds_contain_the_truth(broken, by_line, level, hurt, cause, order) -> None:
@@ -103,6 +104,7 @@ def test_a_drained_server_may_stop() -> None:
     assert site.incidents() == ()
 
 
+@pytest.mark.slow
 def test_a_server_that_flaps_for_an_hour_is_one_incident() -> None:
     site = Site()
     for _ in range(30):
@@ -162,6 +164,7 @@ def test_only_some_users_are_hurt_if_answers_have_several_servers() -> None:
     assert line.seconds.high > 60  # the TTL of this name
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("reads_log_first", [True, False])
 @pytest.mark.parametrize("servers", [["mobile"], CARRIERS], ids=["failover", "outage"])
 def test_an_incident_continues_after_a_restart(servers, reads_log_first) -> None:

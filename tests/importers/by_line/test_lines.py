@@ -142,6 +142,7 @@ def clients(source):
     yield [], ["默认"]
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("source", ["alidns", "dnspod"])
 @pytest.mark.parametrize(("seed", "name_count"), [(0, 40), pytest.param(1, 250, marks=LONG_RUN)])
 def test_every_client_gets_the_records_of_its_first_line_at_the_provider(source, seed, name_count):

@@ -170,6 +170,7 @@ async def test_an_apply_warns_of_new_hosts_that_give_no_address(tmp_path):
     }
 
 
+@pytest.mark.slow
 async def test_a_dead_ip_address_is_left_out_and_a_line_without_any_fails_over(tmp_path):
     harness = await with_cdn(tmp_path, *with_failover(monitors=["web"]))
     harness.resolver.set(CDN, NEAR_NODE, "198.51.100.9")

@@ -231,6 +231,7 @@ async def test_planned_maintenance_announces_the_outage_that_its_drain_reports(
         assert key.removesuffix("/A") in outage
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize(
     ("changed", "is_harm"),
     [

@@ -98,6 +98,7 @@ CASES = {
 }
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize(("documents", "seconds", "results", "codes"), CASES.values(), ids=CASES)
 async def test_what_is_a_problem(documents, seconds, results, codes):
     assert [*await Watched(*documents).run(seconds, **results)] == codes

@@ -376,6 +376,7 @@ async def test_a_certificate_is_not_resolved_by_silence_or_by_that_of_another_na
     assert "resolved" not in company.alerts
 
 
+@pytest.mark.slow
 async def test_a_repair_is_seen_while_the_server_is_drained(company: Company) -> None:
     company.spoil("502", "primary")
     await company.after(3)
@@ -433,6 +434,7 @@ async def test_a_ban_on_head_hides_no_fault_and_is_remembered(company: Company, 
     assert [head.split()[0] for server, head in company.requests if server == "primary"] == ["HEAD", "GET", "GET"]
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("was_covered", [False, True])
 async def test_the_host_for_a_wildcard_needs_a_certificate_only_if_it_had_one(
     company: Company, was_covered: bool
@@ -492,6 +494,7 @@ async def test_a_tolerated_fault_does_not_hide_a_later_one(company: Company) -> 
         assert len(company.alerts) == count
 
 
+@pytest.mark.slow
 async def test_a_node_alerts_of_what_the_lost_sender_had_not_found(company: Company) -> None:
     company.cluster = StandingBy()
     company.statuses["standby", PAY] = 502
@@ -501,6 +504,7 @@ async def test_a_node_alerts_of_what_the_lost_sender_had_not_found(company: Comp
     assert len(company.alerts) == 1
 
 
+@pytest.mark.slow
 async def test_a_wildcard_is_found_also_with_a_damaged_file_and_a_server_that_refuses_head(company: Company) -> None:
     company.file.write_text('{"since": {}, "results": [1]}')
     company.configure(["*.example.com"])

@@ -82,6 +82,7 @@ class Killed(BaseException):
     """Stands for the end of the process."""
 
 
+@pytest.mark.slow
 def test_a_restore_that_ends_at_any_step_leaves_one_whole_state(backup: Path, tmp_path: Path) -> None:
     rename = Path.rename
     outcomes = []

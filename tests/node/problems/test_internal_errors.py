@@ -42,6 +42,7 @@ def failing_once(work: Any) -> Any:
     return fail
 
 
+@pytest.mark.slow
 async def test_internal_error_in_an_alert_loses_only_that_one(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         monkeypatch.setattr(compose, "alert_message", failing_once(compose.alert_message))
@@ -95,6 +96,7 @@ async def write(harness: NodeHarness, *documents: Any) -> bool:
     return (await apply(harness.node, documents, by=given.ANN, why="")).published
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("no_second_try")
 async def test_unpublishable_documents_stop_nothing_and_can_be_corrected(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch

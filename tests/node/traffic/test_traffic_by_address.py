@@ -67,6 +67,7 @@ SETUPS = {
 }
 
 
+@pytest.mark.slow_cases
 @pytest.mark.parametrize("setup", SETUPS)
 async def test_the_figures_are_those_of_the_real_answers(setup: str, tmp_path: Path) -> None:
     async with serving(tmp_path, *SETUPS[setup]) as clients:
@@ -292,6 +293,7 @@ def test_an_address_without_a_capacity_is_written_as_earlier_versions_read_it() 
     assert given.address("a", capacity=5).model_dump()["capacity"] == 5
 
 
+@pytest.mark.slow
 @pytest.mark.timers
 async def test_queries_are_sampled_only_while_a_name_is_disabled_and_show_that_it_is_missed(tmp_path: Path) -> None:
     async with serving(tmp_path, *BY_CARRIER, given.domain("off.example.com", ["Global"], enabled=False)) as clients:
@@ -307,6 +309,7 @@ async def test_queries_are_sampled_only_while_a_name_is_disabled_and_show_that_i
         await wait_until(lambda: not node.engine.default_sampling)
 
 
+@pytest.mark.slow
 @pytest.mark.timers
 async def test_a_name_without_ipv6_is_missed_only_if_it_has_no_ipv4(tmp_path: Path) -> None:
     names = GTM, "static.example.com", "z.example.com"

@@ -104,6 +104,7 @@ def test_a_command_covers_the_server_or_says_what_it_leaves(site, lines, answers
     assert site.answers() == answers
 
 
+@pytest.mark.slow
 def test_the_end_of_maintenance_leaves_the_drain_of_a_part(site):
     site.do(UNSHARE, DRAIN_PART)
     names = [f"{name} {version}Unicom 1" for name in ("www", "pay") for version in ("", "AAAA ")]

@@ -76,6 +76,7 @@ def test_a_new_server_does_not_bring_a_disabled_site_back(company):
     assert company.answers() == "14 2 3 3"
 
 
+@pytest.mark.slow
 def test_a_standby_from_another_site_stays_last_and_does_not_keep_the_site(company):
     company.do("set pool 'www 新加坡' policy=sequence 'addresses=[www 新加坡 1, www Frankfurt 1]'")
     company.do(f"{ADD} --site singapore")
@@ -104,6 +105,7 @@ def test_later_ipv6_is_paired_by_site_and_the_site_without_it_is_named(company):
     assert "no IPv4 server at Sydney" in company.do(f"server add new {IP6}4 --site sydney")
 
 
+@pytest.mark.slow
 def test_the_names_of_other_servers_and_teams_do_not_get_a_site(company, tmp_path):
     company.terminal.make(Request("PUT", "/teams/other", {"names": ["other.example.com"]}))
     team = Company(company.stage, tmp_path, company.stage.token_of("other"))
