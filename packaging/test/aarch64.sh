@@ -3,7 +3,9 @@
 # Needs root, Debian, and uv.
 set -euo pipefail
 wheel=$1
-suite=trixie python=3.13
+# The same Python as this machine's, which can then compile the modules: that is slow under emulation.
+suite=$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)
+python=$(/usr/bin/python3 -c 'import sysconfig; print(sysconfig.get_python_version())')
 for program in mmdebstrap:mmdebstrap qemu-aarch64:qemu-user; do
     command -v "${program%:*}" >/dev/null || apt-get install --yes --quiet=2 --no-install-recommends "${program#*:}"
 done
@@ -20,19 +22,15 @@ uv pip install "${options[@]}" --only-binary :all: --require-hashes --requiremen
 uv pip install "${options[@]}" --no-deps "$wheel"
 
 # Python takes this script for its own program, so its child processes are emulated too, without a kernel setting.
-# They share their bytecode, because compiling is slow under emulation.
 mkdir "$environment/bin"
 echo "home = $root/usr/bin" >"$environment/pyvenv.cfg"
 cat >"$environment/bin/python3" <<END
 #!/bin/sh
-export PYTHONPYCACHEPREFIX=$root/bytecode
 exec qemu-aarch64 -cpu cortex-a72 -L $root -0 "\$0" $root/usr/bin/python$python "\$@"
 END
 sed "1c#!$environment/bin/python3" "$environment/lib/python$python/site-packages/bin/trunkline" >"$environment/bin/trunkline"
 chmod +x "$environment"/bin/*
-env --unset PYTHONDONTWRITEBYTECODE "$environment/bin/python3" -c '
-import platform, trunkline.local_commands, trunkline.serve.process, trunkline.console.app
-print("trunkline", trunkline.__version__, "on", platform.machine())'
+env --unset SOURCE_DATE_EPOCH /usr/bin/python3 -m compileall -qq "$environment/lib" "$root/usr/lib/python$python" || true
+"$environment/bin/python3" -c 'import platform, trunkline; print("trunkline", trunkline.__version__, "on", platform.machine())'
 chmod -R go+rX "$root"
-chown -R nobody "$root/bytecode"
 TIME_LIMIT=300 packaging/test/demo.sh "$environment/bin/trunkline"
