@@ -34,7 +34,7 @@ MODULES = (
     "httpcore",
     "socketio",
     "uvicorn.protocols.websockets.auto",
-    "tests.support.built_models",
+    "tests.support.preloaded",
 )
 """What commands load only when they run."""
 

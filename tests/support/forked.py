@@ -42,7 +42,7 @@ _FORKS.set_forkserver_preload(
         "uvicorn.protocols.websockets.auto",
         "trunkline.line_tables.worker",
         "tests.support.embedded_table",
-        "tests.support.built_models",
+        "tests.support.preloaded",
     ]
 )
 
