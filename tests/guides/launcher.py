@@ -21,33 +21,17 @@ from typing import NoReturn
 
 from tests.support.forked_worker import fork_workers
 from tests.support.normal_priority import keep_priority
-from trunkline.__main__ import LOCAL_COMMANDS, main
-from trunkline.cli.command_table import COMMANDS
+from trunkline.__main__ import main
 from trunkline.control.documents import trial
-from trunkline.lines.embedded import embedded, with_provinces
-
-MODULES = (
-    "trunkline.serve.assembly",
-    "trunkline.agents.agent",
-    "trunkline.cli.zone_files",
-    "trunkline.line_tables.worker",
-    "httpcore",
-    "socketio",
-    "uvicorn.protocols.websockets.auto",
-    "tests.support.preloaded",
-)
-"""What commands load only when they run."""
+from trunkline.lines.embedded import embedded
 
 TRIAL_SECONDS = 20.0
 """On a crowded machine, the TLS handshakes of a trial outlast its usual bound, and commands would warn of that."""
 
 
 def load() -> None:
-    entries = [command for group in (*COMMANDS.values(), *LOCAL_COMMANDS.values()) for command in group.values()]
-    for module in (*(entry.source.partition(":")[0] for entry in entries), *MODULES):
-        import_module(module)
+    import_module("tests.support.preloaded")
     embedded()
-    with_provinces()
     trial.MAX_SECONDS = trial.URGENT_SECONDS = TRIAL_SECONDS
     keep_priority()
     fork_workers()

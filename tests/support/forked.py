@@ -22,29 +22,11 @@ from unittest.mock import patch
 from tests.support.forked_worker import fork_workers
 from tests.support.normal_priority import keep_priority
 from tests.support.timers import use_timers, uses_timers
-from trunkline.__main__ import LOCAL_COMMANDS, main
-from trunkline.cli.command_table import COMMANDS
+from trunkline.__main__ import main
 from trunkline.lines.embedded import embedded
 
-_COMMAND_GROUPS = [*COMMANDS.values(), *LOCAL_COMMANDS.values()]
-_COMMAND_MODULES = {command.source.partition(":")[0] for group in _COMMAND_GROUPS for command in group.values()}
-
 _FORKS = multiprocessing.get_context("forkserver")
-_FORKS.set_forkserver_preload(
-    [
-        "trunkline.__main__",
-        *sorted(_COMMAND_MODULES),
-        "trunkline.serve.assembly",
-        "trunkline.agents.agent",
-        "trunkline.cli.zone_files",  # which apply loads when it runs
-        "httpcore",  # which a client loads with its first request
-        "socketio",  # half of the other modules that the console loads
-        "uvicorn.protocols.websockets.auto",
-        "trunkline.line_tables.worker",
-        "tests.support.embedded_table",
-        "tests.support.preloaded",
-    ]
-)
+_FORKS.set_forkserver_preload(["tests.support.embedded_table", "tests.support.preloaded"])
 
 
 def _start_fork_server() -> None:
@@ -124,6 +106,7 @@ def _run_main(
 ) -> None:
     """Runs in the new process."""
     assert embedded.cache_info().currsize, "the table was not composed before"
+    assert "tests.support.preloaded" in sys.modules, "the fork server could not import it"
     for end, descriptor in ((output, 1), (errors, 2)):
         os.dup2(end.fileno(), descriptor)
         end.close()
