@@ -5,10 +5,8 @@ from __future__ import annotations
 import json
 import os
 import signal
-import subprocess
-import sys
 import threading
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
 from functools import partial
@@ -76,23 +74,23 @@ class TutorialConsole(Console):
 
 @contextmanager
 def running_console(
-    node: str, state: Path, program: Sequence[str] = (), options: Sequence[str] = (), pacing: Pacing = STEADY_PACING
+    node: str,
+    state: Path,
+    run: Callable[[Settings], None] = run_console,
+    options: Sequence[str] = (),
+    pacing: Pacing = STEADY_PACING,
 ) -> Iterator[str]:
     """Runs a console and yields its URL.
 
-    With `options`, or with a `program` that Python runs in place of ours, it starts from the command line and has the
-    default pacing.
+    With `options`, it starts from the command line and has the default pacing. Otherwise its process calls `run`.
     """
     command = ["console", "--listen", "127.0.0.1:0", "--url", node, "--state", str(state), "--log-format", "json"]
     ours, theirs = os.pipe()
-    process: subprocess.Popen[bytes] | ForkedProcess
-    if program:
-        process = subprocess.Popen([sys.executable, *program, *command, *options], stderr=theirs)
-    elif options:
+    if options:
         process = ForkedProcess([*command, *options], os.environ, theirs, theirs)
     else:
         settings = Settings(("127.0.0.1", 0), node, state / "console", "json", pacing=pacing)
-        process = ForkedProcess([], os.environ, theirs, theirs, entry=partial(run_console, settings))
+        process = ForkedProcess([], os.environ, theirs, theirs, entry=partial(run, settings))
     os.close(theirs)
     with os.fdopen(ours) as log:
         output = ""

@@ -4,26 +4,22 @@ from __future__ import annotations
 
 import logging
 from pathlib import Path
+from unittest.mock import patch
 
 import pytest
 from playwright.sync_api import Browser, expect
 
 from tests.console.console_server import Console, TutorialConsole, running_console
 from tests.console.translated_steps import in_english
+from trunkline.client import Client
 from trunkline.console.app import is_internal
+from trunkline.console.process import Settings, run_console
 from trunkline.errors import NotFound
 
-FAULTY = """
-from trunkline.__main__ import main
-from trunkline.client import Client
 
-def create_token(*given, **named):
-    raise KeyError("planted")
-
-Client.create_token = create_token
-main()
-"""
-"""The program with an error in one method."""
+def run_with_an_error(settings: Settings) -> None:
+    with patch.object(Client, "create_token", side_effect=KeyError("planted")):
+        run_console(settings)
 
 
 @pytest.mark.parametrize(
@@ -36,11 +32,9 @@ main()
 def test_an_internal_error_of_a_button_is_shown(
     locale: str, new: str, label: str, message: str, console: TutorialConsole, browser: Browser, tmp_path: Path
 ) -> None:
-    program = tmp_path / "faulty.py"
-    program.write_text(FAULTY)
     node = console.tutorial.node
     with (
-        running_console(f"http://127.0.0.1:{node.http}", tmp_path, [str(program)]) as url,
+        running_console(f"http://127.0.0.1:{node.http}", tmp_path, run=run_with_an_error) as url,
         browser.new_context(locale=locale) as person,
     ):
         page = person.new_page()

@@ -8,8 +8,7 @@ from pathlib import Path
 from playwright.sync_api import Browser, expect
 
 from tests.console.console_server import Console, running_console
-from tests.stories.programs import running_program
-from tests.stories.rollout_nodes import PATIENT, follow
+from tests.stories.rollout_nodes import follow, serve_patiently
 from tests.support.given import address, addresses, domain, pool, zone
 from tests.support.processes import running_node
 from tests.support.waiting import eventually
@@ -17,7 +16,7 @@ from trunkline.documents.settings import Settings
 
 
 def test_what_a_drain_changes_at_once_comes_first(tmp_path: Path, browser: Browser) -> None:
-    with running_program(tmp_path / "ns1", "--place", "ns1", command=PATIENT) as waiting:
+    with running_node(tmp_path / "ns1", "--place", "ns1", entry=serve_patiently) as waiting:
         eventually(waiting.is_ready)
         with (
             running_node(tmp_path / "ns2", *follow(waiting, "ns2", tmp_path)) as first,

@@ -2,18 +2,17 @@
 
 from __future__ import annotations
 
-import sys
 from pathlib import Path
 
 from tests.support.processes import Node
+from trunkline.__main__ import main
+from trunkline.replication import members
 
-PATIENT = (
-    sys.executable,
-    "-c",
-    "import runpy, trunkline.replication.members as members; members.SILENT_AFTER = 600;"
-    "runpy.run_module('trunkline', run_name='__main__')",
-)
-"""A node that keeps waiting for a silent first node: on a busy machine, the story takes longer than the usual limit."""
+
+def serve_patiently() -> None:
+    """Keeps waiting for a silent first node: on a busy machine, the story takes longer than the usual limit."""
+    members.SILENT_AFTER = 600
+    main()
 
 
 def follow(primary: Node, name: str, folder: Path) -> tuple[str, ...]:

@@ -9,8 +9,7 @@ from contextlib import ExitStack, contextmanager
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
-from tests.stories.programs import running_program
-from tests.stories.rollout_nodes import PATIENT, follow
+from tests.stories.rollout_nodes import follow, serve_patiently
 from tests.support.ports import free_port
 from tests.support.processes import CLIENTS, MOBILE, TELECOM, UNICOM, example, running_node, running_servers
 from tests.support.waiting import eventually
@@ -49,11 +48,11 @@ def received_alerts() -> Iterator[tuple[int, list[str]]]:
 def test_change_that_the_first_node_does_not_answer_by_reaches_no_other(tmp_path: Path) -> None:
     port = free_port()
     with running_servers(port), received_alerts() as (alerts_at, alerts), ExitStack() as stack:
-        ns1 = stack.enter_context(running_program(tmp_path / "ns1", "--place", "ns1", command=PATIENT))
+        ns1 = stack.enter_context(running_node(tmp_path / "ns1", "--place", "ns1", entry=serve_patiently))
         eventually(ns1.is_ready)
         options = {name: follow(ns1, name, tmp_path) for name in ("ns2", "ns3")}
         ns3 = stack.enter_context(running_node(tmp_path / "ns3", *options["ns3"]))
-        with running_program(tmp_path / "ns2", *options["ns2"], command=PATIENT) as ns2:
+        with running_node(tmp_path / "ns2", *options["ns2"], entry=serve_patiently) as ns2:
             eventually(lambda: len(ns1.client().nodes()) == 3)
             documents = tmp_path / "gtm.yaml"
             documents.write_text(example(port) + SETTINGS.format(port=alerts_at, wait=600))
@@ -86,7 +85,7 @@ def test_change_that_the_first_node_does_not_answer_by_reaches_no_other(tmp_path
                     lambda answer=node: answer.ask(CLIENTS["unicom"]), lambda answer: answer and answer != {UNICOM}
                 )
             eventually(lambda: [alert for alert in alerts if "waits for the nodes" in alert])
-        with running_program(tmp_path / "ns2", *options["ns2"], command=PATIENT) as ns2:
+        with running_node(tmp_path / "ns2", *options["ns2"], entry=serve_patiently) as ns2:
             eventually(ns2.is_fresh)
             assert ns2.ask(CLIENTS["mobile"]) == {MOBILE}
             (alert,) = [alert for alert in alerts if "waits for the nodes" in alert]
