@@ -15,6 +15,7 @@ from subprocess import PIPE
 import pytest
 
 from tests.support.generated_files import write_xdb
+from tests.support.small_line_table import small_table_in_jobs
 from trunkline.documents.line import CustomLine
 from trunkline.errors import LayerRefused
 from trunkline.line_tables.folder import Folder, InUse
@@ -35,6 +36,12 @@ GOOGLE = "8.8.8.0/24"
 def changes(result: JobResult) -> tuple[LineChange, ...]:
     assert result.diff
     return result.diff.changes
+
+
+@pytest.fixture(scope="module", autouse=True)
+def small_table() -> Iterator[None]:
+    with small_table_in_jobs():
+        yield
 
 
 @pytest.fixture

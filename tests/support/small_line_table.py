@@ -8,17 +8,20 @@ those that start `trunkline` as users do, use all of it.
 from __future__ import annotations
 
 from array import array
+from collections.abc import Iterator
+from contextlib import contextmanager
 from dataclasses import replace
 from functools import cache
 from ipaddress import ip_address
 from itertools import compress
 from operator import sub
+from unittest.mock import patch
 
 from trunkline.lines import embedded
-from trunkline.lines.compose import COUNTRY, compose
+from trunkline.lines.compose import COUNTRY, BaseTable, compose
 from trunkline.lines.layer import Layer, build_layer
 from trunkline.lines.ranges import Ranges
-from trunkline.lines.table import LineTable
+from trunkline.lines.table import LineTable, separate_private
 from trunkline.lines.western_us import WESTERN_US
 
 CLIENTS = ("8.8.8.8", "2001:da8::1")
@@ -34,8 +37,24 @@ def use_small_table() -> None:
     embedded.unpack_table = _compose_small
 
 
+@contextmanager
+def small_table_in_jobs() -> Iterator[None]:
+    """During the block, line table jobs of this process and its forks build on the small table."""
+    layers = tuple(map(_reduced, embedded.embedded_layers()))
+    base = BaseTable.of(layers[:-1])
+    table = separate_private(compose(layers, embedded.manifest()["version"], base))
+    with (
+        patch.multiple("trunkline.line_tables.worker", embedded=lambda: table, embedded_base=lambda: base),
+        patch("trunkline.line_tables.generation.embedded_layers", lambda: layers),
+    ):
+        yield
+
+
 def _unpack_small(packed: bytes) -> Layer:
-    layer = _unpack_complete(packed)
+    return _reduced(_unpack_complete(packed))
+
+
+def _reduced(layer: Layer) -> Layer:
     if layer.name not in (COUNTRY, WESTERN_US):
         return layer
     large = replace(layer, v4=_large(layer.v4, 1 << 16), v6=_large(layer.v6, 1 << 35))

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import threading
+from collections.abc import Iterator
 from datetime import date
 from pathlib import Path
 
@@ -12,6 +13,7 @@ import pytest
 from tests.support.in_process_node import NodeHarness, healthy
 from tests.support.line_table import table
 from tests.support.line_table_jobs import import_table, wait_for_end
+from tests.support.small_line_table import small_table_in_jobs
 from tests.support.waiting import TIMEOUT, wait_until
 from trunkline.control.line_table.jobs import roll_back_table, start
 from trunkline.control.line_table.status import table_status
@@ -23,6 +25,12 @@ from trunkline.line_tables.jobs import JobRequest
 pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
 SWAPPED_TABLE = table({"10.1.0.0/16": ["telecom"]}, version="swapped")
+
+
+@pytest.fixture(scope="module", autouse=True)
+def small_table() -> Iterator[None]:
+    with small_table_in_jobs():
+        yield
 
 
 async def test_any_file_name_is_accepted(tmp_path: Path) -> None:
