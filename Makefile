@@ -83,6 +83,10 @@ test-all: install $(SITE_TOOLS) ## run the quick tests and the slow ones: browse
 # Builds what `test-all` needs, and runs no test. Collecting caches the bytecode, which each worker would compile itself.
 build-tests: install $(SITE_TOOLS)
 	$(BIN)/pytest --collect-only --quiet | tail -n 3
+	@$(MAKE) --no-print-directory build-rust-tests
+
+.PHONY: build-rust-tests
+build-rust-tests:
 	$(IN_ENGINE) test --locked --quiet --lib --no-run
 	$(IN_LOAD) test --locked --quiet --no-run
 
