@@ -32,9 +32,11 @@ dist: wheels native sbom chart dist-image
 
 # Builds wheels for the architectures $(1) in the folder $(2). If Rust lacks one of them, another is fetched for this alone.
 CROSS_RUST := .cache/cross-rust
-build_wheels = PATH="$(CURDIR)/$(CROSS_RUST)/bin:$$PATH" && $(PYTHON) packaging/fetch_rust.py $(CROSS_RUST) $(1) && \
+CROSS_PATH = $(CURDIR)/$(CROSS_RUST)/bin:$$PATH
+build_wheels = PATH="$(CROSS_PATH)" $(PYTHON) packaging/fetch_rust.py $(CROSS_RUST) $(1) && \
 	cd $(SOURCE) && for architecture in $(1); do \
-		CARGO_TARGET_DIR=$(CURDIR)/build/target maturin build --release --zig --compatibility manylinux2014 \
+		if [ $$architecture = $(MACHINE) ]; then path="$$PATH"; else path="$(CROSS_PATH)"; fi; \
+		PATH="$$path" CARGO_TARGET_DIR=$(CURDIR)/build/target maturin build --release --zig --compatibility manylinux2014 \
 			--target $$architecture-unknown-linux-gnu --out $(CURDIR)/$(2) || exit 1; done
 
 wheels: source
