@@ -21,7 +21,20 @@ PASSED = "passed"
 OMISSION = re.compile(r"\bNOT (TESTED|CHECKED|JUDGED|BUILT)\b|\b\d+ skipped\b.* in [\d.]+s")
 """How the checks and pytest say that they have left something out. Most of them succeed nevertheless."""
 
-SHORTCUTS = ("SHORT", "BUILT", "ONLY_SLOW", "MARKERS", "SKIP_TRANSLATIONS", "WITHIN", "PROGRAM", "CHANGES", "OLD")
+SHORTCUTS = (
+    "SHORT",
+    "BUILT",
+    "ONLY_SLOW",
+    "MARKERS",
+    "SKIP_TRANSLATIONS",
+    "WITHIN",
+    "PROGRAM",
+    "CHANGES",
+    "OLD",
+    "FROM",
+    "IMAGE",
+    "VARIANT",
+)
 """Variables with which a part would check less, or something else."""
 
 
