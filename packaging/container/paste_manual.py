@@ -119,7 +119,7 @@ def block(page: str, text: str) -> str:
 FIRST_NODE = block("installing.md", "docker load")
 LOAD, START, *USE = re.split(r"(?<!\\)\n", FIRST_NODE)
 SECOND_NODE = block("installing.md", "--name ns2")
-BACKUP_AND_RESTORE = block("installing.md", "restore -")
+BACKUP_AND_RESTORE = block("installing.md", "backup -") + block("installing.md", "restore -")
 PUBLISHED_PORTS = block("installing.md", "--publish")
 COMPOSE = block("installing.md", "docker compose")
 AGENT = block("reference/health-checks.md", "--name agent")

@@ -5,10 +5,11 @@ from __future__ import annotations
 import inspect
 import os
 import shutil
+import stat
 import sys
 from collections import Counter
 from collections.abc import Iterator
-from contextlib import ExitStack, contextmanager
+from contextlib import ExitStack, contextmanager, suppress
 from datetime import date
 from pathlib import Path
 from tempfile import TemporaryDirectory
@@ -312,13 +313,22 @@ def backup(
         elif keep:
             raise typer.BadParameter("--keep needs a folder, and - is standard output: name a folder")
         elif sys.stdout.isatty():
-            raise typer.BadParameter("standard output is a terminal: add > FILE, and run a container without -t")
+            raise typer.BadParameter("standard output is a terminal: add > FILE, and use `docker exec` without -t")
         else:
             with _stream_errors():
+                _make_output_private()
                 saved = send_backup(state, sys.stdout.buffer)
             print_error(f"revision {saved.revision} is written to standard output")
     if saved.warning:
         print_error(f"warning: {saved.warning}")
+
+
+def _make_output_private() -> None:
+    """A backup has keys, and the shell usually creates a file that everybody can read."""
+    with suppress(OSError):  # it may belong to another user
+        descriptor = sys.stdout.fileno()
+        if stat.S_ISREG(os.fstat(descriptor).st_mode):
+            os.fchmod(descriptor, 0o600)
 
 
 @contextmanager

@@ -115,7 +115,7 @@ NOT_RUN = (
     ),
     NotRun(
         (
-            *commands_of_blocks("installing", "--volume ns", "docker compose"),
+            *commands_of_blocks("installing", "--volume ns", "backup -", "docker compose"),
             *commands_of_blocks("health-checks", "--volume agent"),
         ),
         needs="a built image, and Docker or Podman",

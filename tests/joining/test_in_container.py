@@ -79,6 +79,16 @@ def test_a_backup_goes_through_standard_output_and_input(state: Path, monkeypatc
         assert message in result.output
 
 
+def test_a_redirected_backup_is_private(state: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    file = state / "redirected"
+    with file.open("w") as output, monkeypatch.context() as patch:
+        file.chmod(0o644)
+        patch.setattr("os.umask", Mock())
+        patch.setattr("sys.stdout", output)
+        command_line()(["backup", "-", "--state", str(state)], standalone_mode=False)
+    assert file.stat().st_mode & 0o777 == 0o600
+
+
 def test_a_backup_that_has_not_arrived_does_not_count(state: Path) -> None:
     with Path("/dev/full").open("wb", buffering=0) as full, pytest.raises(OSError, match="No space"):
         send_backup(state, full)
