@@ -56,6 +56,11 @@ def test_node_may_notice_late_that_a_server_was_back_for_a_moment() -> None:
     assert judged(back_at_10, (9, "b"), (11.1, "b"), (11.5, "ab"), (13, "b"), (13.5, "ab")).returned == 1
 
 
+def test_a_removal_at_the_moment_of_a_death_is_not_its_result() -> None:
+    assert judged(FAILED_AT_10, (9.95, "ab"), (10.01, "b"), (10.3, "ab"), (12, "b")).returned == 0
+    assert judged(FAILED_AT_10, (9.95, "ab"), (10.3, "b"), (10.5, "ab"), (12, "b")).returned == 1
+
+
 @pytest.mark.parametrize(("back", "wrong"), [(11.9, 0), (12.5, 1)])
 def test_recovered_server_must_return_within_one_check(back: float, wrong: int) -> None:
     found = judged(BACK_AT_10, (9, "b"), (11, "b"), (back, "b"), (13, "ab"))

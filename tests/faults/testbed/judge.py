@@ -9,6 +9,10 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 from math import inf
 
+SAMPLING_GAP = 0.25
+"""Seconds until the queries show a change. A death takes two checks to find, so a removal that they show sooner after
+it has an earlier cause."""
+
 
 @dataclass(frozen=True, slots=True)
 class Period:
@@ -142,7 +146,7 @@ def judge(
         if period.up:
             wrong |= _judge_up(period.server, begins, seen, limits, lost, lost_or_paused, figures, origin)
         else:
-            was_out = _was_out(period.server, begins, judged)
+            was_out = _was_out(period.server, begins, judged) or _is_out_at_once(period.server, begins, seen)
             wrong |= _judge_down(period.server, begins, seen, limits, lost_or_paused, figures, origin, was_out=was_out)
     figures.wrong = len(wrong)
     return figures
@@ -175,6 +179,11 @@ def _was_out(server: str, moment: float, judged: Sequence[Answer]) -> bool:
     before = bisect_left(judged, moment, key=lambda one: one.sent)
     answers = (one for one in reversed(judged[:before]) if server in one.present | one.absent)
     return server in next(answers, Answer(0.0, 0.0, frozenset(), frozenset())).absent
+
+
+def _is_out_at_once(server: str, died: float, seen: Sequence[tuple[int, Answer]]) -> bool:
+    """Whether the server was taken out between the last query before its death and the first one after it."""
+    return any(server in first.absent and first.received < died + SAMPLING_GAP for _, first in seen[:1])
 
 
 def _judge_down(
