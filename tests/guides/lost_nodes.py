@@ -34,6 +34,7 @@ def lose_all_nodes_and_restore(hosts: Hosts, backup: str, second_address: str) -
     assert join.text.removesuffix("…") in outputs[-1]
     hosts.join("ns2", second_address, outputs[-1])
 
+    hosts.on("ns2").wait_for("trunkline show nodes | grep -c ' up .* same '", "2")
     hosts.on("ns2").run("trunkline set monitor web path=/restored --wait")
     hosts.on("ns1").wait_for("trunkline show nodes | grep -c ' up .* same '", "2")
     hosts.wait_for_agent("ns1", "ns2")
