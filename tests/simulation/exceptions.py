@@ -107,8 +107,12 @@ EXCEPTIONS = {
         "a node wakes from a pause after a server has died",
     ),
     "nor if it was this node that was away": (
-        (Arrivals._must_be_repeated, "self.started_at", "0"),
+        (Arrivals._must_be_repeated, "self._was_away_itself(report, last, deadlines)", "False"),
         "a node starts after the others have found a server dead",
+    ),
+    "but a start explains no silence after it": (
+        (Arrivals._was_away_itself, "is_in_time and ", ""),
+        "a node restarts while the other is cut off with its own server",
     ),
     "nor if the checks of its location are merely late": (
         (Arrivals._must_be_repeated, " + report.late", ""),

@@ -4,8 +4,9 @@ from collections.abc import Callable, Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
-from tests.simulation.installation import CARRIERS, Installation, on
+from tests.simulation.installation import CARRIERS, Installation, beside, on
 from tests.simulation.story import (
+    carrier_is_cut_off,
     loses_power,
     path_breaks,
     requests_are_stuck,
@@ -82,6 +83,15 @@ def start_after_silence(start):
     )
 
 
+def restart_during_cut(repair):
+    return story(
+        Installation((on("", "ns1"), beside("telecom", "ns2")), carriers=CARRIERS[:2], tie="down"),
+        carrier_is_cut_off("telecom").at(10, repair - 10),
+        stops("ns1").at(30, 2),
+        users_get=("mobile", MOBILE, repair + 10, repair + 20),
+    )
+
+
 def new_ip_addresses(lag):
     """The node resolves them at 63 s. They pass the agent's checks before its own lookup gives them its lines."""
     return story(
@@ -103,6 +113,7 @@ SWEEPS = {
     "a flattened host recovers with new IP addresses": Sweep(new_ip_addresses, 1, [n / 4 for n in range(1, 17)]),
     "a node starts after the others have found a server dead": Sweep(start_after_death, 42, range(30, 70, 2)),
     "the same, and the agent has stopped since": Sweep(start_after_silence, 45, range(36, 90, 3)),
+    "a node restarts while the other is cut off with its own server": Sweep(restart_during_cut, 60, range(47, 70)),
 }
 
 EXAMPLES = {title: sweep.story_with(sweep.example) for title, sweep in SWEEPS.items()}

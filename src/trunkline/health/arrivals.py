@@ -125,7 +125,7 @@ class Arrivals:
         back = self._returns.get(report.task, {}).pop(report.place, None)
         if report.place == self._location or last.state is not TaskState.OK or not report.checked:
             return False
-        if deadlines.checked_at(last) < self.started_at:  # it was this node that was away
+        if self._was_away_itself(report, last, deadlines):
             return False
         is_in_time = now < (back.until if back else due) + report.late
         if is_in_time and back is None:
@@ -137,6 +137,11 @@ class Arrivals:
             since, now + deadlines.report_gap, report=report
         )
         return report.state is TaskState.ALERT
+
+    def _was_away_itself(self, report: Report, last: Report, deadlines: Deadlines) -> bool:
+        """Whether this node's start explains the gap between two reports. It explains no silence after that start."""
+        is_in_time = report.checked < self.started_at + deadlines.report_gap
+        return is_in_time and deadlines.checked_at(last) < self.started_at
 
 
 def _is_undecided(report: Report, last: Report, deadlines: Deadlines, now: float) -> bool:
