@@ -97,6 +97,7 @@ def scene(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Scene]:
         client = stack.enter_context(node.client())
         client.apply(documents(port))
         stack.enter_context(steady_queries(node, "busy.example.com"))
+        stack.enter_context(steady_queries(node, "old.example.com"))  # a single query may precede the sampling
         url = stack.enter_context(running_console(f"http://127.0.0.1:{node.http}", state))
 
         def wait_for_answer(name: str, server: str) -> None:
