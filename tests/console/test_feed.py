@@ -13,7 +13,7 @@ from unittest.mock import Mock
 import httpx
 import pytest
 
-from tests.support.waiting import eventually
+from tests.support.waiting import TIMEOUT, eventually
 from trunkline.client import Client
 from trunkline.console import app, feed
 from trunkline.console.app import Feeds
@@ -42,18 +42,19 @@ class Node:
         self.responding.set()
 
     def __call__(self, request: httpx.Request) -> httpx.Response:
-        self.responding.wait(10)
+        self.responding.wait(TIMEOUT)
         if self.away:
             raise httpx.ConnectError("nobody there")
+        changes = self.changes  # read once, because the test changes it from another thread
         self.read.append(request.url.path)
         match request.url.path:
-            case "/v1/changes" if request.headers.get("if-none-match") == f'"{self.changes}"':
+            case "/v1/changes" if request.headers.get("if-none-match") == f'"{changes}"':
                 return httpx.Response(304)
             case "/v1/changes":
-                status = {"ready": True, "revision": self.changes, "because": "", "stale": False, "line_table": ""}
+                status = {"ready": True, "revision": changes, "because": "", "stale": False, "line_table": ""}
                 status |= {"documents": {}, "dns": []}
                 body = {"revision": self.written, "status": status, "touched": None}
-                return httpx.Response(200, json=body, headers={"ETag": f'"{self.changes}"'})
+                return httpx.Response(200, json=body, headers={"ETag": f'"{changes}"'})
             case "/v1/contact_groups":
                 return httpx.Response(403, json={"error": "Forbidden", "message": "for admins", "problems": []})
             case _:
@@ -68,6 +69,7 @@ async def node(monkeypatch: pytest.MonkeyPatch) -> AsyncIterator[Node]:
     transport = httpx.MockTransport(found)
     monkeypatch.setattr(app, "Client", partial(Client, transport=transport))
     yield found
+    found.responding.set()
     await end_of_feeds()
 
 
@@ -80,7 +82,7 @@ class Page:
         self.update = self._states.put_nowait
 
     async def until(self, wanted: Callable[[ConsoleState], object]) -> ConsoleState:
-        async with asyncio.timeout(10):
+        async with asyncio.timeout(TIMEOUT):
             while not wanted(world := await self._states.get()):
                 pass
         return world
@@ -95,7 +97,7 @@ async def end_of_feeds() -> None:
     """Waits until all feeds without subscribers have ended."""
     for thread in threading.enumerate():
         if thread.name == "feed":
-            await asyncio.to_thread(thread.join, 10)
+            await asyncio.to_thread(thread.join, TIMEOUT)
 
 
 @pytest.mark.usefixtures("node")

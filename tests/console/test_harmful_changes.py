@@ -14,6 +14,7 @@ from tests.console.console_server import READY, TutorialConsole
 from tests.console.steps import IS_AS_WIDE_AS_THE_WINDOW
 from tests.console.translated_steps import CLIENT, agree, button, in_both_languages, preview, toast, type_to_confirm
 from tests.support.given import domain, records, zone
+from tests.support.steady_queries import steady_queries
 from tests.support.waiting import eventually
 from trunkline.client import Client
 from trunkline.console.i18n import Translator
@@ -34,18 +35,18 @@ def test_disabling_all_names_needs_their_number_and_is_undone_from_the_toast(
     open_page: Open, console: TutorialConsole, client: Client, t: Translator
 ) -> None:
     node = console.tutorial.node
-    node.ask(CLIENT, NAME)
     disable = {"keys": [f"{NAME}/A"], "enabled": False}
-    eventually(lambda: client.plan_edit(disable).harm.groups[0].rate)  # type: ignore[union-attr]
-    page = open_page("/domains", **BROWSERS[t.language])
-    page.get_by_role("checkbox", name=t("Select all {count}", count=203), exact=True).click()
-    button(page, t("Disable")).click()  # gtm.example.com keeps resolving, because its zone has a record for it
-    warning = {
-        "en": r"202 names will stop resolving; they get [\d.]*[1-9]",
-        "zh": r"202 个域名将无法解析；目前每秒有 [\d.]*[1-9]",
-    }
-    first_line = preview(page, t).locator("h2 + *")
-    expect(first_line).to_contain_text(re.compile(warning[t.language]))
+    with steady_queries(node, NAME):
+        eventually(lambda: client.plan_edit(disable).harm.groups[0].rate)  # type: ignore[union-attr]
+        page = open_page("/domains", **BROWSERS[t.language])
+        page.get_by_role("checkbox", name=t("Select all {count}", count=203), exact=True).click()
+        button(page, t("Disable")).click()  # gtm.example.com keeps resolving, because its zone has a record for it
+        warning = {
+            "en": r"202 names will stop resolving; they get [\d.]*[1-9]",
+            "zh": r"202 个域名将无法解析；目前每秒有 [\d.]*[1-9]",
+        }
+        first_line = preview(page, t).locator("h2 + *")
+        expect(first_line).to_contain_text(re.compile(warning[t.language]))
     expect(first_line).to_be_in_viewport()
     expect(page.get_by_label(t("Reason (saved in the history)"))).to_be_focused()
     page.keyboard.press("Enter")

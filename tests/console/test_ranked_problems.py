@@ -9,7 +9,6 @@ from contextlib import ExitStack
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 
-import httpx
 import pytest
 from playwright.sync_api import Browser, Page, ViewportSize, expect
 
@@ -25,6 +24,7 @@ from trunkline.client import Client
 from trunkline.console.i18n import Translator
 from trunkline.documents.document import Document
 from trunkline.documents.maintenance import Maintenance
+from trunkline.documents.settings import AlertSettings, Settings
 from trunkline.results.logs import LoggedAlert
 
 pytestmark = pytest.mark.slow
@@ -70,6 +70,7 @@ def documents(port: int) -> list[Document]:
     starts = datetime.now(UTC) + timedelta(hours=5)
     return [
         zone(),
+        Settings(alerts=AlertSettings(flapping_seconds=3600)),  # `shaky` flaps until the last test has ended
         monitor("port", protocol="tcp", port=port, **FAST),
         monitor("shop", protocol="http", port=free_port(), **FAST),
         monitor("secret", protocol="http", port=port, header_env={"Key": "TRUNKLINE_HEADER_MISSING"}, **FAST),
@@ -117,6 +118,8 @@ def scene(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Scene]:
         eventually(lambda: all(check.failed for check in client.checks(["dead"], last=5)[0].checks))
         servers["primary"].close()
         assert node.response(CLIENT, "old.example.com").rcode().name == "NXDOMAIN"
+        # The overload's text gains its sender after some samples. That must not happen between two reads of a test.
+        eventually(lambda: any("main_sender" in row.summary_reason.codes for row in client.problems().problems))
         eventually(lambda: [problem.kind for problem in client.problems().problems], lambda kinds: kinds == KINDS)
         yield Scene(node, client, Console(url), (state / "token").read_text().strip())
 
@@ -146,9 +149,7 @@ def test_the_command_and_the_metrics_have_the_list_of_the_api(scene: Scene) -> N
     assert positions == sorted(positions)
     table = " ".join(scene.node.run("show", "addresses").stdout.split())
     assert re.search(r"standby .* down .* half .* degraded .* small .* overloaded .* shaky .* flapping .* good ", table)
-    metrics = httpx.get(
-        f"http://127.0.0.1:{scene.node.http}/metrics", headers={"Authorization": f"Bearer {scene.token}"}
-    )
+    metrics = scene.client.request("GET", "/metrics")
     assert sorted(re.findall(r'trunkline_problems\{kind="(\w+)",severity="\w+"\} 1.0', metrics.text)) == sorted(KINDS)
     assert "trunkline_names_down 20.0" in metrics.text
 

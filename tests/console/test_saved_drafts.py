@@ -80,6 +80,7 @@ def test_drafts_remain_after_a_reload_and_a_restart_of_the_console(
             page.get_by_text("Changed by another user in the meantime: Access domain gtm.example.com/A")
         ).to_be_visible()
         page.get_by_role("button", name="Discard").click()
+        expect(page.get_by_role("button", name="Discard")).to_be_hidden()  # leaving at once could lose the click
         Console(url).go(page, "/zones/example.com")
         page.get_by_role("button", name="Discard").click()
         expect(page.get_by_text("Changes in the draft")).to_have_count(0)

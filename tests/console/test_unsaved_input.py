@@ -43,6 +43,7 @@ def test_leaving_an_edited_zone_row_asks_and_a_search_does_not(open_page: Open) 
     page.get_by_label("Search", exact=True).fill("example")
     page.get_by_role("link", name="example.com").click()
     page.get_by_role("button", name="Edit ns1 A").click()
+    expect(page.locator("tr.editing").get_by_label("Host")).to_be_focused()  # or it could get the typed value
     value = page.get_by_role("row").get_by_role("textbox", name="Value")
     value.fill("127.0.0.9")
     page.get_by_role("link", name="All zones").click()

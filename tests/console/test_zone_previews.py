@@ -24,6 +24,7 @@ def test_the_preview_of_a_zone_counts_changed_records_and_signatures(
 ) -> None:
     page = open_page("/zones/example.com", locale=t.language)
     button(page, t("Edit {name}", name="ns1 A")).click()
+    expect(page.locator("tr.editing").get_by_label(t("Host"))).to_be_focused()  # or it could get the typed value
     page.get_by_role("textbox", name=t("Value")).fill("127.0.0.2")
     button(page, t("Save")).click()
     page.get_by_role("switch", name=t("Sign this zone")).click()
