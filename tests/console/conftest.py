@@ -12,6 +12,7 @@ from support.chromium import MISSING, find_chromium
 
 from tests.console.console_server import TutorialConsole, running_tutorial_console
 from tests.console.recorded_day import record_day
+from tests.support import waiting
 
 CHROMIUM = find_chromium(windowless=True)
 
@@ -27,8 +28,20 @@ BROWSER_OPTIONS = [
 
 Open = Callable[..., Page]
 
-TIMEOUT = 30_000
-"""Milliseconds for what a page should show by itself; enough for a busy machine."""
+TIMEOUT = 1000 * waiting.TIMEOUT
+"""Milliseconds that a browser waits. On a busy machine, each loop of the node may pause for 30 s."""
+
+
+def use_timeout_in_all_contexts(browser: Browser) -> None:
+    """Playwright has no such setting for a whole browser."""
+    new_context = browser.new_context
+
+    def new_patient_context(**options: Any) -> BrowserContext:
+        context = new_context(**options)
+        context.set_default_timeout(TIMEOUT)
+        return context
+
+    browser.new_context = new_patient_context
 
 
 @pytest.fixture(scope="package")
@@ -39,6 +52,7 @@ def launched_browser() -> Iterator[tuple[Browser, asyncio.AbstractEventLoop]]:
     expect.set_options(timeout=TIMEOUT)
     with sync_playwright() as playwright:
         browser = playwright.chromium.launch(executable_path=CHROMIUM, args=BROWSER_OPTIONS)
+        use_timeout_in_all_contexts(browser)
         loop = asyncio.get_running_loop()
         asyncio._set_running_loop(None)
         yield browser, loop
@@ -97,7 +111,6 @@ def open_page(console: TutorialConsole, browser: Browser, spare_contexts: dict[s
         context = spare_contexts.pop(key, None)
         if context is None:
             context = browser.new_context(base_url=console.url, **options)
-            context.set_default_timeout(TIMEOUT)
             if key:
                 context.new_page().goto("/style.css")
         contexts.append((context, key))

@@ -8,7 +8,6 @@ import httpx
 import trustme
 from playwright.sync_api import Browser, expect
 
-from tests.console.conftest import TIMEOUT
 from tests.console.console_server import Console
 from tests.support.certificates import renew
 from tests.support.ports import free_port
@@ -88,7 +87,6 @@ def test_users_keep_their_addresses_and_an_unfit_proxy_is_explained(browser: Bro
             eventually(logged_clients, lambda clients: clients == [CLIENT] * 3)
             assert client.get(f"https://127.0.0.1:{api_port}/metrics").status_code == 404
 
-            context.set_default_timeout(TIMEOUT)
             page = context.new_page()
             Console(f"https://127.0.0.1:{proxy_port}").go(page, "/login")
             for port, path, explanation in (

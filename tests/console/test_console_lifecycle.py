@@ -21,7 +21,7 @@ from tests.support.certificates import renew, tls_options
 from tests.support.given import zone
 from tests.support.ports import free_port
 from tests.support.processes import Node, running_node
-from tests.support.waiting import TIMEOUT, eventually
+from tests.support.waiting import eventually
 
 pytestmark = pytest.mark.slow
 
@@ -119,7 +119,6 @@ def test_pages_opened_while_the_node_is_down_recover_with_it(tmp_path: Path, bro
             eventually(node.is_ready)
             for page in pages:
                 expect(page.get_by_text("Live", exact=True)).to_be_visible()
-                # All pages reload at the same time, so each takes as long as all of them.
-                expect(page.get_by_text("no node answers")).to_have_count(0, timeout=1000 * TIMEOUT)
+                expect(page.get_by_text("no node answers")).to_have_count(0)
                 page.get_by_role("button", name="Account").click()
                 expect(page.get_by_text("local · Admin")).to_be_visible()

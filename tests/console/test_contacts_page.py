@@ -16,6 +16,7 @@ from playwright.sync_api import expect
 from tests.console.conftest import Open
 from tests.console.console_server import TutorialConsole
 from tests.console.translated_steps import in_both_languages
+from tests.support.waiting import TIMEOUT
 from trunkline.client import Client
 from trunkline.console.contacts import SERVICES, URL_EXAMPLES, channel_of
 from trunkline.console.i18n import CHINESE, LANGUAGES, Translator
@@ -55,7 +56,8 @@ def test_a_new_contact_gets_the_language_of_the_console(
         page.get_by_label(t("URL"), exact=True).fill(f"http://127.0.0.1:{port}/")
         expect(page.get_by_role("radio", name=t("Webhook"))).to_be_checked()
         page.get_by_role("button", name=t("Send test")).click()
-        assert posted.get(timeout=20)["title"] == {"en": "trunkline: a test", "zh": "trunkline: 测试消息"}[t.language]
+        title = posted.get(timeout=TIMEOUT)["title"]
+        assert title == {"en": "trunkline: a test", "zh": "trunkline: 测试消息"}[t.language]
         page.get_by_role("button", name=t("Save contact")).click()
         page.get_by_role("button", name=t("Edit {name}", name=t("Webhook"))).click()
         select = page.get_by_role("dialog").locator(".q-select").filter(has_text=t("Language of alerts"))
@@ -77,7 +79,7 @@ def test_an_alert_is_set_up_with_three_clicks_and_delivered(open_page: Open, con
         expect(page.get_by_role("radio", name="Webhook")).to_be_checked()
         page.get_by_role("button", name="Send test").click()
         expect(page.get_by_role("listitem").filter(has_text="json")).to_contain_text("Sent")
-        assert posted.get(timeout=5)["title"] == "trunkline: a test"
+        assert posted.get(timeout=TIMEOUT)["title"] == "trunkline: a test"
         page.get_by_role("button", name="Save contact").click()
         contact = page.get_by_role("row").filter(has_text=f"http://127.0.0.1:{port}/…")
         expect(contact.get_by_role("switch", name="Webhook receives alerts for all access domains")).to_be_checked()
@@ -90,7 +92,7 @@ def test_an_alert_is_set_up_with_three_clicks_and_delivered(open_page: Open, con
         console.go(page, "/alerts")
         alert = page.get_by_role("listitem").filter(has_text="server-unicom is down").first
         expect(alert).to_contain_text("Delivered to Webhook (json)")
-        assert "server-unicom" in posted.get(timeout=5)["title"]
+        assert "server-unicom" in posted.get(timeout=TIMEOUT)["title"]
         console.go(page, "/contacts")
         page.get_by_role("button", name="Edit Webhook").click()
         dialog = page.get_by_role("dialog")

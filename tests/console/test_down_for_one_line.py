@@ -3,7 +3,6 @@
 import json
 import re
 
-import httpx
 import pytest
 from playwright.sync_api import expect
 
@@ -110,9 +109,7 @@ def test_commands_api_and_metrics_say_the_same(cut, console):
     assert "for telecom available up" in shown
     simulated = json.loads(node.run("simulate", "--cut", "server-mobile:telecom", "--json").stdout)
     assert simulated["down_for"] == {"server-mobile": ["mobile", "telecom", "default"]}
-    metrics = httpx.get(
-        f"http://127.0.0.1:{node.http}/metrics", headers={"Authorization": f"Bearer {console.token}"}
-    ).text
+    metrics = cut.request("GET", "/metrics").text
     assert 'trunkline_address_up_for_line{address="server-mobile",line="mobile"} 0.0' in metrics
     assert 'trunkline_address_up_for_line{address="server-mobile",line="telecom"} 1.0' in metrics
 

@@ -133,7 +133,7 @@ def test_pages_show_the_outage_fit_the_width_and_have_no_axe_finding(
     page.set_viewport_size(PHONE)  # texts are longer in one language than in the other
     try:
         page.wait_for_function(IS_AS_WIDE_AS_THE_WINDOW)
-        page.wait_for_function(f"{TABLES_THAT_SCROLL}.length === 0", timeout=10_000)
+        page.wait_for_function(f"{TABLES_THAT_SCROLL}.length === 0")
         assert page.evaluate("refused") == []
     finally:
         page.set_viewport_size(size)

@@ -4,7 +4,6 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.console.accessibility import findings_in_both_themes
-from tests.console.conftest import TIMEOUT
 from tests.console.console_server import Console, running_console
 from tests.console.steps import card, choose, enter
 from tests.support import given
@@ -51,7 +50,6 @@ def open_page(site, browser):
 
     def open_it(path, locale="en-US"):
         contexts.append(browser.new_context(base_url=console.url, locale=locale, reduced_motion="reduce"))
-        contexts[-1].set_default_timeout(TIMEOUT)
         page = contexts[-1].new_page()
         console.open_page_as(page, path, (node.state / "token").read_text().strip())
         return page

@@ -19,9 +19,6 @@ from trunkline.results.line_table import TableInfo
 CLIENT = "221.130.33.52"
 """A resolver of China Mobile's."""
 
-JOB_TIMEOUT = 120_000
-"""Milliseconds: the process that composes, compares and writes a table has a low priority."""
-
 
 @pytest.mark.parametrize(
     ("file", "name"),
@@ -65,24 +62,22 @@ def test_a_layer_is_imported_rolled_back_and_removed(open_page: Open, console: T
     form.get_by_label("Layer name").fill("moved")
     form.get_by_label("Line", exact=True).fill("telecom")
     form.get_by_role("button", name="Preview").click()
-    expect(plan).to_contain_text("moved.txt was read as cidr. Rows: 1", timeout=JOB_TIMEOUT)
+    expect(plan).to_contain_text("moved.txt was read as cidr. Rows: 1")
     expect(plan.get_by_role("row", name=re.compile(r"^China Telecom \(telecom\)"))).to_contain_text("+256")
     expect(plan).to_contain_text("gtm.example.com")
     assert "mobile" in _lines_of(console, CLIENT)
     plan.get_by_label("Reason (saved with the table)").fill("they moved")
     plan.get_by_role("button", name="Apply").click()
     layer = page.get_by_role("table", name="Line table").or_(page.get_by_role("region", name="Line table"))
-    expect(layer.get_by_role("row", name=re.compile("^moved"))).to_contain_text("moved.txt", timeout=JOB_TIMEOUT)
+    expect(layer.get_by_role("row", name=re.compile("^moved"))).to_contain_text("moved.txt")
     expect(page.get_by_text(re.compile("^Created .* they moved$"))).to_be_visible()
     assert "telecom" in _lines_of(console, CLIENT)
 
     page.get_by_role("button", name="Restore the previous table").click()
     back = page.get_by_role("dialog", name="Restore the previous table")
-    expect(back.get_by_role("row", name=re.compile(r"^China Telecom \(telecom\)"))).to_contain_text(
-        "−256", timeout=JOB_TIMEOUT
-    )
+    expect(back.get_by_role("row", name=re.compile(r"^China Telecom \(telecom\)"))).to_contain_text("−256")
     back.get_by_role("button", name="Apply").click()
-    expect(layer.get_by_role("row", name=re.compile("^moved"))).to_have_count(0, timeout=JOB_TIMEOUT)
+    expect(layer.get_by_role("row", name=re.compile("^moved"))).to_have_count(0)
     assert "mobile" in _lines_of(console, CLIENT)
 
     _choose(page, file)
@@ -94,7 +89,7 @@ def test_a_layer_is_imported_rolled_back_and_removed(open_page: Open, console: T
     form.get_by_role("button", name="Cancel").click()
 
     page.get_by_role("button", name="Restore the previous table").click()
-    expect(back.get_by_role("button", name="Apply")).to_be_visible(timeout=JOB_TIMEOUT)
+    expect(back.get_by_role("button", name="Apply")).to_be_visible()
     with console.tutorial.node.client() as somebody_else:
         somebody_else.json("POST", "/v1/line_table/rollback", {"why": "they did not"})
         back.get_by_role("button", name="Apply").click()
@@ -106,9 +101,9 @@ def test_a_layer_is_imported_rolled_back_and_removed(open_page: Open, console: T
 
     page.get_by_role("button", name="Remove layer moved").click()
     away = page.get_by_role("dialog", name="Remove layer moved")
-    expect(away).to_contain_text("Clients that change lines", timeout=JOB_TIMEOUT)
+    expect(away).to_contain_text("Clients that change lines")
     away.get_by_role("button", name="Apply").click()
-    expect(layer.get_by_role("row", name=re.compile("^moved"))).to_have_count(0, timeout=JOB_TIMEOUT)
+    expect(layer.get_by_role("row", name=re.compile("^moved"))).to_have_count(0)
     assert "mobile" in _lines_of(console, CLIENT)
 
 
@@ -122,15 +117,15 @@ def test_a_refused_table_is_applied_only_after_confirmation(
     page.get_by_label("Line", exact=True).fill("telecom")
     page.get_by_role("button", name="Preview").click()
     plan = page.get_by_role("dialog", name="Import all.txt into the line table").last
-    expect(plan.get_by_text(re.compile("^Safety check failed: ")).first).to_be_visible(timeout=JOB_TIMEOUT)
+    expect(plan.get_by_text(re.compile("^Safety check failed: ")).first).to_be_visible()
     plan.get_by_role("button", name="Apply in spite of failed checks").click()
-    expect(page.get_by_role("row", name=re.compile("^all"))).to_contain_text("all.txt", timeout=JOB_TIMEOUT)
+    expect(page.get_by_role("row", name=re.compile("^all"))).to_contain_text("all.txt")
     assert "telecom" in _lines_of(console, "17.0.0.1")
     page.get_by_role("button", name="Remove layer all").click()
     page.get_by_role("button", name="Apply in spite of failed checks").or_(
         page.get_by_role("button", name="Apply")
-    ).click(timeout=JOB_TIMEOUT)
-    expect(page.get_by_role("row", name=re.compile("^all"))).to_have_count(0, timeout=JOB_TIMEOUT)
+    ).click()
+    expect(page.get_by_role("row", name=re.compile("^all"))).to_have_count(0)
 
 
 def test_a_viewer_has_no_buttons_to_change_the_line_table(open_page: Open) -> None:

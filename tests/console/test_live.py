@@ -11,7 +11,7 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.console.conftest import Open
-from tests.console.console_server import TutorialConsole
+from tests.console.console_server import READY, TutorialConsole
 from trunkline.console.console_state import ConsoleState
 from trunkline.console.frame import Notice, notices
 from trunkline.console.i18n import Translator, zone_of
@@ -77,6 +77,7 @@ def test_ages_are_updated_without_new_data(open_page: Open) -> None:
     expect(passed).to_have_text(re.compile(r"^\d+ (s|min) ago$"))
     page.clock.install()
     page.reload()
+    page.wait_for_function(READY)  # or the jump of the clock would end the attempt to connect
     page.clock.fast_forward("02:00:00")
     expect(passed).to_have_text("2 h ago")
 
@@ -88,7 +89,8 @@ def test_every_page_shows_since_when_a_hanging_node_has_not_responded(
     console.tutorial.node.process.send_signal(signal.SIGSTOP)
     try:
         for page, notice in zip(pages, ("shows its state of 2", "页面显示的是 2"), strict=True):
-            expect(page.get_by_role("status").filter(has_text=notice)).to_be_visible(timeout=15_000)
+            # After a minute, the console's request would fail anyway.
+            expect(page.get_by_role("status").filter(has_text=notice)).to_be_visible(timeout=45_000)
     finally:
         console.tutorial.node.process.send_signal(signal.SIGCONT)
     for page in pages:

@@ -10,6 +10,7 @@ from playwright.sync_api import Browser, expect
 
 from tests.console.conftest import Open
 from tests.console.console_server import TutorialConsole
+from tests.support.waiting import TIMEOUT
 from trunkline.console.i18n import Translator, zone_of
 from trunkline.console.parts.relative_time import format_time, parse_time
 
@@ -85,34 +86,44 @@ def test_the_browser_stores_no_token_and_sends_its_cookie_to_no_other_site(
 
 
 def test_a_cookie_from_before_the_login_is_not_valid_afterwards(console: TutorialConsole) -> None:
-    with httpx.Client(base_url=console.url) as person:
+    with httpx.Client(base_url=console.url, timeout=TIMEOUT) as person:
         person.get("/login")
         planted = dict(person.cookies)
         person.post("/session", data={"token": console.token})
         assert "gtm.example.com" in person.get("/domains").text
-    assert "gtm.example.com" not in httpx.get(f"{console.url}/domains", cookies=planted).text
+    assert "gtm.example.com" not in httpx.get(f"{console.url}/domains", cookies=planted, timeout=TIMEOUT).text
 
 
 @pytest.mark.parametrize(("by", "secure"), [("http", False), ("https", True)])
 def test_behind_a_tls_proxy_the_cookie_is_secure(console: TutorialConsole, by: str, secure: bool) -> None:
-    response = httpx.get(f"{console.url}/login", headers={"X-Forwarded-Proto": by})
+    response = httpx.get(f"{console.url}/login", headers={"X-Forwarded-Proto": by}, timeout=TIMEOUT)
     assert ("secure" in response.headers["set-cookie"].lower()) == secure
 
 
 @pytest.mark.parametrize("path", ["/session", "/"])
 def test_requests_from_other_sites_are_refused(console: TutorialConsole, path: str) -> None:
-    sent = httpx.post(f"{console.url}{path}", data={"token": console.token}, headers={"Origin": "http://evil.example"})
+    sent = httpx.post(
+        f"{console.url}{path}",
+        data={"token": console.token},
+        headers={"Origin": "http://evil.example"},
+        timeout=TIMEOUT,
+    )
     assert sent.status_code == 403
 
 
 def test_a_proxy_may_add_the_default_port_to_the_host(console: TutorialConsole) -> None:
     headers = {"Origin": "https://gtm.example.com", "Host": "gtm.example.com:443", "X-Forwarded-Proto": "https"}
-    assert httpx.post(f"{console.url}/session", data={"token": console.token}, headers=headers).status_code == 303
+    assert (
+        httpx.post(
+            f"{console.url}/session", data={"token": console.token}, headers=headers, timeout=TIMEOUT
+        ).status_code
+        == 303
+    )
 
 
 @pytest.mark.parametrize("then", ["//evil.example/", "https://evil.example/", "/\\evil.example"])
 def test_a_link_cannot_lead_elsewhere_after_the_log_in(console: TutorialConsole, then: str) -> None:
-    sent = httpx.post(f"{console.url}/session", data={"token": console.token, "then": then})
+    sent = httpx.post(f"{console.url}/session", data={"token": console.token, "then": then}, timeout=TIMEOUT)
     assert sent.status_code == 303
     assert sent.headers["location"] == "/"
 
@@ -142,8 +153,8 @@ def test_nothing_is_loaded_from_other_hosts_and_no_foreign_script_runs(
     assert [url for url in requested if not url.startswith((console.url, "data:"))] == []
 
 
-def test_input_that_is_too_long_is_refused_and_not_repeated(open_page: Open, console: TutorialConsole) -> None:
-    with httpx.Client(base_url=console.url, follow_redirects=True) as person:
+def test_input_that_is_too_long_is_refused_and_not_repeated(console: TutorialConsole) -> None:
+    with httpx.Client(base_url=console.url, follow_redirects=True, timeout=TIMEOUT) as person:
         response = person.post("/session", data={"token": "x" * 5_000, "then": "/probe?" + "y" * 5_000})
     assert response.status_code == 200
     assert "not known to the node" in response.text

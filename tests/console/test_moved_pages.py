@@ -6,6 +6,7 @@ import httpx
 import pytest
 
 from tests.console.console_server import TutorialConsole
+from tests.support.waiting import TIMEOUT
 
 
 @pytest.mark.parametrize(
@@ -22,5 +23,5 @@ from tests.console.console_server import TutorialConsole
     ],
 )
 def test_a_former_address_is_redirected(shared_console: TutorialConsole, former: str, present: str) -> None:
-    response = httpx.get(shared_console.url + former, trust_env=False, verify=False)
+    response = httpx.get(shared_console.url + former, trust_env=False, verify=False, timeout=TIMEOUT)
     assert (response.status_code, response.headers["location"]) == (307, present)

@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, Page, expect
 
-from tests.console.conftest import TIMEOUT, Open
+from tests.console.conftest import Open
 from tests.console.console_server import READY, Console, TutorialConsole, running_console
 from tests.console.steps import COUNT_CLICKS, IS_AS_WIDE_AS_THE_WINDOW, PHONE, enter, serious
 from tests.console.translated_steps import agree, button, choose_scenario, create, field, in_both_languages
@@ -91,7 +91,6 @@ def choose_time(page: Page, t: Translator, seconds: int) -> None:
 @pytest.fixture
 def page(browser: Browser, t: Translator) -> Iterator[Page]:
     with browser.new_context(locale=t.language, reduced_motion="reduce") as context:
-        context.set_default_timeout(TIMEOUT)
         context.add_init_script(COUNT_CLICKS)
         yield context.new_page()
 
@@ -229,7 +228,6 @@ def test_the_form_says_that_an_older_node_keeps_servers_without_names(browser: B
         with node.client() as client:
             client.set_up("custom", {})
             announce_node_without(client, "address/server")
-        context.set_default_timeout(TIMEOUT)
         page = context.new_page()
         with running_console(f"http://127.0.0.1:{node.http}", tmp_path / "state") as url:
             Console(url).open_page_as(page, "/domains/new", (node.state / "token").read_text().strip())

@@ -32,7 +32,7 @@ def test_a_probe_queries_every_line_and_marks_changed_answers(open_page: Open, c
         expect(row(page, line)).to_contain_text(answer)
     expect(row(page, "Default")).to_contain_text("default line → Global → server-mobile")
     console.tutorial.servers["unicom"].pause()
-    expect(row(page, "China Unicom")).to_contain_text("was 127.3.3.3", timeout=15_000)
+    expect(row(page, "China Unicom")).to_contain_text("was 127.3.3.3")
     expect(row(page, "China Unicom")).to_contain_text("127.1.1.1")
     expect(row(page, "China Mobile")).not_to_contain_text("was")
     expect(page.get_by_role("status").filter(has_text="lines queried")).to_contain_text("1 answers changed")
@@ -45,9 +45,9 @@ def test_a_line_is_found_by_its_name_and_a_grid_shows_the_provinces(open_page: O
     expect(row(page, "China Mobile")).to_have_count(0)
     page.get_by_role("tab", name="By region").click()
     grid = page.get_by_role("table", name="Mainland China: provinces and carriers")
-    expect(grid.get_by_role("row", name=re.compile("^Guangdong"))).to_be_visible(timeout=20_000)
+    expect(grid.get_by_role("row", name=re.compile("^Guangdong"))).to_be_visible()
     page.reload()  # its address says which view it is
-    expect(grid.get_by_role("row", name=re.compile("^Guangdong"))).to_be_visible(timeout=20_000)
+    expect(grid.get_by_role("row", name=re.compile("^Guangdong"))).to_be_visible()
 
 
 def test_the_map_has_every_province_once() -> None:

@@ -11,10 +11,12 @@ from playwright.sync_api import Page, expect
 from tests.console.conftest import Open
 from tests.console.console_server import READY, TutorialConsole, running_console
 from tests.console.steps import CANVAS, agree, card, choose, plan
+from tests.support.waiting import TIMEOUT
 from trunkline.client import Client
 from trunkline.console.pacing import Pacing
 
-RARE_UPDATES = Pacing(min_pause=60.0, max_pause=60.0)
+RARE_UPDATES = Pacing(min_pause=2 * TIMEOUT, max_pause=2 * TIMEOUT)
+"""Longer than a test waits."""
 
 
 @pytest.fixture(scope="module")

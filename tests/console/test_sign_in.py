@@ -99,7 +99,6 @@ def company(running_company: Company) -> Company:
 def page(browser: Browser, company: Company) -> Iterator[Page]:
     options: dict[str, Any] = {"locale": "en-US", "reduced_motion": "reduce", "ignore_https_errors": True}
     with browser.new_context(base_url=company.consoles[0], **options) as context:
-        context.set_default_timeout(TIMEOUT)
         yield context.new_page()
 
 

@@ -11,7 +11,6 @@ import pytest
 from anyio.from_thread import start_blocking_portal
 from playwright.sync_api import Browser, Page, expect
 
-from tests.console.conftest import TIMEOUT
 from tests.console.console_server import READY, Console, running_console
 from tests.support import given
 from tests.support.etcd_process import running_etcd
@@ -56,7 +55,6 @@ def configure(nodes: list[Node], provider: IdentityProvider, *token_names: str) 
 @contextmanager
 def signed_in_page(browser: Browser, console_url: str) -> Iterator[Page]:
     with browser.new_context(base_url=console_url, locale="en-US", ignore_https_errors=True) as context:
-        context.set_default_timeout(TIMEOUT)
         page = context.new_page()
         page.goto("/login?then=/addresses")
         page.wait_for_function(READY)
