@@ -15,6 +15,7 @@ import socket
 import sys
 import time
 from contextlib import suppress
+from functools import cache
 from importlib import import_module
 from pathlib import Path
 from typing import NoReturn
@@ -22,17 +23,23 @@ from typing import NoReturn
 from tests.support.forked_worker import fork_workers
 from tests.support.normal_priority import keep_priority
 from trunkline.__main__ import main
-from trunkline.control.documents import trial
-from trunkline.lines.embedded import embedded
+from trunkline.control.documents import submit, trial
+from trunkline.lines import embedded
 
 TRIAL_SECONDS = 20.0
 """On a crowded machine, the TLS handshakes of a trial outlast its usual bound, and commands would warn of that."""
 
+STORE_SECONDS = 20.0
+"""A drain outlasts its usual wait for the store there too, and would say that it is written later."""
+
 
 def load() -> None:
     import_module("tests.support.preloaded")
-    embedded()
+    embedded.unpack_table = cache(embedded.unpack_table)  # each node would unpack its table again
+    embedded.embedded()
+    embedded.with_provinces()
     trial.MAX_SECONDS = trial.URGENT_SECONDS = TRIAL_SECONDS
+    submit.URGENT_TIMEOUT = submit.ORDERED_TIMEOUT = STORE_SECONDS
     keep_priority()
     fork_workers()
     gc.freeze()
