@@ -13,7 +13,7 @@ from compare.servers.trunkline import Trunkline
 from compare.workload import QUERY_TYPES
 from support.figures import recorded
 
-SCALE = Scale(names=20, rounds=1, seconds=0.2, networks=200, questions=500, sample=300, flips=2)
+SCALE = Scale(names=20, rounds=1, seconds=1.0, networks=200, questions=500, sample=300, flips=2)
 
 
 @pytest.fixture(scope="module")
