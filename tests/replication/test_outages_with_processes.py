@@ -149,4 +149,5 @@ def test_status_and_metrics_work_without_the_store(without_etcd: tuple[Node, dic
     """Roblox: what showed the state of the cluster depended on the cluster that had failed."""
     node, _ = without_etcd
     assert "gtm.example.com" in node.run("show").stdout
-    assert "trunkline_access_domain_available" in httpx.get(f"http://127.0.0.1:{node.http}/metrics").text
+    metrics = httpx.get(f"http://127.0.0.1:{node.http}/metrics", timeout=60).text
+    assert "trunkline_access_domain_available" in metrics

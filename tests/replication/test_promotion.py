@@ -63,9 +63,19 @@ async def test_one_node_is_the_primary_when_the_connection_breaks_during_a_switc
     await write(first, 1)
     await second.catch_up()
 
+    was_cut = asyncio.Event()
+    wait_for_successor = first.roles._wait_for_successor
+
     def cut(*arguments: object) -> None:
         connections.cut("ns1", "ns2")
+        was_cut.set()
 
+    async def wait_after_the_cut(wanted: Promotion) -> bool:
+        """The short timeout must not end before the moment has come."""
+        await wait_until(was_cut.is_set)
+        return await wait_for_successor(wanted)
+
+    monkeypatch.setattr(first.roles, "_wait_for_successor", wait_after_the_cut)
     connections.before["take_over"] = cut if moment == "before the question" else lambda *_: None
     connections.after["take_over"] = cut if moment == "before the answer" else lambda *_: None
     if moment == "before the last write":

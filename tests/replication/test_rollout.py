@@ -137,8 +137,10 @@ async def test_first_node_that_fails_with_the_change_holds_it_back(
             publish(change, whole=whole)
 
         monkeypatch.setattr(ns3.engine, "publish", crash)
-        monkeypatch.setattr(members, "SILENT_AFTER", 0.5)
+        monkeypatch.setattr("trunkline.replication.rollout.ANNOUNCE_TIMEOUT", 60.0)
         held = await cluster.write(domain("two.example.com", "Left"))
+        await wait_until(lambda: ns3.is_silent)
+        monkeypatch.setattr(members, "SILENT_AFTER", 0.5)
         await wait_until(lambda: "ns3 cannot be reached" in ns1.members.this().because)
         assert not any(node.node.answers.revisions.answers_by(held) for node in (ns1, ns2))
         corrected = await cluster.write(domain("two.example.com", "Left", "Right"))

@@ -35,6 +35,14 @@ def healthy(tutorial: Tutorial) -> Iterator[Tutorial]:
 
 
 @pytest.fixture
+def normal_priority(tmp_path_factory: pytest.TempPathFactory, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Like `tests.support.normal_priority`, for the consoles and line table jobs of programs that are not forked."""
+    folder = tmp_path_factory.mktemp("priority")
+    (folder / "sitecustomize.py").write_text("import os\nos.nice = lambda increment: 0\n")
+    monkeypatch.setenv("PYTHONPATH", str(folder), prepend=":")
+
+
+@pytest.fixture
 def folder() -> Iterator[Path]:
     """A folder that every user can reach, unlike those of pytest."""
     folder = Path(tempfile.mkdtemp())

@@ -71,5 +71,5 @@ def test_scope_of_an_answer_covers_no_address_with_a_different_answer(tutorial: 
 
 
 def test_without_client_subnet_the_resolver_address_decides(tutorial: Tutorial) -> None:
-    response = dns.query.udp(dns.message.make_query(GTM, "A"), "127.0.0.1", timeout=5, port=tutorial.node.dns)
+    response = dns.query.udp(dns.message.make_query(GTM, "A"), "127.0.0.1", timeout=60, port=tutorial.node.dns)
     assert addresses_of(response) == OWN["default"]

@@ -127,6 +127,7 @@ def test_answers_change_when_all_locations_report_a_failure_and_return_with_the_
 def test_changed_locations_reach_the_agents(setup: Setup) -> None:
     setup.first.refused.add(BEIJING)
     setup.change(places=["beijing-telecom"])
+    eventually(lambda: setup.shanghai.log_lines(": 0 health checks"))
     eventually(setup.answer, lambda answer: answer == {SECOND})
     setup.first.callers.clear()
     eventually(lambda: BEIJING in setup.first.callers)

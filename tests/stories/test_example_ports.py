@@ -61,6 +61,7 @@ with running(ExampleSetup(Path(sys.argv[1]), *free_ports(), console_port=int(sys
 """
 
 
+@pytest.mark.usefixtures("normal_priority")
 def test_console_is_available_when_the_example_reports_that_it_runs(tmp_path: Path) -> None:
     command = [sys.executable, "-c", WITH_CONSOLE, tmp_path / "state", str(free_port())]
     done = subprocess.run(command, capture_output=True, text=True)
@@ -77,6 +78,7 @@ def test_the_package_has_the_configuration_of_the_example() -> None:
     assert (DEMO_FOLDER / "gtm.yaml").read_text() == TUTORIAL.read_text()
 
 
+@pytest.mark.usefixtures("normal_priority")
 def test_the_demo_runs_beside_another_node_and_its_commands_work(tmp_path: Path) -> None:
     other_node = {"TRUNKLINE_STATE": str(tmp_path / "service"), "TRUNKLINE_TOKEN": "other", "TMPDIR": str(tmp_path)}
     command = [sys.executable, "-m", "trunkline"]

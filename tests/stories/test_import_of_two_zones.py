@@ -48,6 +48,7 @@ def test_the_second_import_leaves_the_failover_of_the_first(tmp_path):
         def answer(name):
             return node.ask(CLIENTS["default"], name)
 
+        eventually(node.is_ready)
         import_and_apply(node, tmp_path, first_zone, {"HealthChecks": checks})
         import_and_apply(node, tmp_path, second_zone)
         eventually(lambda: answer("www.example.com") == {SHARED})

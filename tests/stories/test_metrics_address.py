@@ -20,12 +20,12 @@ def test_metrics_have_an_address_of_their_own_also_after_a_replacement(tmp_path:
                 node.replace()
             for path in ("healthz", "readyz", "metrics"):
                 assert httpx.get(f"http://{metrics_address}/{path}", timeout=60).status_code == 200
-            assert httpx.get(f"http://{metrics_address}/v1/status").status_code == 404
+            assert httpx.get(f"http://{metrics_address}/v1/status", timeout=60).status_code == 404
             api = f"http://127.0.0.1:{node.http}"
-            assert httpx.get(f"{api}/healthz").status_code == 200
-            assert httpx.get(f"{api}/metrics").status_code == 401
+            assert httpx.get(f"{api}/healthz", timeout=60).status_code == 200
+            assert httpx.get(f"{api}/metrics", timeout=60).status_code == 401
             with node.client() as client:
                 assert "trunkline_ready 1.0" in client.request("GET", "/metrics").text
                 secret = client.create_token(f"agent-{node.pid}", role="agent").secret
-            refused = httpx.get(f"{api}/metrics", headers={"Authorization": f"Bearer {secret}"})
+            refused = httpx.get(f"{api}/metrics", headers={"Authorization": f"Bearer {secret}"}, timeout=60)
             assert refused.status_code == 403

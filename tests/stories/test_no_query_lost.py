@@ -103,6 +103,7 @@ def test_write_during_a_replacement_is_made_once_and_published(node: Program) ->
     assert writes(node) == before + 1
 
 
+@pytest.mark.usefixtures("normal_priority")
 def test_process_with_a_running_line_table_job_is_replaced_after_it(node: Program) -> None:
     with node.client() as client:
         wanted = {"name": "mine", "line": "unicom"}

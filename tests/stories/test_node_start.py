@@ -179,7 +179,7 @@ def test_second_node_on_a_state_folder_names_the_first_and_takes_over_when_it_en
         with running_node(tmp_path) as second:
             owner = f"is in use by another process, {first.process.pid}"
             eventually(second.readiness, lambda readiness: readiness[0] == 200 and owner in readiness[1])
-            assert len(second.log_lines(owner)) == 1
+            assert len(eventually(lambda: second.log_lines(owner))) == 1
             assert first.end() == 0
             eventually(second.is_fresh)
 

@@ -41,7 +41,8 @@ def nsupdate(node: Node, *commands: str, secret: str = SECRET, options: tuple[st
     """What the program prints; nothing if the update succeeded."""
     typed = "\n".join([f"server 127.0.0.1 {node.dns}", "zone example.com", *commands, "send", ""])
     key = ["-y", f"hmac-sha256:certbot:{secret}"]
-    ended = subprocess.run(["nsupdate", *key, *options], input=typed, capture_output=True, text=True, timeout=TIMEOUT)
+    command = ["nsupdate", "-u", "60", *key, *options]  # by default, it sends an update again after 3 seconds
+    ended = subprocess.run(command, input=typed, capture_output=True, text=True, timeout=TIMEOUT)
     assert bool(ended.returncode) == bool(ended.stderr), ended
     return ended.stderr
 
@@ -69,7 +70,8 @@ def test_nsupdate_writes_and_deletes_a_challenge(tmp_path: Path, options: tuple[
 
         assert "REFUSED" in change("update add www.example.com 60 A 192.0.2.1")
         assert "BADSIG" in change(f"update delete {CHALLENGE} TXT", secret="b3RoZXI=")
-        reasons = node.log_lines("refused a dynamic update of example.com from 127.0.0.1")
+        refusal = "refused a dynamic update of example.com from 127.0.0.1"
+        reasons = eventually(lambda: node.log_lines(refusal), lambda lines: len(lines) >= 2)
         assert ["may not change A records" in reasons[0], "BADSIG" in reasons[1]] == [True, True]
 
         assert change(f"update delete {CHALLENGE} TXT") == ""
@@ -91,4 +93,4 @@ def test_a_replica_forwards_updates_to_its_primary(tmp_path: Path) -> None:
             eventually(partial(texts, primary), {'"token"'}.__eq__)
             primary.end()
             eventually(lambda: "SERVFAIL" in nsupdate(replica, f"update add {CHALLENGE} 60 TXT other"))
-            assert replica.log_lines("it cannot be written")
+            eventually(lambda: replica.log_lines("it cannot be written"))

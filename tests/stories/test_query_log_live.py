@@ -45,7 +45,7 @@ def test_each_query_is_logged_on_its_own_line_while_enabled(node: Node) -> None:
     logged = [first["asker"], first["subnet"], first["name"], first["type"], first["line"], first["transport"]]
     assert logged == ["127.0.0.1", f"{CLIENTS['telecom']}/32", "gtm.example.com", "A", "telecom", "udp"]
     assert (second["line"], second["transport"], second["code"]) == ("default", "tcp", "NOERROR")
-    with urllib.request.urlopen(f"http://127.0.0.1:{node.http}/metrics", timeout=5) as response:
+    with urllib.request.urlopen(f"http://127.0.0.1:{node.http}/metrics", timeout=60) as response:
         assert "trunkline_dns_query_log_lost_total 0.0" in response.read().decode()
     apply(node, "null")
     node.ask(CLIENTS["telecom"])

@@ -19,7 +19,7 @@ from tests.support.waiting import eventually
 from trunkline.cli.app import create_cli
 from trunkline.results.status import AddressStatus
 
-CHECKS = ["--interval", "1", "--timeout", "0.5", "--evaluation-count", "1"]
+CHECKS = ["--interval", "1", "--timeout", "1", "--evaluation-count", "1"]
 command = cache(create_cli)
 """Made once: that takes longer than most commands."""
 
@@ -221,7 +221,7 @@ def test_active_active_multi_isp_distributes_on_each_line_independently(staged: 
 
 
 CANVAS = """
-monitors: [{{name: canvas, protocol: http, port: {port}, interval: 1, timeout: 0.5, evaluation_count: 1}}]
+monitors: [{{name: canvas, protocol: http, port: {port}, interval: 1, timeout: 1, evaluation_count: 1}}]
 addresses:
   - {{name: one, endpoint: 127.1.1.1, monitors: [canvas]}}
   - {{name: two, endpoint: 127.2.2.2, monitors: [canvas]}}

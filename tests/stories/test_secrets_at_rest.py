@@ -146,6 +146,7 @@ def use_everything(node: Program, client: Client, site: Site) -> dict[str, str]:
     return tokens
 
 
+@pytest.mark.usefixtures("normal_priority")
 def test_secrets_are_only_where_the_docs_say(tmp_path: Path, site: Site) -> None:
     state = tmp_path / "state"
     backup = tmp_path / "backup.sqlite"

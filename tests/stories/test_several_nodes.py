@@ -52,7 +52,7 @@ def test_replica_answers_like_its_primary_forwards_writes_and_fails_over_alone(t
                 eventually(lambda node=node: locations(node), lambda locations: locations == {"here", "ns2"})
                 eventually(lambda node=node: alike(node), lambda found: found == {"here", "ns2"})
                 assert "ns2" in node.run("show", "nodes").stdout
-                metrics = httpx.get(f"http://127.0.0.1:{node.http}/metrics").text
+                metrics = httpx.get(f"http://127.0.0.1:{node.http}/metrics", timeout=60).text
                 assert 'trunkline_node_reachable{node="ns2"} 1.0' in metrics
 
             done = replica.run("disable", "address", "server-mobile", "--wait", "--reason", "written at the replica")

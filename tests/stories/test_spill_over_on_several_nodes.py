@@ -111,6 +111,10 @@ class Traffic:
         """The answers of each node in the last round."""
         return list(self._answers.values())
 
+    def complete_answers(self) -> list[list[set[str]]]:
+        """Waits for a round in which no node was too late."""
+        return eventually(self.answers, lambda answers: len(answers) == len(self._nodes))
+
     def _query(self) -> None:
         due = time.monotonic()
         while not self._stop.wait(due - time.monotonic()):
@@ -186,7 +190,7 @@ def test_three_nodes_keep_the_same_shares_and_another_decides_when_the_first_is_
         for link in links.values():
             link.cut = True
         traffic.wait_for_rounds(6)
-        before = traffic.answers()
+        before = traffic.complete_answers()
         decided = [decisions(node) for node in nodes.values()]
         traffic.rounds_per_second = 3
 
@@ -196,7 +200,7 @@ def test_three_nodes_keep_the_same_shares_and_another_decides_when_the_first_is_
         eventually(lambda: restarted.log_lines("answering: "))
         nodes["ns3"] = restarted
         traffic.wait_for_rounds(9)
-        assert traffic.answers() == before
+        assert traffic.complete_answers() == before
         assert [decisions(node) for node in nodes.values()] == decided
 
         for link in links.values():

@@ -13,9 +13,17 @@ from tests.support import given
 from tests.support.ports import free_port
 from tests.support.processes import MOBILE, TELECOM, Node, Server, running_node
 from tests.support.waiting import eventually
+from trunkline.__main__ import main
+from trunkline.replication import unwritten_messages
 
 NAME = "db.example.com"
 PRIMARY, STANDBY = MOBILE, TELECOM
+
+
+def serve_patiently() -> None:
+    """On a busy machine, a starting node needs longer than the usual limit to hear from the other one."""
+    unwritten_messages.MEETING_TIMEOUT = 20.0
+    main()
 
 
 def answer(node: Node) -> set[str]:
@@ -34,10 +42,10 @@ def stored_changes(node: Node) -> int:
 @pytest.mark.slow
 def test_the_standby_stays_active_through_restarts_and_the_return_of_the_primary_node(tmp_path: Path) -> None:
     port = free_port()
-    first_ports = {"http": free_port(), "dns": free_port()}
-    second_ports = {"http": free_port(), "dns": free_port()}
+    first_options = {"http": free_port(), "dns": free_port(), "entry": serve_patiently}
+    second_options = {"http": free_port(), "dns": free_port(), "entry": serve_patiently}
     token = tmp_path / "ns1" / "token"
-    follow = "--follow", f"http://127.0.0.1:{first_ports['http']}", "--follow-token-file", str(token)
+    follow = "--follow", f"http://127.0.0.1:{first_options['http']}", "--follow-token-file", str(token)
     with ExitStack() as stack:
 
         def start_server(address: str) -> Server:
@@ -46,10 +54,10 @@ def test_the_standby_stays_active_through_restarts_and_the_return_of_the_primary
             return server
 
         def start_first() -> Node:
-            return stack.enter_context(running_node(tmp_path / "ns1", "--place", "ns1", **first_ports))
+            return stack.enter_context(running_node(tmp_path / "ns1", "--place", "ns1", **first_options))
 
         def start_second() -> Node:
-            return stack.enter_context(running_node(tmp_path / "ns2", "--place", "ns2", *follow, **second_ports))
+            return stack.enter_context(running_node(tmp_path / "ns2", "--place", "ns2", *follow, **second_options))
 
         database = start_server(PRIMARY)
         start_server(STANDBY)

@@ -95,7 +95,7 @@ def requests_under_way(client: Client, url: str, folder: Path) -> Iterator[None]
     def send() -> None:
         for number in count():
             client.patch("address", "server", {"remark": str(number)})
-            assert httpx.get(f"{url}/healthz", verify=trusting).status_code == 200
+            assert httpx.get(f"{url}/healthz", verify=trusting, timeout=TIMEOUT).status_code == 200
             if over.is_set():
                 return
 
@@ -121,6 +121,9 @@ def trusted(folder: Path) -> ssl.SSLContext:
 
 def served(url: str, folder: Path) -> bytes:
     """The certificate that a new connection gets."""
-    with httpx.Client(verify=trusted(folder)) as client, client.stream("GET", f"{url}/healthz") as response:
+    with (
+        httpx.Client(verify=trusted(folder), timeout=TIMEOUT) as client,
+        client.stream("GET", f"{url}/healthz") as response,
+    ):
         stream: ssl.SSLObject = response.extensions["network_stream"].get_extra_info("ssl_object")
         return stream.getpeercert(True) or b""

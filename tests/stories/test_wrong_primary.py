@@ -24,6 +24,7 @@ def test_node_that_would_follow_itself_says_so(tmp_path: Path) -> None:
     itself = follow(http, token)
     with running_node(tmp_path / "ns2", *itself, http=http) as node:
         assert node.process.wait(60) != 0
+        node.end()  # reads the rest of the log
         assert node.log_lines("is the URL of this node itself")
         assert node.log_lines("without --follow")
     with running_node(tmp_path / "ns2", http=http) as node:

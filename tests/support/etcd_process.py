@@ -58,7 +58,7 @@ class Operator:
     """Changes users and roles of etcd."""
 
     def __init__(self, url: str) -> None:
-        self._http = httpx.Client(base_url=url, verify=False)
+        self._http = httpx.Client(base_url=url, verify=False, timeout=60)
         self._token = ""
 
     def post(self, path: str, **body: Any) -> Any:

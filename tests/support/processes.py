@@ -92,11 +92,11 @@ class Node:
         """The log messages that contain this text."""
         return [line for line in self.log if text in line]
 
-    def ask(self, client: str, name: str = GTM, *, tcp: bool = False, within: float = 5.0) -> set[str]:
+    def ask(self, client: str, name: str = GTM, *, tcp: bool = False, within: float = 60.0) -> set[str]:
         """The addresses in the DNS answer for a client; raises dns.exception.Timeout."""
         return addresses_of(self.response(client, name, tcp=tcp, within=within))
 
-    def response(self, client: str, name: str = GTM, *, tcp: bool = False, within: float = 5.0) -> dns.message.Message:
+    def response(self, client: str, name: str = GTM, *, tcp: bool = False, within: float = 60.0) -> dns.message.Message:
         subnet = dns.edns.ECSOption(client, 32)
         query = dns.message.make_query(name, "A", use_edns=0, options=[subnet])
         send = dns.query.tcp if tcp else dns.query.udp

@@ -46,7 +46,8 @@ def jwt(tmp_path: Path) -> str:
 
 @pytest.fixture(params=["jwt", "simple"])
 def etcd(request: pytest.FixtureRequest, jwt: str, tmp_path: Path) -> Iterator[str]:
-    with running_etcd(tmp_path / "etcd", auth_token=jwt if request.param == "jwt" else "simple") as url:
+    auth_token = jwt if request.param == "jwt" else "simple"
+    with running_etcd(tmp_path / "etcd", auth_token=auth_token, bcrypt_cost="4") as url:
         yield url
 
 
