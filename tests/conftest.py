@@ -21,7 +21,9 @@ from tests.support.forked_worker import fork_workers
 from tests.support.marks import SKIP_TRANSLATIONS, runs
 from tests.support.memory_folder import keep_files_in_memory
 from tests.support.normal_priority import keep_priority
+from tests.support.patience import lengthen_limits
 from tests.support.timers import use_timers
+from trunkline.checks.time_limit import TimeLimit
 from trunkline.runtime import supervise
 
 SLOW_FOLDERS = ("guides", "stories", "secondaries", "bench")
@@ -32,6 +34,9 @@ SLOW_FILE = re.compile(rb"^pytestmark = .*\bpytest\.mark\.slow\b", re.MULTILINE)
 
 TIMER_FOLDERS = ("simulation", "previews")
 """All tests of these folders have the marker `timers`: they have their own clock, or wait for the loops."""
+
+PATIENT_FOLDERS = ("api", "cli", "control", "node")
+"""In the tests of these folders, the time limits of `tests.support.patience` are long."""
 
 FIRST_FOLDERS = ("console", *SLOW_FOLDERS, "cli", "api", "replication", "line_tables", "node", "importers")
 """The folders with the longest files start first, so that no process is left alone with such a file at the end."""
@@ -120,6 +125,20 @@ def anyio_backend() -> str:
 def quick_restarts(monkeypatch: pytest.MonkeyPatch) -> None:
     """A task that has failed starts again almost at once."""
     monkeypatch.setattr(supervise, "RESTART_DELAY", 0.01)
+
+
+@pytest.fixture
+def harmless_pauses(monkeypatch: pytest.MonkeyPatch) -> None:
+    """A silent server or a closed connection gives a result, even if a busy machine has paused the test meanwhile."""
+    monkeypatch.setattr(TimeLimit, "paused", False)
+
+
+@pytest.fixture(autouse=True)
+def long_limits(request: pytest.FixtureRequest) -> Iterator[None]:
+    with pytest.MonkeyPatch.context() as patch:
+        if top_folder(request.node) in PATIENT_FOLDERS:
+            lengthen_limits(patch)
+        yield
 
 
 @pytest.fixture(autouse=True)

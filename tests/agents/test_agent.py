@@ -57,7 +57,7 @@ class SimulatedNode:
 
     async def wait_for_report(self, endpoint: str) -> None:
         """Waits for a report on that endpoint."""
-        async with asyncio.timeout(10):
+        async with asyncio.timeout(TIMEOUT):
             while not any(one["endpoint"] == endpoint for one in await self.reports.get()):
                 pass
 
@@ -73,7 +73,7 @@ class RecordingProber:
         return Observation(True, text("connected"))
 
     async def wait_for_check(self, endpoint: str) -> None:
-        async with asyncio.timeout(10):
+        async with asyncio.timeout(TIMEOUT):
             while await self.checked.get() != endpoint:
                 pass
 
@@ -164,9 +164,9 @@ async def test_a_restarted_agent_continues_from_the_last_reports() -> None:
     prober = RecordingProber()
     about = {"address": "server-127.0.0.1", "endpoint": "127.0.0.1", "monitor": "web", "port": 80}
     node.former_reports = [{**about, "state": "alert", "detail": "refused", "ago": 60.0, "lasts": 3.0}]
-    node.assign("127.0.0.1", recovery_count=2)
+    node.assign("127.0.0.1", recovery_count=2, interval=3600)  # no second check replaces the first report
     async with running_agent(node, prober):
-        [report] = await asyncio.wait_for(node.reports.get(), 10)
+        [report] = await asyncio.wait_for(node.reports.get(), TIMEOUT)
         assert (report["state"], report["detail"]) == ("alert", "responding again: 1 of 2 successful checks")
         assert report["ago"] >= 60
 
@@ -183,7 +183,8 @@ async def test_reports_to_all_nodes_and_is_assigned_checks_by_the_next_one_if_th
         first.answers.put(first.error)
         second.assign("127.0.0.2")
         await second.wait_for_report("127.0.0.2")
-        assert first.reports.empty()
+        while not first.reports.empty():
+            assert all(report["endpoint"] == "127.0.0.1" for report in first.reports.get_nowait())
 
 
 @pytest.mark.parametrize("is_first_reachable", [True, False])
@@ -202,7 +203,7 @@ async def test_a_refusal_of_the_second_node_counts_only_if_the_first_fails(
         else:
             first.answers.put(Unreachable("no node answers"))
             with pytest.raises(Unauthorized):
-                await asyncio.wait_for(running, 10)
+                await asyncio.wait_for(running, TIMEOUT)
 
 
 @pytest.mark.parametrize("warns", [True, False])

@@ -5,6 +5,7 @@ from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from zoneinfo import ZoneInfo
 
+from tests.support.waiting import TIMEOUT
 from trunkline.alerts.delivery import Delivery
 from trunkline.alerts.text import Alert
 from trunkline.documents.contact_group import Channel, ContactGroup, Event
@@ -41,7 +42,7 @@ class Results:
         self._queue.put_nowait(outcome)
 
     async def next(self, number: int = 1) -> list[DeliveryResult]:
-        return [await asyncio.wait_for(self._queue.get(), 10) for _ in range(number)]
+        return [await asyncio.wait_for(self._queue.get(), TIMEOUT) for _ in range(number)]
 
 
 @asynccontextmanager
@@ -74,7 +75,7 @@ class Clock:
 
     async def sleeping(self) -> float:
         """Waits until somebody sleeps; returns for how many seconds."""
-        return await asyncio.wait_for(self._sleeping.get(), 10)
+        return await asyncio.wait_for(self._sleeping.get(), TIMEOUT)
 
     def wake(self) -> None:
         self._over.put_nowait(None)

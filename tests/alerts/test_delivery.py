@@ -1,5 +1,6 @@
 """Delivery of alerts: once, retried at growing intervals, combined, given up."""
 
+import asyncio
 import threading
 from collections.abc import Sequence
 from dataclasses import replace
@@ -9,6 +10,8 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from tests.alerts.sent_alerts import Clock, Results, alert, group, running
+from tests.support.waiting import TIMEOUT
+from trunkline.alerts.attempt import error_within
 from trunkline.alerts.delivery import RETRY_DELAYS, Delivery
 from trunkline.alerts.limits import TextLimit
 from trunkline.alerts.pace import BURST, INTERVAL, Pace
@@ -219,13 +222,28 @@ class Late:
 
     def __call__(self, url: str, write: ComposeMessage, message_type: str) -> str | None:
         self.calls += 1
-        self.let.wait(10)
+        self.let.wait(TIMEOUT)
         return None
 
 
-async def test_a_slow_attempt_is_not_repeated() -> None:
+@pytest.fixture
+def late(monkeypatch: pytest.MonkeyPatch) -> Late:
+    """The service for the first attempt. No other attempt runs out of time, however late its thread runs."""
+    service = Late()
+    attempts = []
+
+    async def error_of(seconds: float, attempt: asyncio.Future[str | None]) -> str | None:
+        attempts.append(attempt)
+        if attempt is not attempts[0] or service.let.is_set():
+            await asyncio.wait({attempt})
+        return await error_within(seconds, attempt)
+
+    monkeypatch.setattr("trunkline.alerts.delivery.error_within", error_of)
+    return service
+
+
+async def test_a_slow_attempt_is_not_repeated(late: Late) -> None:
     results = Results()
-    late = Late()
     clock = Clock()
     delivery = Delivery(results, send=late, sleep=clock.sleep, limit=0.01)
     async with running(delivery):
@@ -240,9 +258,8 @@ async def test_a_slow_attempt_is_not_repeated() -> None:
     assert late.calls == 2
 
 
-async def test_an_attempt_that_never_ends_is_given_up_and_delays_no_others() -> None:
+async def test_an_attempt_that_never_ends_is_given_up_and_delays_no_others(late: Late) -> None:
     results = Results()
-    late = Late()
     clock = Clock()
     both = [group("json://late"), group("json://quick", name="boss")]
 

@@ -10,6 +10,7 @@ import pytest
 
 from tests.support.given import TUTORIAL
 from tests.support.node_process import NodeProcess, running_node
+from tests.support.patience import patient_main
 from tests.support.timers import uses_timers
 from tests.support.waiting import TIMEOUT
 from trunkline.client import Client
@@ -25,7 +26,8 @@ def shared_node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Callable[[
     def choose() -> NodeProcess:
         has_timers = uses_timers()
         if has_timers not in nodes:
-            nodes[has_timers] = running.enter_context(running_node(tmp_path_factory.mktemp("node")))
+            state = tmp_path_factory.mktemp("node")
+            nodes[has_timers] = running.enter_context(running_node(state, entry=patient_main))
         return nodes[has_timers]
 
     with ExitStack() as running:

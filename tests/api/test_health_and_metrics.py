@@ -15,6 +15,7 @@ import pytest
 
 from tests.support.given import TUTORIAL, address, domain, monitor, override, pool, zone
 from tests.support.node_process import NodeProcess, running_node
+from tests.support.waiting import TIMEOUT
 from trunkline.client import Client
 from trunkline.documents.reading.read import read_texts
 from trunkline.documents.zones.zone import Zone
@@ -22,13 +23,13 @@ from trunkline.errors import NotReady, StoreUnreadable
 
 
 def metrics(node: NodeProcess) -> dict[str, float]:
-    text = httpx.get(f"{node.url}/metrics", verify=False).text
+    text = httpx.get(f"{node.url}/metrics", verify=False, timeout=TIMEOUT).text
     return {name: float(value) for name, value in re.findall(r"^([^#\s].*) (\S+)$", text, re.MULTILINE)}
 
 
 def test_a_ready_node_reports_it(node: NodeProcess) -> None:
-    assert httpx.get(f"{node.url}/healthz", verify=False).json() == {"alive": True}
-    ready = httpx.get(f"{node.url}/readyz", verify=False)
+    assert httpx.get(f"{node.url}/healthz", verify=False, timeout=TIMEOUT).json() == {"alive": True}
+    ready = httpx.get(f"{node.url}/readyz", verify=False, timeout=TIMEOUT)
     assert (ready.status_code, ready.json()["ready"]) == (200, True)
 
 
@@ -61,7 +62,7 @@ def test_labels_come_from_documents_only(node: NodeProcess, gtm: Client) -> None
     gtm.apply([zone(), address("a"), pool("P", ["a"]), domain(pools=["P"])])
     before = metrics(node)
     for name in ("gtm.example.com", "no-such-name.example.com"):
-        dns.query.udp(dns.message.make_query(name, "A"), "127.0.0.1", 5, int(node.dns.rpartition(":")[2]))
+        dns.query.udp(dns.message.make_query(name, "A"), "127.0.0.1", TIMEOUT, int(node.dns.rpartition(":")[2]))
     after = metrics(node)
     assert after.keys() == before.keys()
     assert (
@@ -97,7 +98,7 @@ def test_a_node_that_waits_for_its_first_checks_is_not_ready(tmp_path: Path, sil
         client.apply([slow, address("slow", "127.0.0.1", monitors=["web"])])
     (tmp_path / "snapshot.bin").unlink(missing_ok=True)
     with running_node(tmp_path, until="DNS on") as process, process.client() as client:
-        answer = httpx.get(f"{process.url}/readyz", verify=False)
+        answer = httpx.get(f"{process.url}/readyz", verify=False, timeout=TIMEOUT)
         assert (answer.status_code, answer.json()["ready"]) == (503, False)
         with pytest.raises((NotReady, StoreUnreadable)):
             client.plan([])

@@ -10,6 +10,7 @@ import dns.query
 
 from tests.support.given import address, monitor
 from tests.support.node_process import NodeProcess
+from tests.support.ports import free_port
 from tests.support.waiting import TIMEOUT
 from trunkline.client import Client
 from trunkline.results.status import AddressStatus, Changes
@@ -30,8 +31,8 @@ def test_a_failing_check_returns_the_affected_rows(gtm: Client) -> None:
     changes = gtm.changes()
     assert changes is not None
     assert changes[0].touched is None  # without a known state there are no differences
-    with socket.create_server(("127.0.0.1", 0)) as server:
-        port = server.getsockname()[1]
+    port = free_port()
+    with socket.create_server(("127.0.0.1", port)):
         quick = monitor("quick", protocol="tcp", port=port, interval=1, timeout=0.5, evaluation_count=1)
         gtm.apply([quick, address("fails", "127.0.0.1", monitors=["quick"]), address("stays", "127.0.0.2")])
         moved = _until(gtm, changes, "fails", "ok")

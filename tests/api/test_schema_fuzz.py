@@ -26,6 +26,7 @@ from schemathesis.specs.openapi.checks import (
 from tests.api.fuzzed_node import SECRET, fuzzed_node
 from tests.support.given import tutorial_config
 from tests.support.marks import runs
+from tests.support.waiting import TIMEOUT
 from trunkline.api.app import create_bare_app
 
 pytestmark = pytest.mark.slow
@@ -83,7 +84,7 @@ def url(tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
 
 @pytest.fixture(scope="module")
 def openapi(url: str) -> schemathesis.BaseSchema:
-    with httpx.Client(base_url=url, headers={"Authorization": f"Bearer {SECRET}"}) as http:
+    with httpx.Client(base_url=url, headers={"Authorization": f"Bearer {SECRET}"}, timeout=TIMEOUT) as http:
         exported = {"zones": [], "pools": [], "addresses": [], "access_domains": []}
         for section, kind in {"zones": "zone", "pools": "pool", "access_domains": "access_domain"}.items():
             exported[section] = [
@@ -112,7 +113,7 @@ def test_every_response_matches_openapi(openapi: schemathesis.BaseSchema, method
     def request(case: schemathesis.Case, known: bool) -> None:
         if known:
             _mean_what_is_there(case)
-        case.call_and_validate(headers={"Authorization": f"Bearer {SECRET}"}, checks=list(CHECKS))
+        case.call_and_validate(headers={"Authorization": f"Bearer {SECRET}"}, checks=list(CHECKS), timeout=TIMEOUT)
 
     request()
 
@@ -126,4 +127,4 @@ def _mean_what_is_there(case: schemathesis.Case) -> None:
 
 
 def test_openapi_itself_is_valid(url: str) -> None:
-    validate(httpx.get(f"{url}/openapi.json").json())
+    validate(httpx.get(f"{url}/openapi.json", timeout=TIMEOUT).json())

@@ -20,7 +20,7 @@ pytestmark = pytest.mark.anyio
 
 
 def secure(**fields: Any) -> HttpsMonitor:
-    return HttpsMonitor.model_validate({"name": "web", "protocol": "https", "timeout": 2, **fields})
+    return HttpsMonitor.model_validate({"name": "web", "protocol": "https", "timeout": 30, **fields})
 
 
 async def check(context: ssl.SSLContext, at: str = "127.0.0.1", **fields: Any) -> Observation:

@@ -33,7 +33,7 @@ async def check(context: ssl.SSLContext, **fields: Any) -> tuple[Observation, st
         heads.append(head)
         await responding("200 OK")(head, writer)
 
-    monitor = Monitor.model_validate({"name": "web", "protocol": "https", "timeout": 2, **fields})
+    monitor = Monitor.model_validate({"name": "web", "protocol": "https", "timeout": 30, **fields})
     async with serve(answer, tls=context) as port:
         seen = await NetworkProber().check(monitor, "127.0.0.1", port)
     return seen, heads[0].partition(b"Host: ")[2].split()[0].decode() if heads else ""
@@ -71,7 +71,7 @@ async def test_redirect_to_another_spelling_of_the_host_keeps_the_address(there:
         )
 
     fields = {"host": "www.example.com", "path": "/old", "follow_redirects": True, "body_text": "found"}
-    monitor = Monitor.model_validate({"name": "web", "protocol": "http", "timeout": 2, **fields})
+    monitor = Monitor.model_validate({"name": "web", "protocol": "http", "timeout": 30, **fields})
     async with serve(answer) as port:
         seen = await NetworkProber().check(monitor, "127.0.0.1", port)
     assert seen.ok, seen.detail

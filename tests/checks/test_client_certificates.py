@@ -19,7 +19,7 @@ from trunkline.checks.prober import NetworkProber
 from trunkline.errors import CannotProbe
 from trunkline.health.observation import Observation
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.anyio, pytest.mark.usefixtures("harmless_pauses")]
 
 
 async def check(port: int, protocol: str = "https", **fields: Any) -> Observation:

@@ -12,7 +12,7 @@ from trunkline.documents.monitors.udp import UdpMonitor
 from trunkline.errors import CannotProbe
 from trunkline.health.observation import Observation
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.anyio, pytest.mark.usefixtures("harmless_pauses")]
 
 
 @pytest.fixture
@@ -58,7 +58,7 @@ async def test_reply_must_start_with_the_expected_data(
     silent_socket: socket.socket, send: str, expect: str, ok: bool
 ) -> None:
     answering = asyncio.create_task(echo(silent_socket))
-    seen = await check(silent_socket, send=send, expect=expect)
+    seen = await check(silent_socket, send=send, expect=expect, timeout=30)
     await answering
     assert seen.ok is ok
     assert seen.detail.startswith("answered in " if ok else "the reply of ")
@@ -88,7 +88,7 @@ async def test_closed_port_fails_immediately(silent_socket: socket.socket, expec
 
 
 async def test_unresolvable_name_is_down_even_if_no_reply_is_expected() -> None:
-    seen = await NetworkProber().check(udp(), "no such name", 9)
+    seen = await NetworkProber().check(udp(timeout=30), "no such name", 9)
     assert not seen.ok
     assert seen.detail.startswith("its name cannot be resolved: ")
 

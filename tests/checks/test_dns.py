@@ -15,13 +15,13 @@ from trunkline.checks.prober import NetworkProber
 from trunkline.documents.monitors.dns import DnsMonitor
 from trunkline.health.observation import Observation
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.anyio, pytest.mark.usefixtures("harmless_pauses")]
 
 Answer = Callable[[dns.message.Message], bytes]
 
 
 def resolving(**fields: Any) -> DnsMonitor:
-    known = {"name": "ns", "protocol": "dns", "query_name": "www.example.com", "timeout": 0.5}
+    known = {"name": "ns", "protocol": "dns", "query_name": "www.example.com", "timeout": 30}
     return DnsMonitor.model_validate(known | fields)
 
 

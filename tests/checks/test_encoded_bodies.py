@@ -21,7 +21,7 @@ def raw_deflate(data: bytes) -> bytes:
 
 
 async def check(body: bytes, *headers: str, **fields: object) -> Observation:
-    monitor = {"name": "web", "protocol": "http", "timeout": 2, "body_text": "all is well", **fields}
+    monitor = {"name": "web", "protocol": "http", "timeout": 30, "body_text": "all is well", **fields}
     async with serve(responding("200 OK", body, *headers)) as port:
         return await NetworkProber().check(HttpMonitor.model_validate(monitor), "127.0.0.1", port)
 

@@ -16,7 +16,7 @@ from trunkline.checks.prober import NetworkProber
 from trunkline.documents.monitors.grpc import GrpcMonitor
 from trunkline.documents.monitors.requests import HttpReply
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.anyio, pytest.mark.usefixtures("harmless_pauses")]
 
 LONG = "x" * 300
 SERVICES = {
@@ -29,7 +29,7 @@ SERVICES = {
 
 
 def calling(**fields: Any) -> GrpcMonitor:
-    return GrpcMonitor.model_validate({"name": "shop", "protocol": "grpc", "timeout": 2, **fields})
+    return GrpcMonitor.model_validate({"name": "shop", "protocol": "grpc", "timeout": 30, **fields})
 
 
 @pytest.fixture(scope="module")

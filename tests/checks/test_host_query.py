@@ -21,7 +21,7 @@ from trunkline.checks.host_query import HostResolver, HostResponse, LookupFailed
 from trunkline.checks.lookup_scheduler import period_after
 from trunkline.documents.host import Host
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.anyio, pytest.mark.usefixtures("harmless_pauses")]
 
 HOST = Host("cdn.example.net", "A")
 PLAIN = Question(HOST)

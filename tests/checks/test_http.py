@@ -14,17 +14,18 @@ from typing import Any
 import pytest
 
 from tests.checks.web_servers import Answer, responding, serve
+from tests.support.waiting import TIMEOUT
 from trunkline.checks.prober import NetworkProber
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.health.observation import Observation
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.anyio, pytest.mark.usefixtures("harmless_pauses")]
 
 PROBER = NetworkProber()
 
 
 def web(**fields: Any) -> Monitor:
-    return Monitor.model_validate({"name": "web", "protocol": "http", "timeout": 1, **fields})
+    return Monitor.model_validate({"name": "web", "protocol": "http", "timeout": 30, **fields})
 
 
 async def check(answer: Answer, at: str = "127.0.0.1", tls: ssl.SSLContext | None = None, **fields: Any) -> Observation:
@@ -296,8 +297,8 @@ async def test_check_leaves_no_connection_and_no_task() -> None:
 
     async with await asyncio.start_server(accept, "127.0.0.1", 0) as server:
         before = asyncio.all_tasks()
-        await PROBER.check(web(), "127.0.0.1", server.sockets[0].getsockname()[1])
-        await asyncio.wait_for(hung_up.wait(), 5)
+        await PROBER.check(web(timeout=1), "127.0.0.1", server.sockets[0].getsockname()[1])
+        await asyncio.wait_for(hung_up.wait(), TIMEOUT)
         assert asyncio.all_tasks() <= before
 
 

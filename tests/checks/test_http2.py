@@ -20,7 +20,7 @@ from trunkline.checks.prober import NetworkProber
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.health.observation import Observation
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.anyio, pytest.mark.usefixtures("harmless_pauses")]
 
 RST_STREAM = 3
 PING = 6

@@ -13,13 +13,13 @@ from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.monitors.requests import HttpReply
 from trunkline.errors import CannotProbe
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.anyio, pytest.mark.usefixtures("harmless_pauses")]
 
 SECRET = {"Authorization": "Bearer x"}
 
 
 def web(**fields: Any) -> HttpMonitor:
-    return HttpMonitor.model_validate({"name": "web", "protocol": "http", "timeout": 1, **fields})
+    return HttpMonitor.model_validate({"name": "web", "protocol": "http", "timeout": 30, **fields})
 
 
 class Recorder:

@@ -19,7 +19,7 @@ from trunkline.documents.monitors.monitor import Monitor
 from trunkline.errors import CannotProbe
 from trunkline.health.observation import Observation
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.anyio, pytest.mark.usefixtures("harmless_pauses")]
 
 
 def monitor(protocol: str = "tcp", timeout: float = 0.2) -> Monitor:

@@ -8,29 +8,37 @@ import sys
 from collections import defaultdict
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
+from pathlib import Path
 
 import pytest
 
 from tests.checks.web_servers import responding, serve
+from tests.support.waiting import TIMEOUT, wait_until
 
 pytestmark = pytest.mark.anyio
 
 PAUSE = 1.8
 """Seconds for which the process is stopped."""
 RUNNING = 0.4
-"""Seconds for which the process runs between two pauses."""
+"""Seconds for which the process runs between two pauses. It stops itself: otherwise its checks would rightly fail
+whenever a busy machine delays the test, which has the servers."""
 
 CYCLES = 8
 SERVERS = 50
 
 PROGRAM = """
-import asyncio, sys
+import asyncio, signal, sys, threading, time
 import uvloop
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.health.observation import Task
 from trunkline.health.assignment import Assignment
 from trunkline.checks.prober import NetworkProber
 from trunkline.checks.scheduler import CheckScheduler
+
+def stop_repeatedly():
+    while True:
+        time.sleep(float(sys.argv[4]))
+        signal.raise_signal(signal.SIGSTOP)
 
 async def main(healthy, mortal, servers):
     web = {"name": "web", "protocol": "http", "interval": 1, "timeout": 1, "evaluation_count": 1}
@@ -43,9 +51,10 @@ async def main(healthy, mortal, servers):
             Task(f"server-{n}" if n else "mortal", "web", healthy if n else mortal): Assignment(monitor, "127.0.0.1")
             for n in range(servers + 1)
         })
+        threading.Thread(target=stop_repeatedly, daemon=True).start()
         await asyncio.Event().wait()
 
-uvloop.run(main(*map(int, sys.argv[1:])))
+uvloop.run(main(*map(int, sys.argv[1:4])))
 """
 
 
@@ -57,7 +66,7 @@ async def slowly(request: bytes, writer: asyncio.StreamWriter) -> None:
 
 @asynccontextmanager
 async def checking(*ports: int) -> AsyncIterator[asyncio.subprocess.Process]:
-    command = (sys.executable, "-c", PROGRAM, *map(str, ports), str(SERVERS))
+    command = (sys.executable, "-c", PROGRAM, *map(str, ports), str(SERVERS), str(RUNNING))
     process = await asyncio.create_subprocess_exec(*command, stdout=asyncio.subprocess.PIPE)
     try:
         yield process
@@ -84,14 +93,14 @@ async def test_repeatedly_stopped_process_reports_only_the_hanging_server_as_dow
 
     async with serve(slowly) as healthy, serve(run_until_server_hangs) as mortal, checking(healthy, mortal) as process:
         listening = asyncio.create_task(listen(process))
-        async with asyncio.timeout(60):
-            while len(states) <= SERVERS or not states["mortal"]:  # noqa: ASYNC110 - the first checks
-                await asyncio.sleep(0.05)
-        for _ in range(CYCLES):
-            process.send_signal(signal.SIGSTOP)
-            await asyncio.sleep(PAUSE)
-            process.send_signal(signal.SIGCONT)
-            await asyncio.sleep(RUNNING)
+        status = Path(f"/proc/{process.pid}/status")
+        cycles = 0
+        async with asyncio.timeout(TIMEOUT):
+            while cycles < CYCLES or len(states) <= SERVERS or "alert" not in states["mortal"]:
+                await wait_until(status.read_text, lambda text: "(stopped)" in text)
+                await asyncio.sleep(PAUSE)
+                process.send_signal(signal.SIGCONT)
+                cycles += 1
         listening.cancel()
     assert states.pop("mortal") == {"ok", "alert"}
     assert {address for address, seen in states.items() if "alert" in seen} == set()

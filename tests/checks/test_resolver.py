@@ -13,8 +13,10 @@ from typing import Any
 
 import pytest
 
+from tests.checks.lookup_threads import await_lookups, hang_until
+from tests.support.virtual_loop import SIMULATED_CLOCK, loop_time
 from tests.support.waiting import TIMEOUT, wait_until
-from trunkline.checks import resolver
+from trunkline.checks import prober, resolver
 from trunkline.checks.prober import NetworkProber
 from trunkline.checks.resolver import Resolver
 from trunkline.documents.monitors.tcp import TcpMonitor
@@ -41,7 +43,7 @@ class FakeResolver:
     def find(self, name: str, *_: Any) -> tuple[str, ...]:
         self.lookups[name] += 1
         if self.down or name in self.dead or name.startswith("slow"):
-            self.over.wait(TIMEOUT)
+            hang_until(self.over)
             raise socket.gaierror(socket.EAI_AGAIN, "Temporary failure in name resolution")
         if not name.startswith("well"):
             raise socket.gaierror(getattr(socket, name.partition(".")[0]), "an error")
@@ -52,19 +54,27 @@ class FakeResolver:
 
 
 @pytest.fixture
+def anyio_backend() -> object:
+    return SIMULATED_CLOCK
+
+
+@pytest.fixture
 def names(monkeypatch: pytest.MonkeyPatch) -> Iterator[FakeResolver]:
     """Replaces this machine's resolver; results expire ten times sooner."""
     names = FakeResolver()
     monkeypatch.setattr(socket, "getaddrinfo", names.getaddrinfo)
     monkeypatch.setattr(resolver, "SLOW_LOOKUP_SECONDS", 0.05)
     monkeypatch.setattr(resolver, "TEST_WINDOW", 0.15)
+    monkeypatch.setattr(resolver, "monotonic", loop_time)
+    monkeypatch.setattr(prober, "monotonic", loop_time)
+    await_lookups(monkeypatch)
     yield names
     names.over.set()
 
 
 @pytest.fixture
-def no_slow_lookups(monkeypatch: pytest.MonkeyPatch) -> None:
-    """The resolver's clock advances by a nanosecond at each reading, so no lookup is slow, even on a busy machine."""
+def no_slow_lookups(names: FakeResolver, monkeypatch: pytest.MonkeyPatch) -> None:
+    """The resolver's clock advances by a nanosecond at each reading, so no lookup is slow."""
     readings = itertools.count(start=1.0, step=1e-9)
     monkeypatch.setattr(resolver, "monotonic", lambda: next(readings))
 
@@ -88,13 +98,7 @@ def summary(seen: Observation | str) -> object:
     return seen if isinstance(seen, str) else seen.ok or seen.detail
 
 
-async def test_names_that_resolve_slowly_affect_only_their_own_servers(
-    names: FakeResolver, port: int, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.setattr(
-        resolver, "SLOW_LOOKUP_SECONDS", 0.4
-    )  # on a busy machine it takes a while until forty lookups have begun
-    monkeypatch.setattr(resolver, "TEST_WINDOW", 1.2)
+async def test_names_that_resolve_slowly_affect_only_their_own_servers(names: FakeResolver, port: int) -> None:
     slow = [f"slow-{n}.example.net" for n in range(20)]
     well = [f"well-{n}.example.org" for n in range(20)]
     seen = [summary(one) for one in await asyncio.gather(*(check(name, port) for name in slow + well))]
@@ -124,9 +128,8 @@ async def test_name_with_failed_authoritative_dns_is_not_checked_at_its_last_add
     assert summary(await check("well.example.org", port)) is True
     assert summary(await check("well-once.example.net", port)) is True
     names.dead.add("well-once.example.net")
-    async with asyncio.timeout(10):
-        while summary(await check("well-once.example.net", port)) != LATE:
-            pass  # until another name was looked up as well
+    # It takes until another name was looked up as well.
+    await wait_until(lambda: check("well-once.example.net", port), lambda seen: summary(seen) == LATE)
     assert summary(await check("well-once.example.net", port)) == LATE
 
 
@@ -149,6 +152,7 @@ async def test_query_lost_while_the_resolver_was_down_does_not_count_against_its
     async with asyncio.timeout(10):
         while well[0] not in resolver.resolver().unanswered.names:
             assert summary(await check(well[0], port)) is True  # at its last address
+            await asyncio.sleep(0.01)  # the simulated clock moves only while all tasks wait
     waiting = asyncio.create_task(check(well[1], port))
     await asyncio.sleep(0)  # its lookup begins
     names.down = False

@@ -10,6 +10,7 @@ from typing import Any
 import pytest
 
 from tests.checks.http2_frames import HELLO, REQUEST, RESPONSE
+from tests.checks.lookup_threads import await_lookups
 from tests.checks.network_namespaces import run_in_network_namespace
 from tests.checks.web_servers import Answer, responding, serve
 from trunkline.checks.prober import NetworkProber
@@ -47,6 +48,7 @@ def names(monkeypatch: pytest.MonkeyPatch) -> Names:
         ]
 
     monkeypatch.setattr(socket, "getaddrinfo", lookup)
+    await_lookups(monkeypatch)
     return known
 
 

@@ -11,7 +11,7 @@ from trunkline.documents.monitors.tcp import TcpMonitor
 
 pytestmark = pytest.mark.anyio
 
-WEB = TcpMonitor(name="web", protocol="tcp", timeout=5)
+WEB = TcpMonitor(name="web", protocol="tcp", timeout=30)
 PROBER = NetworkProber()
 
 

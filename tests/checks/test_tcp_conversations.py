@@ -13,7 +13,7 @@ from trunkline.checks.prober import NetworkProber
 from trunkline.documents.monitors.requests import TcpReply
 from trunkline.health.observation import Observation
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.anyio, pytest.mark.usefixtures("harmless_pauses")]
 
 
 async def talk(

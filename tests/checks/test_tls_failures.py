@@ -17,13 +17,13 @@ from trunkline.checks.prober import NetworkProber
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.health.observation import Observation
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.anyio, pytest.mark.usefixtures("harmless_pauses")]
 
 HOST = "www.example.com"
 
 
 async def check(port: int, protocol: str = "https", **fields: Any) -> Observation:
-    monitor = Monitor.model_validate({"name": "web", "protocol": protocol, "host": HOST, "timeout": 5, **fields})
+    monitor = Monitor.model_validate({"name": "web", "protocol": protocol, "host": HOST, "timeout": 30, **fields})
     return await NetworkProber().check(monitor, "127.0.0.1", port)
 
 

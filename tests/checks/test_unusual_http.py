@@ -11,7 +11,7 @@ from trunkline.checks.prober import NetworkProber
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.health.observation import Observation
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.anyio, pytest.mark.usefixtures("harmless_pauses")]
 
 
 def send_parts(*parts: bytes) -> Answer:

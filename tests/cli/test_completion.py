@@ -10,6 +10,7 @@ import pytest
 from tests.support import forked
 from tests.support.given import address, domain, zone
 from tests.support.node_process import NodeProcess
+from tests.support.patience import patient_main
 from trunkline.client import Client
 
 COMPLETED = {
@@ -30,7 +31,7 @@ def complete(shell: str, typed: str, folder: Path, **environment: str) -> list[s
     asked = {"_TRUNKLINE_COMPLETE": f"complete_{shell}", "_TYPER_COMPLETE_ARGS": line}
     asked |= {"COMP_WORDS": "\n".join(line.split(" ")), "COMP_CWORD": str(line.count(" "))}
     asked |= {"_TYPER_COMPLETE_FISH_ACTION": "get-args"}
-    ended = forked.run((), os.environ | asked | environment, 60, folder)
+    ended = forked.run((), os.environ | asked | environment, 60, folder, patient_main)
     assert ended.stderr == ""
     return ended.stdout.split()
 

@@ -10,6 +10,7 @@ from pathlib import Path
 import pytest
 
 from tests.support.node_process import NodeProcess
+from tests.support.patience import PATIENT_COMPLETION
 from trunkline import client, results
 from trunkline.documents.access_domain import ANSWERS_WITH
 from trunkline.documents.kind_names import ACCESS_DOMAIN_TYPES
@@ -33,9 +34,9 @@ def run_python(code: str, *arguments: str, **environment: str) -> tuple[str, set
     return ended.stdout, set(ended.stderr.split())
 
 
-def press_tab(typed: str, state: Path) -> tuple[str, set[str]]:
+def press_tab(typed: str, state: Path, prepare: str = "") -> tuple[str, set[str]]:
     request = {"_TRUNKLINE_COMPLETE": "complete_zsh", "_TYPER_COMPLETE_ARGS": f"trunkline {typed}"}
-    return run_python(LIST_MODULES, TRUNKLINE_STATE=str(state), **request)
+    return run_python(prepare + LIST_MODULES, TRUNKLINE_STATE=str(state), **request)
 
 
 @pytest.mark.slow
@@ -56,7 +57,7 @@ def test_an_everyday_command_loads_no_slow_module(node: NodeProcess, typed: str)
     [("drain server-m", "server-mobile"), ("disable pool M", "Mobile"), ("apply --pr", "--prune")],
 )
 def test_a_tab_loads_no_slow_module(node: NodeProcess, typed: str, expected: str) -> None:
-    output, modules = press_tab(typed, node.state)
+    output, modules = press_tab(typed, node.state, PATIENT_COMPLETION)
     assert expected in output
     assert not modules & {*SLOW_MODULES, "trunkline.results.status"}
 

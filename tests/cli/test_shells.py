@@ -16,6 +16,7 @@ import pytest
 
 from tests.support.given import address
 from tests.support.node_process import NodeProcess
+from tests.support.patience import PATIENT_COMPLETION
 from trunkline.client import Client
 from trunkline.console.i18n import Translator
 from trunkline.reasons.reason import Reason
@@ -42,7 +43,7 @@ START = {
 PROGRAM = """#!/bin/sh
 [ -n "$_TRUNKLINE_COMPLETE" ] || { printf '<%s>' "$@" > arguments; printf 'has run\\n'; exit; }
 [ "$_TYPER_COMPLETE_FISH_ACTION" != is-args ] || exit 0
-exec "$PYTHON" -c "import sys; sys.argv[0] = 'trunkline'; from trunkline.__main__ import main; main()"
+exec "$PYTHON" -c "$PREPARE; import sys; sys.argv[0] = 'trunkline'; from trunkline.__main__ import main; main()"
 """
 """Completes as trunkline does. Otherwise it only writes its arguments to a file."""
 
@@ -54,7 +55,7 @@ def terminal_of(shell: str, folder: Path, node: NodeProcess) -> Iterator[int]:
     program.write_text(PROGRAM)
     program.chmod(0o755)
     environment = {"PATH": f"{folder}:{os.environ['PATH']}", "HOME": str(folder), "TERM": "xterm", "LANG": "C.UTF-8"}
-    environment |= {"PYTHON": sys.executable, "TRUNKLINE_STATE": str(node.state)}
+    environment |= {"PYTHON": sys.executable, "PREPARE": PATIENT_COMPLETION, "TRUNKLINE_STATE": str(node.state)}
     (folder / ".local/share/fish/generated_completions").mkdir(parents=True)  # or it reads all man pages
     command, load_script = START[shell]
     prompt = "function fish_prompt; echo 'ready> '; end" if shell == "fish" else "PS1='ready> '"

@@ -1,7 +1,6 @@
 """Signed requests are verified, and their responses are signed, as dnspython and so other programs expect."""
 
 import base64
-import time
 from collections.abc import Callable
 
 import dns.message
@@ -86,9 +85,10 @@ def test_a_wrong_key_is_named_in_an_unsigned_response(key: TsigKey, error: Rcode
 @pytest.mark.parametrize("difference", [-301, 301])
 def test_a_client_with_a_wrong_clock_gets_the_time_of_the_server(difference: int) -> None:
     request = _request()
-    now = int(time.time()) + difference
+    wire = request.to_wire()
+    now = _unsigned(request).tsig[0].time_signed + difference
     with pytest.raises(NotAccepted, match="BADTIME") as refused:
-        verify(request.to_wire(), [KEY], _at(now))
+        verify(wire, [KEY], _at(now))
     with pytest.raises(dns.tsig.PeerBadTime):
         dns.message.from_wire(refused.value.response, keyring=key_of(KEY), request_mac=request.mac)
     response = dns.message.from_wire(refused.value.response, keyring=False)

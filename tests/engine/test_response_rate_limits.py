@@ -4,6 +4,7 @@ that it gets all of them at once."""
 from __future__ import annotations
 
 import socket
+import time
 from collections import Counter
 from collections.abc import Iterable
 
@@ -13,7 +14,8 @@ import dns.message
 import dns.rcode
 import pytest
 
-from tests.support.hosting import TIMEOUT, Host, answer, change, client_table, data, group, steered, zone
+from tests.support.hosting import TIMEOUT, Host, answer, change, client_table, data, group, is_truncated, steered, zone
+from tests.support.waiting import eventually
 from trunkline.engine import Engine
 from trunkline.snapshot.snapshot import Limits, ServerOptions, SnapshotChange
 
@@ -92,8 +94,8 @@ def test_clients_with_a_valid_cookie_and_tcp_have_no_limit(engine: Engine) -> No
     address = waiting(engine, Limits(identical=1, slip=1))
     flooded(engine, address, ["www.example.com"] * 20)
     host = Host(engine, address)
-    slipped = host.ask("www.example.com", options=[dns.edns.CookieOption(b"CLIENT42", b"")])
-    assert slipped.flags & dns.flags.TC
+    client_cookie = dns.edns.CookieOption(b"CLIENT42", b"")
+    slipped = eventually(lambda: host.ask("www.example.com", options=[client_cookie]), is_truncated)
     cookie = next(option for option in slipped.options if isinstance(option, dns.edns.CookieOption))
     for _ in range(5):
         assert data(host.ask("www.example.com", options=[cookie])) == ["192.0.2.1"]
@@ -105,6 +107,8 @@ def test_changed_limits_apply_from_the_next_query(engine: Engine) -> None:
     engine.start()
     for limits, truncated in [(Limits(), 0), (Limits(identical=1, slip=1), 8), (Limits(), 0)]:
         engine.publish(SnapshotChange(limits=limits))
+        began = time.monotonic()
         found = [bool(host.ask("www.example.com").flags & dns.flags.TC) for _ in range(10)]
-        assert sum(found) >= truncated
+        refilled = int(time.monotonic() - began)  # the limit permits another response each second
+        assert sum(found) >= truncated - refilled
         assert truncated or not any(found)

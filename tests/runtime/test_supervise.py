@@ -4,6 +4,7 @@ import asyncio
 
 import pytest
 
+from tests.support.waiting import TIMEOUT
 from trunkline.errors import EntryUnreadable
 from trunkline.runtime.supervise import restart_on_error, uninterrupted
 
@@ -38,5 +39,5 @@ async def test_damaged_log_entry_affects_only_its_readers() -> None:
 
     reading = asyncio.create_task(restart_on_error(read, "a log"))
     for _ in range(2):
-        await asyncio.wait_for(tries.acquire(), 5)
+        await asyncio.wait_for(tries.acquire(), TIMEOUT)
     reading.cancel()

@@ -18,7 +18,7 @@ import trustme
 from tests.api.route_roles import roles_by_route
 from tests.support.certificates import renew
 from tests.support.ports import free_port
-from tests.support.waiting import eventually
+from tests.support.waiting import TIMEOUT, eventually
 from trunkline.api.router import PREFIX
 from trunkline.control.roles import REPLICAS
 from trunkline.documents.role import Role
@@ -100,7 +100,9 @@ def agents(tmp_path: Path, node: Node) -> Iterator[httpx.Client]:
     authority.configure_trust(context)
     proxy = subprocess.Popen([NGINX or "", "-p", str(tmp_path), "-c", "nginx.conf", "-e", "stderr"])
     headers = {"Authorization": "Bearer secret"}
-    with httpx.Client(base_url=f"https://127.0.0.1:{port}", verify=context, trust_env=False, headers=headers) as client:
+    with httpx.Client(
+        base_url=f"https://127.0.0.1:{port}", verify=context, trust_env=False, headers=headers, timeout=TIMEOUT
+    ) as client:
         eventually(lambda: answers(client))
         yield client
     proxy.terminate()

@@ -81,11 +81,15 @@ class ForkedProcess:
 
 
 def run(
-    arguments: Sequence[str], environment: Mapping[str, str], within: float, folder: Path | None = None
+    arguments: Sequence[str],
+    environment: Mapping[str, str],
+    within: float,
+    folder: Path | None = None,
+    entry: Callable[[], None] = main,
 ) -> subprocess.CompletedProcess[str]:
     """Runs the command until it ends; returns its result and output."""
     with tempfile.TemporaryFile("w+") as output, tempfile.TemporaryFile("w+") as errors:
-        process = ForkedProcess(arguments, environment, output.fileno(), errors.fileno(), folder)
+        process = ForkedProcess(arguments, environment, output.fileno(), errors.fileno(), folder, entry)
         code = process.wait(within)
         return subprocess.CompletedProcess(list(arguments), code, _read(output), _read(errors))
 

@@ -19,3 +19,25 @@ class VirtualLoop(asyncio.SelectorEventLoop):
 
     def pause(self, seconds: float) -> None:
         self.now += seconds
+
+
+class TickingLoop(VirtualLoop):
+    """No two readings of the clock are equal, and it does not jump while a socket is ready."""
+
+    def time(self) -> float:
+        self.now += 1e-7
+        return self.now
+
+    def _run_once(self) -> None:
+        if self._selector.select(0):  # type: ignore[attr-defined]
+            self.call_soon(lambda: None)
+        super()._run_once()
+
+
+SIMULATED_CLOCK = ("asyncio", {"loop_factory": TickingLoop})
+"""A value for the fixture `anyio_backend`."""
+
+
+def loop_time() -> float:
+    """Replaces `time.monotonic` in code that is to follow the simulated clock."""
+    return asyncio.get_running_loop().time()

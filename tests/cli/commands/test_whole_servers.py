@@ -8,6 +8,7 @@ from tests.support import given
 from tests.support.node_process import running_node
 from tests.support.real_site import addresses_of, real_site
 from tests.support.waiting import eventually
+from trunkline.cli.commands import drill
 
 PRIMARY = ("127.1.1.1", "2001:db8::1")
 STANDBY = ("127.2.2.2", "2001:db8::2")
@@ -105,8 +106,10 @@ def test_an_undo_of_sharing_after_a_failover_keeps_the_standby(run, gtm):
 
 
 @pytest.mark.usefixtures("site")
-def test_a_drill_takes_out_all_addresses_of_a_server(run, gtm):
-    report = json.loads(succeed(run, "drill", "mobile-1", "--for", "2s", "--json"))
+def test_a_drill_takes_out_all_addresses_of_a_server(run, gtm, monkeypatch):
+    follow = drill._follow
+    monkeypatch.setattr(drill, "_follow", lambda client, before, end: follow(client, before, 0))  # ends after one look
+    report = json.loads(succeed(run, "drill", "mobile-1", "--for", "5m", "--json"))
     assert (report["address"], report["outcome"], report["not_restored"]) == ("mobile-1", "completed", [])
     assert len({move["access_domain"] for move in report["moved"]}) == 4
     assert not gtm.list("override").body
@@ -115,7 +118,7 @@ def test_a_drill_takes_out_all_addresses_of_a_server(run, gtm):
 @pytest.mark.slow
 @pytest.mark.usefixtures("site")
 def test_maintenance_and_a_drain_of_a_server_are_one_line_each(run, gtm):
-    succeed(run, "drain", "mobile-1", "--reason", "disks", "--at", "02:00", "--for", "1m", "--yes")
+    succeed(run, "drain", "mobile-1", "--reason", "disks", "--at", "3h", "--for", "1m", "--yes")
     assert {body["name"] for body in gtm.list("maintenance").body} == set(addresses_of("mobile"))
     succeed(run, "drain", "unicom-1", "--reason", "fans", "--yes")
     drain, maintenance = (problem.summary for problem in gtm.problems().problems if problem.severity == "planned")

@@ -25,7 +25,7 @@ from trunkline.documents.document import Document
 from trunkline.documents.zones.primaries import TsigKey
 from trunkline.runtime.destinations import Destinations, read_networks
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.anyio, pytest.mark.usefixtures("harmless_pauses")]
 
 KEY = TsigKey(name="transfer", secret="bm90IGEgc2VjcmV0LCBqdXN0IGEgdGVzdA==")
 

@@ -10,6 +10,7 @@ import pytest
 
 from tests.support import given
 from tests.support.in_process_node import DOWN, UP, ScriptedProber, web
+from tests.support.virtual_loop import SIMULATED_CLOCK, loop_time
 from tests.support.waiting import TIMEOUT
 from trunkline.checks import scheduler
 from trunkline.checks.scheduler import MAX_STARTED, CheckScheduler
@@ -29,8 +30,8 @@ THERE = "192.0.2.2"
 
 
 def quick(**fields: Any) -> Monitor:
-    """A monitor with a hundred checks a second, more than documents may configure."""
-    return web(**fields).model_copy(update={"interval": 0.01})
+    """A monitor with a hundred checks a second, more than documents may configure. Its results stay valid for long."""
+    return web(**fields).model_copy(update={"interval": 0.01, "timeout": TIMEOUT})
 
 
 class Listener:
@@ -235,7 +236,11 @@ async def test_checks_due_together_start_a_few_at_a_time_without_delaying_each_o
     assert MAX_STARTED < most <= yields + MAX_STARTED  # one at a time, and a limited batch after the stall
 
 
-async def test_tasks_assigned_together_are_spread_over_the_interval(listener: Listener) -> None:
+@pytest.mark.parametrize("anyio_backend", [SIMULATED_CLOCK])
+async def test_tasks_assigned_together_are_spread_over_the_interval(
+    listener: Listener, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(scheduler, "time", SimpleNamespace(monotonic=loop_time, time=time.time))
     listener.prober.set_result(HERE, UP)
     slow = web().model_copy(update={"interval": 0.4})
     tasks = {Task(f"server-{number}", "web", 80): Assignment(slow, HERE) for number in range(200)}

@@ -131,7 +131,7 @@ async def test_the_count_begins_again_after_checks_that_cannot_run() -> None:
                 raise result
             return result
 
-    monitor = web(evaluation_count=2).model_copy(update={"interval": 0.01})
+    monitor = web(evaluation_count=2).model_copy(update={"interval": 0.01, "timeout": TIMEOUT})
     checks = CheckScheduler(Scripted(), "here", reported.put)
     async with checks.running(), asyncio.timeout(TIMEOUT):
         checks.assign({Task("left", "web", 80): Assignment(monitor, HERE)})
@@ -155,7 +155,7 @@ async def test_busy_node_confirms_a_failure_before_it_checks_other_servers_again
             await asyncio.sleep(0.01)
             return DOWN if endpoint == "127.0.0.5" and begun.count(endpoint) > 1 else UP
 
-    monitor = web(evaluation_count=3).model_copy(update={"interval": 0.001})
+    monitor = web(evaluation_count=3).model_copy(update={"interval": 0.001, "timeout": TIMEOUT})
     tasks = {Task(f"server-{n}", "web", 80): Assignment(monitor, f"127.0.0.{n}") for n in range(1, 21)}
     busy = CheckScheduler(Slow(), "here", reported.put, at_once=1)
     async with busy.running(), asyncio.timeout(TIMEOUT):

@@ -10,7 +10,7 @@ import pytest
 
 from tests.support import given
 from tests.support.in_process_node import DOWN, NodeHarness, ScriptedProber, answered, healthy, two_names
-from tests.support.waiting import wait_until
+from tests.support.waiting import TIMEOUT, wait_until
 from trunkline.engine import Engine
 from trunkline.health.observation import Report, Task
 from trunkline.health.tally import Tally
@@ -23,6 +23,12 @@ from trunkline.results.checks import TaskState
 from trunkline.snapshot.snapshot import Snapshot
 
 pytestmark = pytest.mark.anyio
+
+
+@pytest.fixture(autouse=True)
+def awaited_records(monkeypatch: pytest.MonkeyPatch) -> None:
+    """A change is on disk when `record` returns, however slow the machine is."""
+    monkeypatch.setattr("trunkline.node.disk.state_file.RECORD_TIMEOUT", TIMEOUT)
 
 
 async def test_save_during_a_failover_does_not_undo_it(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

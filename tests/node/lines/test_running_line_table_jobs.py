@@ -177,5 +177,5 @@ async def test_table_imported_during_a_store_failure_is_used_afterwards(tmp_path
             under_way = asyncio.create_task(harness.node.answers.publishing.use_table(SWAPPED_TABLE))
             await asyncio.sleep(0)
             assert not under_way.done()
-        await asyncio.wait_for(under_way, 5)
+        await asyncio.wait_for(under_way, TIMEOUT)
         assert harness.node.table is SWAPPED_TABLE

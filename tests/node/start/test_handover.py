@@ -7,7 +7,7 @@ import pytest
 
 from tests.support import given
 from tests.support.in_process_node import DOWN, NodeHarness, healthy, two_names
-from tests.support.waiting import wait_until
+from tests.support.waiting import TIMEOUT, wait_until
 from trunkline.errors import StoreUnreadable
 from trunkline.node import store_session
 from trunkline.node.disk import state_file
@@ -49,7 +49,7 @@ async def test_new_process_ends_on_errors_where_others_answer_from_the_snapshot(
             harness.store.broken = "the disk is gone"
             successor = NodeHarness(tmp_path, harness.store, takes_over=True)
             with pytest.raises(StoreUnreadable, match="the disk is gone"):
-                await asyncio.wait_for(successor.node.run(), 5)
+                await asyncio.wait_for(successor.node.run(), TIMEOUT)
             harness.store.broken = None
         await harness.put(given.override("left", "down"))
         await wait_until(lambda: harness.query("one.example.com") == {"192.0.2.2"})

@@ -9,7 +9,7 @@ import pytest
 from tests.support import given
 from tests.support.in_process_node import DOWN, MOBILE, UP, FragileStore, NodeHarness, healthy, two_names
 from tests.support.line_table import table
-from tests.support.waiting import wait_until
+from tests.support.waiting import TIMEOUT, wait_until
 from trunkline.checks.time_limit import MIN_PARTS
 from trunkline.control.line_table.jobs import roll_back_table
 from trunkline.errors import CannotProbe, NotReady, StoreUnreadable
@@ -165,7 +165,7 @@ async def test_without_store_and_snapshot_the_node_reports_the_problem(tmp_path:
     harness = NodeHarness(tmp_path)
     harness.store.broken = "the disk is gone"
     with pytest.raises(StoreUnreadable, match="the disk is gone"):
-        await asyncio.wait_for(harness.node.run(), 5)
+        await asyncio.wait_for(harness.node.run(), TIMEOUT)
 
 
 async def test_document_unreadable_for_this_version_ends_the_start_with_an_error(tmp_path: Path) -> None:
@@ -175,7 +175,7 @@ async def test_document_unreadable_for_this_version_ends_the_start_with_an_error
     edit = Edit("pool", "Odd", {"name": "Odd", "shape": "round"})
     await harness.store.write([edit], by="a newer version", why="", at=0.0)
     with pytest.raises(StoreUnreadable, match="a pool Odd that this version cannot read"):
-        await asyncio.wait_for(harness.node.run(), 5)
+        await asyncio.wait_for(harness.node.run(), TIMEOUT)
 
 
 async def test_documents_written_after_the_last_snapshot_are_used_immediately(tmp_path: Path) -> None:
