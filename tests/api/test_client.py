@@ -13,7 +13,7 @@ from fastapi import FastAPI
 from tests.support.given import address, override
 from trunkline import errors
 from trunkline.api.errors import STATUS, AccessLog, translate_errors
-from trunkline.client import Client, Rows, is_local
+from trunkline.client import Client, Rows, is_local, tls
 from trunkline.console.i18n import Translator
 from trunkline.errors import DocumentError, Problem, TrunklineError, Unauthorized, Unreachable
 from trunkline.reasons.reason import text
@@ -167,6 +167,15 @@ def test_plain_http_needs_no_certificates(monkeypatch: pytest.MonkeyPatch, varia
     Client("http://192.0.2.1").close()
     with pytest.raises(Unreachable, match=variable):
         Client("https://192.0.2.1")
+
+
+def test_the_authorities_of_the_machine_are_read_once(monkeypatch: pytest.MonkeyPatch) -> None:
+    """A node makes several clients for each other node, and answers no request while it reads."""
+    Client("https://127.0.0.1:9").close()
+    reads = []
+    monkeypatch.setattr(tls, "trusting_context", lambda **options: reads.append(options))
+    Client("https://127.0.0.2:9").close()
+    assert reads == []
 
 
 def pages_of(*bodies: str) -> list[httpx.Response]:

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import os
 import ssl
+from functools import lru_cache
 
 from trunkline.errors import Unreachable
 from trunkline.reasons.reason import Reason
@@ -24,6 +25,18 @@ CLIENT_CERTIFICATE = "TRUNKLINE_CLIENT_CERT"
 
 def tls_context() -> ssl.SSLContext:
     """The TLS settings from the environment; raises Unreachable if one of the files cannot be used."""
+    if named_authorities() or os.environ.get(CLIENT_CERTIFICATE):
+        return _new_context()  # these files may have been renewed
+    return _shared_context(os.environ.get("SSL_CERT_FILE"), os.environ.get("SSL_CERT_DIR"))
+
+
+@lru_cache(1)
+def _shared_context(*_paths: str | None) -> ssl.SSLContext:
+    """Loading a machine's authorities blocks the event loop, and a node has many connections to each other node."""
+    return _new_context()
+
+
+def _new_context() -> ssl.SSLContext:
     variable = AUTHORITIES if named_authorities() else "SSL_CERT_FILE"
     try:
         context = trusting_context(file=os.environ.get(variable))
