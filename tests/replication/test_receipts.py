@@ -2,6 +2,7 @@
 
 import asyncio
 import time
+from dataclasses import replace
 from types import SimpleNamespace
 
 import pytest
@@ -10,6 +11,7 @@ from tests.support import given
 from trunkline.documents.config import Config
 from trunkline.health.observation import Report, Task
 from trunkline.health.receipt import Receipt
+from trunkline.health.steadiness import Steadiness
 from trunkline.reasons.reason import text
 from trunkline.replication import report_queue
 from trunkline.replication.remote_node import RELAYED, REPORTS
@@ -32,6 +34,7 @@ CASES = {
     "a node that gives no receipts": ([up(5)], [5]),
     "an up waits": ([got(1, 4), up(5)], []),
     "a down does not wait": ([got(1, 4), up(5), up(6, TaskState.ALERT)], [6]),
+    "nor does a first failed check": ([got(1, 4), replace(up(5), steadiness=Steadiness(results=0b101))], [5]),
     "the receipt comes": ([got(1, 4), up(5), got(5, 5), RECEIPT_WAIT], []),
     "the receipt came first": ([got(1, 5), got(6, 9), up(5), RECEIPT_WAIT], []),
     "no receipt comes": ([got(1, 4), up(5), RECEIPT_WAIT, 0.0], [5]),

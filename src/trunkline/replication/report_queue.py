@@ -28,7 +28,7 @@ EXPIRY_TOLERANCE = 0.001
 """Seconds that are not worth the copy of a report. Each report is made a moment after its check."""
 
 RECEIPT_WAIT = DELIVERY_TIME
-"""Seconds for which an agent's "up" waits for the receiver's receipt. A "down" never waits."""
+"""Seconds for which an agent's passed check waits for the receiver's receipt. A failed one never waits."""
 
 RECEIPTS_END = 3.0
 """Seconds without a receipt after which none is expected: the agent has probably lost its path to the receiver."""
@@ -120,7 +120,8 @@ class ReportQueue:
             self._twins[key] = waiting
         self._reports[key] = report
         expects_receipt = self._receipts_end.get(report.place, _NO_WAIT).lasts(now, self._round)
-        if report.state is not TaskState.OK or report.unable or not expects_receipt:
+        has_passed = report.state is TaskState.OK and not report.steadiness.last_failed and not report.unable
+        if not (has_passed and expects_receipt):
             self._held_until.pop(key, None)
         elif waiting is None:
             self._held_until[key] = wait
