@@ -64,6 +64,7 @@ class Arrivals:
             return None
         if last and last.state is not TaskState.NO_DATA:
             if _is_undecided(report, last, deadlines, now) and not report.unable:
+                self._note_contact(report, deadlines, now)
                 return None
             if report.unable and not report.checked:
                 report = replace(report, state=last.state, since=last.since, checked=deadlines.checked_at(last))
@@ -115,6 +116,14 @@ class Arrivals:
         twin = self._twins.get(report.task, {}).get(report.place)
         previous = twin if twin and is_other_process(report, last) else last
         return previous.expires if previous.unable else deadlines.overdue_at(previous)
+
+    def _note_contact(self, report: Report, deadlines: Deadlines, now: float) -> None:
+        """An "up" that is not kept still shows since when its location is back."""
+        if report.state is TaskState.OK:
+            returns = self._returns.setdefault(report.task, {})
+            back = returns.get(report.place)
+            since = back.since if back and now < back.until + report.late else now
+            returns[report.place] = _Span(since, now + deadlines.report_gap, report=report)
 
     def _must_be_repeated(self, report: Report, last: Report, due: float, deadlines: Deadlines, now: float) -> bool:
         """Whether a report has a failure that its location found while contact with it was lost.
