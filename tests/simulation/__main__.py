@@ -6,6 +6,7 @@ import sys
 import time
 from collections import Counter
 from concurrent.futures import ProcessPoolExecutor
+from multiprocessing import get_context
 
 from tests.simulation.drawing import draw_story
 from tests.simulation.floor import HELD
@@ -38,7 +39,7 @@ def repeat(seed):
 def search(seeds, workers):
     began = time.monotonic()
     verdicts = []
-    with ProcessPoolExecutor(workers) as pool:
+    with ProcessPoolExecutor(workers, get_context("fork")) as pool:  # other workers do not load a package's __main__
         for seed, verdict in zip(seeds, pool.map(verdict_on, seeds), strict=True):
             verdicts.append(verdict)
             if seed % 100 == 0:
