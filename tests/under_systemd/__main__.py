@@ -25,10 +25,10 @@ ADDRESSES = {
     "shanghai": "203.0.113.52",
     "guangzhou": "203.0.113.53",
 }
-MOBILE_SERVER = "203.0.113.1"
+SERVERS = {"Mobile": "203.0.113.1", "Telecom": "203.0.113.2", "Unicom": "203.0.113.3"}
+SUBNETS = {"Mobile": "221.130.33.0/24", "Telecom": "202.96.128.0/24"}
 ALERT_RECEIVER = "203.0.113.9"
 ALERTS = Path("/run/alerts")
-MOBILE_QUERY = "www.gtm.example.com +subnet=221.130.33.0/24 +short +tries=1"
 PARENT_ZONE = f"$TTL 600\n@ SOA ns1 hostmaster 1 3600 600 86400 60\n@ NS ns1\nns1 A {RESOLVER}\n"
 REPEATED = ("trunkline probe", "trunkline zone check", "trunkline doctor")
 """Commands whose result follows health checks or other machines."""
@@ -58,19 +58,24 @@ def join_invited(output: str, site: Site) -> None:
         site[name].run(command)
 
 
-def require_failover(site: Site, client: Container) -> None:
+def dig_command(node: Container, carrier: str) -> str:
+    return f"dig @{node.address} www.gtm.example.com +subnet={SUBNETS[carrier]} +short +tries=1"
+
+
+def require_failover(site: Site, client: Container, carrier: str = "Mobile") -> None:
     """All five locations report, and both nodes fail over and back. An alert arrives."""
     site["ns2"].wait_for("trunkline show nodes | grep -c ' up  .* same '", "2")
     site["ns1"].wait_for("trunkline show locations | grep -c reporting", "5")
     earlier_alerts = len(ALERTS.read_text())
-    queries = [f"dig @{site[name].address} {MOBILE_QUERY}" for name in ("ns1", "ns2")]
-    shell(f"ip -n web address delete {MOBILE_SERVER}/32 dev eth0")
+    server = SERVERS[carrier]
+    queries = [dig_command(site[name], carrier) for name in ("ns1", "ns2")]
+    shell(f"ip -n web address delete {server}/32 dev eth0")
     for query in queries:
-        client.wait_for(f"{query} | grep -x '203.0.113.[23]'")
-    eventually(lambda: ALERTS.read_text()[earlier_alerts:], lambda alerts: "www Mobile 1" in alerts)
-    shell(f"ip -n web address add {MOBILE_SERVER}/32 dev eth0")
+        client.wait_for(f"{query} | grep -x '203.0.113.[123]' | grep -vx {server}")
+    eventually(lambda: ALERTS.read_text()[earlier_alerts:], lambda alerts: f"www {carrier} 1" in alerts)
+    shell(f"ip -n web address add {server}/32 dev eth0")
     for query in queries:
-        client.wait_for(f"{query} | grep -x {MOBILE_SERVER}")
+        client.wait_for(f"{query} | grep -x {server}")
 
 
 def move_primary(site: Site) -> None:
@@ -86,7 +91,7 @@ def upgrade(node: Container, package: Path, client: Container) -> None:
     """The service gets another process without a restart, and no query is lost."""
     main_process = "systemctl show --value --property=MainPID trunkline"
     former = node.run(main_process).strip()
-    loop = f"while :; do dig @{node.address} {MOBILE_QUERY} || :; sleep 0.05; done"
+    loop = f"while :; do {dig_command(node, 'Mobile')} || :; sleep 0.05; done"
     client.run(f"rm -f answers; systemd-run --unit=queries -p StandardOutput=file:/root/answers sh -c '{loop}'")
     install(node, package)
     node.wait_for(f"test $({main_process}) != {former} -a ! -e /proc/{former}")
@@ -148,14 +153,14 @@ def main(containers: Containers, package: Path, old_source: Path) -> None:
             site[name].destroy()
             site[name] = containers.boot(name, ADDRESSES[name], image)
         restore(backup, site)
-        require_failover(site, provider)
+        require_failover(site, provider, "Telecom")  # a second failure would sideline Mobile's server for minutes
     print("== Passed")
 
 
 if __name__ == "__main__":
     debian, package, old_source = (Path(argument).absolute() for argument in sys.argv[1:])
     with running_containers(debian) as containers, ALERTS.open("w") as alerts:
-        connect("web", ALERT_RECEIVER, MOBILE_SERVER, "203.0.113.2", "203.0.113.3")
+        connect("web", ALERT_RECEIVER, *SERVERS.values())
         web_server = ["ip", "netns", "exec", "web", sys.executable, "-u", ROOT / "tests/guides/web_server.py"]
         subprocess.Popen(web_server, stdout=alerts)  # it ends with the namespace of processes
         main(containers, package, old_source)
