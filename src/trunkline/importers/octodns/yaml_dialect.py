@@ -60,7 +60,7 @@ def _value_in_yaml_1_1(written: str) -> Any:
     """The value of an unquoted scalar."""
     if len(written) > MAX_SCALAR_LENGTH:
         return written
-    tag = _YAML_1_1.resolve(ScalarNode, written, (True, False))  # type: ignore[no-untyped-call]
+    tag = _YAML_1_1.resolve(ScalarNode, written, (True, False))
     if not tag.endswith((":bool", ":float", ":int", ":null")):
         return written
     try:
