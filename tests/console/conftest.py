@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterator
 from typing import Any
 
 import pytest
-from playwright.sync_api import Browser, BrowserContext, Page, expect, sync_playwright
+from playwright.sync_api import Browser, BrowserContext, LocatorAssertions, Page, expect, sync_playwright
 from support.chromium import MISSING, find_chromium
 
 from tests.console.console_server import TutorialConsole, running_tutorial_console
@@ -42,6 +42,29 @@ def use_timeout_in_all_contexts(browser: Browser) -> None:
         return context
 
     browser.new_context = new_patient_context
+
+
+def wait_while_ambiguous(assertion: Callable[..., None]) -> Callable[..., None]:
+    """Playwright waits while no element matches, but fails at once if two do. A live page passes through both states:
+    the checks of a dead server fail one by one, so it may be two problems before it is one."""
+
+    def patient_assertion(*arguments: Any, **options: Any) -> None:
+        def ambiguity() -> str:
+            try:
+                assertion(*arguments, **options)
+            except AssertionError as error:
+                if "strict mode violation" not in str(error):
+                    raise
+                return str(error)
+            return ""
+
+        waiting.eventually(ambiguity, lambda error: not error)
+
+    return patient_assertion
+
+
+for name in ("to_be_visible", "to_contain_text", "to_have_text"):
+    setattr(LocatorAssertions, name, wait_while_ambiguous(getattr(LocatorAssertions, name)))
 
 
 @pytest.fixture(scope="package")
