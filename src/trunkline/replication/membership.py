@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import time
-from collections.abc import Iterable
+from collections.abc import Mapping
 
 from trunkline.control.documents.change import ConfigChange, Draft
 from trunkline.control.documents.submit import submit
@@ -25,10 +25,11 @@ STOP_INTERVAL = 0.5
 """Seconds between checks whether a node that is to be removed has stopped."""
 
 
-async def join(members: Members, entries: Iterable[ClusterNode]) -> None:
-    """Adds or updates nodes in the shared documents, so that their health reports count."""
+async def join(members: Members, urls: Mapping[str, str]) -> None:
+    """Adds or updates nodes in the shared documents, so that their health reports count. `urls` is by name."""
     node = members.node
     async with node.storage.writing:
+        entries = [_entry(name, url, node.stored) for name, url in urls.items()]
         changed_entries = [entry for entry in entries if node.stored.nodes.get(entry.name) != entry]
         announcements = [members.schemas.announcement(entry.name) for entry in changed_entries]
         edits = [edit_of(document) for document in (*changed_entries, *announcements) if document]
@@ -36,6 +37,12 @@ async def join(members: Members, entries: Iterable[ClusterNode]) -> None:
         if edits:
             reason = Reason("change_node_moved") if are_listed else Reason("change_node_joined")
             await node.write(edits, str(reason), node.place)
+
+
+def _entry(name: str, url: str, config: Config) -> ClusterNode:
+    """A listed node keeps the time at which it joined, because that decides which node sends the alerts."""
+    joined = config.nodes[name].joined if name in config.nodes else time.time()
+    return ClusterNode(name=name, url=url, joined=joined)
 
 
 async def join_with_replica(members: Members, replica: Member) -> None:
@@ -51,11 +58,7 @@ async def join_with_replica(members: Members, replica: Member) -> None:
     urls = {node.place: members.url}
     if replica.name not in listed_nodes or members.processes.is_newest(replica.name, replica.process):
         urls[replica.name] = replica.url
-    entries = []
-    for name, url in urls.items():
-        joined = listed_nodes[name].joined if name in listed_nodes else time.time()
-        entries.append(ClusterNode(name=name, url=url, joined=joined))
-    await join(members, entries)
+    await join(members, urls)
 
 
 async def announce_schema(members: Members) -> None:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import asyncio
-import time
 from collections.abc import Callable
 from contextlib import suppress
 from functools import partial
@@ -100,8 +99,7 @@ class Mesh:
         if entry is None:
             await self._restore_token()
         if entry is None or entry.url != self._url:
-            joined = entry.joined if entry else time.time()
-            await join(self._members, [ClusterNode(name=self._node.place, url=self._url, joined=joined)])
+            await join(self._members, {self._node.place: self._url})
 
     async def _has_namesake(self, url: str) -> bool:
         """Whether the node at a URL has the same name as this node. If that node may be running but cannot be queried,

@@ -64,7 +64,7 @@ class MovedNodes:
         entry = members.node.stored.nodes.get(members.node.place)
         may_write = roles.is_primary and roles.store.writable.is_set() and not roles.newer
         if entry and may_write and may_replace(entry.url, members.url):
-            await join(members, [entry.model_copy(update={"url": members.url})])
+            await join(members, {entry.name: members.url})
 
     async def report(self) -> None:
         """Reports the nodes that name a URL at which they no longer are."""
