@@ -38,6 +38,7 @@ def test_operator_decides_which_documents_count(
             token.write_text(client.create_token("ns2", role="replica").secret)
             client.put(given.zone("old.example"))
         with running_node(tmp_path / "ns2", *follow, *advertise(replica_http), http=replica_http) as replica:
+            eventually(replica.is_ready)
             eventually(lambda: len(names(primary)) == 2)
             if is_aged:
                 age(primary, replica)

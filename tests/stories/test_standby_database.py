@@ -77,6 +77,8 @@ def test_the_standby_stays_active_through_restarts_and_the_return_of_the_primary
         second = start_second()
         eventually(second.is_fresh)
         eventually(lambda: "local-ns2" in first.run("token", "list").stdout and stored_changes(second) == 1)
+        with second.client() as client:  # the returning primary asks only the nodes that are listed
+            eventually(client.nodes, lambda nodes: len(nodes) == 2)
 
         first.end()
         database.kill()

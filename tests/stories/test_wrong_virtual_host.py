@@ -23,8 +23,10 @@ def test_operators_are_warned_until_the_monitor_has_the_name_of_the_site(tmp_pat
         monitor = given.monitor("web", protocol="http", port=port, interval=1, timeout=1, places=["beijing"])
         address = given.address("shop", "127.0.0.1", monitors=["web"])
         steered = [given.zone("example.com"), given.pool("Shop", ["shop"]), given.domain("www.example.com", ["Shop"])]
+        with node.client() as client:  # an agent ends if its location is unknown at its start
+            client.apply([Location(name="beijing")])
         with node.client() as client, running_agent(node, "beijing", "127.0.0.1", tmp_path, *NO_RESOLVER):
-            client.apply([Location(name="beijing"), monitor, address, *steered])
+            client.apply([monitor, address, *steered])
             eventually(lambda: client.problems().kinds, lambda kinds: "unexpected_status" in kinds)
             wait_for_warning(node, "status")
             metrics = client.request("GET", "/metrics").text
