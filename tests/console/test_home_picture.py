@@ -7,7 +7,7 @@ import socket
 from types import SimpleNamespace
 
 import pytest
-from playwright.sync_api import expect
+from playwright.sync_api import Locator, expect
 
 from tests.console.company import FURTHER_NAMES
 from tests.console.conftest import Open
@@ -40,6 +40,11 @@ def report_as_unsteady(console: TutorialConsole, server: str) -> None:
         client.report("far", [{**task, "endpoint": endpoint, **result}])
 
 
+def wait_for_incident(card: Locator) -> None:
+    """The buttons are replaced when the card gets its link to the incident. A click at that moment would be lost."""
+    expect(card.locator(".problem-actions a[href*='/incidents/']")).to_have_count(1)
+
+
 @in_both_languages
 def test_a_dead_server_is_a_column_and_can_be_drained(open_page: Open, console: TutorialConsole, t: Translator) -> None:
     with console.tutorial.node.client() as client:
@@ -66,6 +71,7 @@ def test_a_dead_server_is_a_column_and_can_be_drained(open_page: Open, console: 
     expect(names).to_be_hidden()
     assert page.evaluate(IS_AS_WIDE_AS_THE_WINDOW)
 
+    wait_for_incident(card)
     button(card, t("Drain …")).click()
     page.get_by_label(t("Reason (visible to all users)")).fill("new disks")
     button(page.get_by_role("dialog"), t("Drain")).click()
@@ -116,6 +122,7 @@ def test_a_dead_machine_with_twenty_names_and_both_versions_is_one_column(
     eventually(lambda: node.run("status").stdout.splitlines()[0], lambda headline: "unicom-1 down" in headline)
     expect(card.locator("h3")).to_have_text(re.compile(r"^unicom-1 \D+20 "))
 
+    wait_for_incident(card)
     button(card, t("Drain …")).click()
     page.get_by_label(t("Reason (visible to all users)")).fill("new disks")
     button(page.get_by_role("dialog"), t("Drain")).click()

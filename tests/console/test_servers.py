@@ -34,6 +34,7 @@ def test_a_machine_is_silenced_drained_put_back_changed_joined_and_removed(open_
         @contextmanager
         def one_write(opened_by, *confirmed_by):
             revision = client.documents().revision
+            expect(button(page, t(opened_by))).to_have_count(1)  # failures not yet recorded have their own card
             button(page, t(opened_by)).click()
             yield page.get_by_role("dialog")
             for label in confirmed_by:
