@@ -285,7 +285,7 @@ async def test_replica_that_responds_but_does_not_connect_is_not_called_unreacha
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     async with Cluster(tmp_path).running() as (first, second, third):
-        await membership.join(first.members, [ClusterNode(name="ns2", url=SECOND, joined=2.0)])
+        await membership.join(first.members, {"ns2": SECOND})
         first.members.role = NodeRole.PRIMARY
         second.is_silent = third.is_silent = True
         monkeypatch.setattr("trunkline.replication.members.SILENT_AFTER", 0.0)
