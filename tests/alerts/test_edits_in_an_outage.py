@@ -9,6 +9,7 @@ import pytest
 
 from tests.alerts.edited_site import EditedSite, monitor
 from tests.support import given
+from trunkline.documents.line import CustomLine
 
 DEAD = "192.0.2.1"
 STANDBY = "192.0.2.2"
@@ -32,12 +33,15 @@ class Layout:
     is_removed: bool = False
     has_copy: bool = False
     beside: str = ""
+    has_custom_line: bool = False
 
     def documents(self):
         monitors = [monitor(f"{self.monitor}-{port}", port) for port in self.ports]
         checks = {"web": [check.name for check in monitors]} | ({"shop": ["shop"]} if self.has_copy else {})
         documents = [*monitors, monitor("shop", 81), monitor("other", 82)]
         documents += [given.address("standby", STANDBY, monitors=["other"]), given.pool("Standby", ["standby"])]
+        if self.has_custom_line:
+            documents.append(CustomLine(name="office", networks=("10.1.0.0/16",)))
         for site, names in checks.items():
             own = given.address(f"{site}-{self.address}", self.endpoint, monitors=names, enabled=self.is_enabled)
             members = [] if self.is_removed else [own]
@@ -52,6 +56,7 @@ class Layout:
 
 AWAY = {
     "removed": {"is_removed": True},
+    "removed, with a new line": {"is_removed": True, "has_custom_line": True},
     "disabled": {"is_enabled": False},
     "pool disabled": {"is_pool_enabled": False},
     "moved to a working endpoint": {"endpoint": SPARE},
@@ -148,6 +153,14 @@ def test_the_incident_lasts_while_a_new_monitor_has_no_result():
     site = outage()
     edit(site, 0, ports=(8080,))
     assert_one_lasting_incident(site)
+
+
+def test_an_address_in_doubt_is_deleted_together_with_a_change_of_lines():
+    site = outage()
+    edit(site, 1, address="first")
+    edit(site, 330, is_removed=True, has_custom_line=True)
+    edit(site, 1, is_removed=True)
+    assert site.open_alerts() == set()
 
 
 def test_a_silent_machine_beside_the_dead_one_is_a_failure_of_its_own():

@@ -27,7 +27,7 @@ class EngineUpdate:
     keys: Collection[str]
     """The keys of the access domains that were recompiled."""
     reevaluated: Collection[Key]
-    """The addresses and pools whose status was determined again. All others have the same status as before."""
+    """The addresses and pools whose status was determined again or removed. All others have kept theirs."""
     left_out: int = 0
     """The number of changed answers that are not in `changes`."""
     state: EngineState | None = None

@@ -152,10 +152,12 @@ def _scope_of(state: EngineState, inputs: Inputs, *, anew: bool) -> _Scope:
 
 
 def _statuses(state: EngineState, verdicts: Verdicts, scope: _Scope) -> tuple[Availability, list[Key]]:
-    """The status of all addresses and pools, and the keys of those that were determined again."""
+    """The status of all addresses and pools, and the keys of those that were determined again or removed."""
     if scope.is_whole:
         current = Availability.of(scope.config, verdicts, scope.resolutions)
-        return current, _address_and_pool_keys({Address.kind: current.addresses, Pool.kind: current.pools})
+        addresses = dict.fromkeys(chain(current.addresses, state.current.addresses))
+        pools = dict.fromkeys(chain(current.pools, state.current.pools))
+        return current, _address_and_pool_keys({Address.kind: addresses, Pool.kind: pools})
     keys = [*_address_and_pool_keys(scope.documents), *_status_keys(scope.addresses, scope.config)]
     current = state.current.with_resolutions(scope.resolutions)
     if keys:

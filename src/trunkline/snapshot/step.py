@@ -42,7 +42,7 @@ class Step:
     keys: Collection[str]
     """The access domains that were compiled again or removed. All others have the same answers as before."""
     reevaluated: Collection[Key]
-    """The addresses and pools whose status was determined again. All others have the same status as before."""
+    """The addresses and pools whose status was determined again or removed. All others have kept theirs."""
     is_whole: bool = False
     """Whether everything was compiled anew, so that the snapshot replaces the whole content of the engine."""
     _changes: FirstChanges | None = field(default=None, repr=False)
