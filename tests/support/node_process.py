@@ -59,3 +59,4 @@ def running_node(state: Path, *more: str, until: str = "answering", **options: A
     with processes.running_node(state, *more, **options) as node:
         eventually(lambda: node.log_lines(until))
         yield NodeProcess(f"http://{node.host}:{node.http}", f"{node.host}:{node.dns}", state, node.audit)
+        assert not node.log_lines("internal error")  # the node continues, so a test may pass nevertheless
