@@ -16,20 +16,29 @@ from trunkline.errors import DocumentError
 from trunkline.health.availability import Availability
 from trunkline.impact.simulation import simulate_failures
 from trunkline.snapshot.changes import answer_changes
+from trunkline.steering.memory import documents_to_store
 
 MOBILE_DOWN = Failing(lines=["mobile"])
+
+
+def with_memory(config, down):
+    """With the active members and last good answers that a node stores while these addresses are down."""
+    availability = Availability.of(config, given.verdicts(config, down))
+    documents, _ = documents_to_store(config, availability, config.access_domains, tidy=False)
+    return config.changed(documents, (), config.revision)
 
 
 @of(situations(), st.frozensets(st.sampled_from(ADDRESSES), min_size=1))
 def test_simulation_equals_the_real_result(situation: Situation, failing: frozenset[str]) -> None:
     config = situation.config
     seen = {name for name in situation.down if config.addresses[name].monitors}
+    config = with_memory(config, seen)
     present = given.present(config, seen)
     answered = present.state
     result = simulate_failures(present, sorted(failing))
     compiler = answered.compiler
     real = Availability.of(config, given.verdicts(config, seen | failing))
-    then = compiler.compile(config, real)
+    then = compiler.compile(with_memory(config, seen | failing), real)
     sides = (compiler, answered.compiled), (compiler, then)
     assert {(answer.access_domain, answer.line, answer.before, answer.after) for answer in result.answers} == {
         (change.access_domain, change.line, change.before, change.after)
