@@ -11,7 +11,8 @@ podman=(podman --root "$folder/storage" --runroot "$folder/run" --storage-driver
 container=
 
 finish() {
-    "${podman[@]}" rm --all --force --depend >/dev/null || true
+    "${podman[@]}" rm --force --ignore agent >/dev/null || true # first, because it uses the network of the node
+    "${podman[@]}" rm --all --force >/dev/null || true
     rm -rf "$folder"
 }
 trap finish EXIT
