@@ -17,6 +17,7 @@ from trunkline.errors import CannotProbe
 from trunkline.health.assignment import expected_of
 from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Report, Task
+from trunkline.health.steadiness import Grade, Steadiness
 from trunkline.node.loops.blind_spots import BlindSpotWatch
 from trunkline.node.loops.loop import Now
 from trunkline.node.problems import Problems
@@ -32,6 +33,8 @@ REPORT = Report(Task("", "", None), "", TaskState.OK, text("seen"), 0.0, 0.0)
 RESULTS = {
     "+": REPORT,
     "-": replace(REPORT, state=TaskState.ALERT),
+    "h": replace(REPORT, steadiness=Steadiness(0b1_1010_1010_1010, grade=Grade.UNSTEADY)),
+    "d": replace(REPORT, state=TaskState.ALERT, steadiness=Steadiness(0b1_1010_1111_1111, grade=Grade.UNSTEADY)),
     "?": replace(REPORT, unable=True, reason=NO_PING),
     "z": replace(REPORT, unable=True, reason=Reason("cannot_check", cause=Reason("process_paused", cause="refused"))),
     "l": replace(REPORT, unable=True, reason=Reason("cannot_check", cause=Reason("http_rate_limited"))),
@@ -67,6 +70,7 @@ class Watched:
 BY_LINE = Settings(by_line=True)
 SLOW = given.monitor(port=80, interval=60, places=[*PLACES])
 OUTVOTED = given.monitor(port=80, interval=1, timeout=1, failure_rate=100, places=[*PLACES])
+AVOIDING = given.monitor(port=80, avoid_unsteady=True, places=[*PLACES])
 LEFT_LOST = {"m": "?+", "t": "?+"}
 
 CASES = {
@@ -95,6 +99,9 @@ CASES = {
     "the server is drained": ((OUTVOTED, given.override("left", "drain")), 100, {"m": "-+", "t": "++"}, []),
     "it has moved the users of its line": ((OUTVOTED, BY_LINE), 100, {"m": "-+", "t": "++"}, []),
     "it has moved all users": ((), 100, {"m": "-+", "t": "++"}, []),
+    "users stay on a half-dead server": ((), 40, {"m": "h+", "t": "h+"}, ["checks_often_fail"]),
+    "its monitor avoids it": ((AVOIDING,), 40, {"m": "h+", "t": "h+"}, []),
+    "then it dies": ((AVOIDING,), 40, {"m": "d+", "t": "d+"}, []),
 }
 
 

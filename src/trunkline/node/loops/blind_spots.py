@@ -261,7 +261,9 @@ class BlindSpotWatch(Loop):
         reports = []
         for report in spots.half_dead:
             verdict = self._health.verdicts.get(report.task, UNKNOWN).on(lines_of_location(report.place, config))
-            if verdict.unsteady or report.task.address in config.silences:
+            monitor = config.monitors.get(report.task.monitor)
+            stays_out = monitor and monitor.avoid_unsteady and verdict.state is TaskState.ALERT
+            if verdict.unsteady or stays_out or report.task.address in config.silences:
                 continue
             if self._durations.has_lasted((CHECKS_OFTEN_FAIL, report.task, report.place), HALF_DEAD_DELAY):
                 reports.append(report)
