@@ -153,6 +153,15 @@ def test_a_starting_node_is_not_taken_for_one_of_another_installation(
         report(client)
 
 
+def test_a_node_that_breaks_off_the_first_handshakes_is_not_taken_for_a_stranger(member: TrustedAuthority) -> None:
+    without_certificate = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    contexts = iter([without_certificate, without_certificate])
+    working = signed_by(OURS)
+    with serving(lambda: next(contexts, working)) as server, Client(server.url, "secret", authority=member) as client:
+        report(client)
+    assert server.tokens == ["Bearer secret"]
+
+
 def test_behind_a_filter_of_names_a_member_connects_and_still_verifies(member: TrustedAuthority) -> None:
     contexts = [signed_by(OURS)]
     with (

@@ -74,8 +74,11 @@ class NodeTrust:
         raise self._refusal(failures) or failures[0]
 
     def _contexts(self) -> list[ssl.SSLContext]:
+        """The likeliest comes first, and again after the others. A node that restarts breaks off the first handshakes,
+        and the remaining ways alone would blame its certificate."""
         contexts = (*self._authority_contexts(), *self._usual_contexts)
-        return sorted(contexts, key=lambda context: context is not self._last_working)
+        likeliest, *others = sorted(contexts, key=lambda context: context is not self._last_working)
+        return [likeliest, *others, likeliest] if others else [likeliest]
 
     def _authority_contexts(self) -> Sequence[ssl.SSLContext]:
         """The contexts for the authority that is known now, if there is one."""
