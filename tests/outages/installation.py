@@ -21,6 +21,7 @@ from network import NAME, SERVERS
 
 from tests.outages.cdn import CDN_HOST, ORIGIN
 from tests.outages.ipv6 import ipv6_of
+from tests.outages.messages import HANGING_PREFIX
 from tests.outages.world import (
     AGENTS,
     NODES,
@@ -327,5 +328,7 @@ def _hanging_servers():
     endpoints = islice(ip_network(SILENT_NETWORK).hosts(), HANGING_SERVERS)
     return {
         "monitors": [{"name": "slow", "protocol": "http", "interval": 30, "timeout": 30}],
-        "addresses": [{"name": f"yard-{host}", "endpoint": str(host), "monitors": ["slow"]} for host in endpoints],
+        "addresses": [
+            {"name": f"{HANGING_PREFIX}{host}", "endpoint": str(host), "monitors": ["slow"]} for host in endpoints
+        ],
     }

@@ -2,6 +2,9 @@
 
 MAX_PER_CAUSE = 3
 
+HANGING_PREFIX = "yard-"
+"""Begins the names of the servers that hang from the start. They are found down at any time, and belong to no row."""
+
 
 def messages_since(messages, began):
     """Those about failures after that time. An end that has waited may arrive during the next row."""
@@ -9,7 +12,7 @@ def messages_since(messages, began):
         alert["id"]
         for message in messages
         for alert in message["alerts"]
-        if alert["state"] == "failing" and alert["at"] >= began
+        if alert["state"] == "failing" and alert["at"] >= began and HANGING_PREFIX not in alert["id"]
     }
 
     def is_new(alert):
