@@ -26,6 +26,10 @@ SLOTS_PER_FREE_SLOT_IF_DOWN = 3
 """All hanging servers that are down may together hold this many slots for each free slot: 384 of 512. No failover
 waits for them."""
 
+LANE_SLOTS_PER_FREE_SLOT_IF_DOWN = 2
+"""One lane of them may hold this many: 342 of 512. Otherwise the repaired servers of other monitors would wait for its
+timeouts, and their reports would expire."""
+
 SPARE_SLOTS_PER_SLOT = 2
 """The spare slots, as a multiple of the limit: enough for the second and the third failed check of each server."""
 
@@ -75,7 +79,8 @@ class CheckSlots(Generic[T]):
         """Whether another check of the lane may begin."""
         if self._gets_spare(lane.pace):
             return True
-        return self._pace_has_room(lane.pace) and self._running[lane] < SLOTS_PER_FREE_SLOT * self.free
+        per_free_slot = LANE_SLOTS_PER_FREE_SLOT_IF_DOWN if lane.pace is Pace.HANGING_AND_DOWN else SLOTS_PER_FREE_SLOT
+        return self._pace_has_room(lane.pace) and self._running[lane] < per_free_slot * self.free
 
     def _gets_spare(self, pace: Pace) -> bool:
         return pace is Pace.HANGING and self._running_by_pace[pace] < self._spare

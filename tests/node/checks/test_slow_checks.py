@@ -104,6 +104,12 @@ def test_slots_stay_free_beside_hanging_servers(monitors: int, paces: list[Pace]
     assert slots.has_room(Lane("monitor-0", Pace.USUAL))
 
 
+@pytest.mark.parametrize("pace", Pace)
+def test_one_monitor_leaves_slots_for_another_with_the_same_pace(pace: Pace) -> None:
+    slots = filled([Lane("slow", pace)] * 2000 + [Lane("web", Pace.USUAL)] * 10)
+    assert slots.has_room(Lane("web", pace))
+
+
 @pytest.mark.parametrize(("descriptors", "spare"), [(1024, 0), (4096, 512), (65_536, 1024)])
 def test_confirmations_have_spare_slots_as_far_as_the_descriptors_allow(descriptors: int, spare: int) -> None:
     slots: CheckSlots[str] = CheckSlots(MAX_CONCURRENT_CHECKS, spare_slots(MAX_CONCURRENT_CHECKS, descriptors))
