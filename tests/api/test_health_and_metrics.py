@@ -64,7 +64,7 @@ def test_labels_come_from_documents_only(node: NodeProcess, gtm: Client) -> None
     for name in ("gtm.example.com", "no-such-name.example.com"):
         dns.query.udp(dns.message.make_query(name, "A"), "127.0.0.1", TIMEOUT, int(node.dns.rpartition(":")[2]))
     after = metrics(node)
-    assert after.keys() == before.keys()
+    assert not after.keys() - before.keys()  # the problem of an earlier test may end meanwhile
     assert (
         after['trunkline_dns_queries_total{transport="udp"}'] > before['trunkline_dns_queries_total{transport="udp"}']
     )
