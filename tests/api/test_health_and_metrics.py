@@ -33,12 +33,14 @@ def test_a_ready_node_reports_it(node: NodeProcess) -> None:
     assert (ready.status_code, ready.json()["ready"]) == (200, True)
 
 
-def test_new_secondary_zone_does_not_make_a_node_unhealthy(gtm: Client) -> None:
+def test_new_secondary_zone_does_not_make_a_node_unhealthy(tmp_path: Path) -> None:
+    """On the shared node, the problem of the failed transfer would last into the next tests."""
     waiting = Zone(name="a.example", primaries=("127.0.0.1:9",))  # nothing listens there
-    gtm.apply([zone(), waiting])
-    assert gtm.answering().query == "example.com SOA"
-    gtm.delete("zone", zone().name)
-    assert gtm.answering().query == ". SOA"
+    with running_node(tmp_path) as process, process.client() as gtm:
+        gtm.apply([zone(), waiting])
+        assert gtm.answering().query == "example.com SOA"
+        gtm.delete("zone", zone().name)
+        assert gtm.answering().query == ". SOA"
 
 
 @pytest.mark.timers
@@ -64,7 +66,7 @@ def test_labels_come_from_documents_only(node: NodeProcess, gtm: Client) -> None
     for name in ("gtm.example.com", "no-such-name.example.com"):
         dns.query.udp(dns.message.make_query(name, "A"), "127.0.0.1", TIMEOUT, int(node.dns.rpartition(":")[2]))
     after = metrics(node)
-    assert not after.keys() - before.keys()  # the problem of an earlier test may end meanwhile
+    assert after.keys() == before.keys()
     assert (
         after['trunkline_dns_queries_total{transport="udp"}'] > before['trunkline_dns_queries_total{transport="udp"}']
     )
