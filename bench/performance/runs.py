@@ -52,7 +52,7 @@ CITIES = "build/dbip-city-lite.mmdb"
 
 PARTS = {
     "company": Part("company", has_own_machine=True),
-    "limit": Part("site-outage", "--members 4 --names 250 450 900", has_own_machine=True),
+    "limit": Part("site-outage", "--members 4 --names 450 900 1800", has_own_machine=True),
     "sizing": Part("sizing"),
     "compare": Part("compare", f"--no-count {MANY_ROUNDS}"),
     "xdp": Part("xdp", "--alone"),
