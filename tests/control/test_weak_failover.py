@@ -1,8 +1,12 @@
 """Warnings about settings with which a failure goes unnoticed, or sends clients to the wrong line."""
 
+from datetime import datetime
 from typing import Any
 
 import pytest
+from cryptography import x509
+from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
+from cryptography.hazmat.primitives.serialization import Encoding
 
 from tests.support import given
 from trunkline.control.documents.warnings import find_warnings
@@ -15,6 +19,7 @@ CODES = {
     "silence_passes",
     "refused_certificate_passes",
     "only_checked_host_name",
+    "certificate_not_for_clients",
 }
 PROVINCE = "cn_telecom_guangdong"
 OTHERS = [
@@ -84,3 +89,22 @@ def test_the_warning_is_not_repeated_for_other_changes() -> None:
     assert codes(address, fields=("monitors",)) == ["one_monitor_suffices"]
     assert codes(address, fields=("remark",)) == []
     assert codes(given.pool("P", ["a"]), address) == []
+
+
+@pytest.mark.parametrize(
+    ("purposes", "expected"),
+    [
+        ([x509.OID_SERVER_AUTH], ["certificate_not_for_clients"]),
+        ([x509.OID_SERVER_AUTH, x509.OID_CLIENT_AUTH], []),
+        ([], []),
+    ],
+)
+def test_a_client_certificate_must_be_meant_for_clients(purposes, expected) -> None:
+    key = Ed25519PrivateKey.generate()
+    name = x509.Name.from_rfc4514_string("CN=checks")
+    builder = x509.CertificateBuilder(name, name, key.public_key(), 1, datetime(2020, 1, 1), datetime(2120, 1, 1))
+    if purposes:
+        builder = builder.add_extension(x509.ExtendedKeyUsage(purposes), critical=False)
+    pem = builder.sign(key, None).public_bytes(Encoding.PEM).decode()
+    monitor = given.monitor("m", protocol="https").model_copy(update={"client_certificate": pem})
+    assert codes(monitor, fields=("client_certificate",)) == expected

@@ -12,6 +12,7 @@ from trunkline.documents.access_domain import AccessDomain, OncePerSettings, Ste
 from trunkline.documents.config import Config
 from trunkline.documents.field_problem import FieldProblem, FieldProblems
 from trunkline.documents.monitors.tcp import TcpMonitor
+from trunkline.documents.monitors.tls import TlsMonitor, excludes_clients
 from trunkline.documents.monitors.udp import UdpMonitor
 from trunkline.documents.pool import Address, Pool
 from trunkline.documents.reference import AddressReference, Judgement, PoolReference
@@ -42,6 +43,8 @@ def warn_of_weak_failover(config: Config, changes: Collection[DocumentChange]) -
         match document := config.documents.get((change.kind, change.key)):
             case UdpMonitor() if not document.expect:
                 warnings.append(FieldProblem("expect", Reason("silence_passes")))
+            case TlsMonitor() if excludes_clients(document.client_certificate):
+                warnings.append(FieldProblem("client_certificate", Reason("certificate_not_for_clients")))
             case TcpMonitor() if document.client_certificate and not document.needs_reply:
                 warnings.append(FieldProblem("client_certificate", Reason("refused_certificate_passes")))
             case Address() if document.mode == "auto":

@@ -133,3 +133,17 @@ def validities(certificates: str | None) -> list[tuple[float, float]]:
 
     chain = x509.load_pem_x509_certificates(certificates.encode())
     return [(member.not_valid_before_utc.timestamp(), member.not_valid_after_utc.timestamp()) for member in chain]
+
+
+def excludes_clients(certificates: str | None) -> bool:
+    """Whether the first certificate lists its purposes, and lacks clientAuth (RFC 5280 section 4.2.1.12)."""
+    if not (certificates and first_public_key(certificates)):
+        return False
+    from cryptography import x509  # a large package that few monitors need
+
+    certificate = x509.load_pem_x509_certificates(certificates.encode())[0]
+    try:
+        purposes = certificate.extensions.get_extension_for_class(x509.ExtendedKeyUsage).value
+    except (ValueError, x509.ExtensionNotFound, x509.DuplicateExtension, x509.UnsupportedGeneralNameType):
+        return False
+    return x509.OID_CLIENT_AUTH not in purposes

@@ -51,6 +51,12 @@ TEXTS = {
         "set send and expect, or use another protocol",
         "没有回复也算正常，因此卡死或断电的服务器仍在解析结果中 | 请设置 send 和 expect，或改用其他协议",
     ),
+    "certificate_not_for_clients": Text(
+        "lacks the purpose clientAuth, so servers that verify it refuse every check | "
+        "issue one with that purpose from your own CA: public ones such as Let's Encrypt omit it",
+        "缺少 clientAuth 用途，验证该证书的服务器会拒绝所有检查 | "
+        "请用自己的 CA 签发带有该用途的证书：Let's Encrypt 等公共 CA 签发的证书不含该用途",
+    ),
     "refused_certificate_passes": Text(
         "in TLS 1.3 a server refuses it after the handshake, when this check has already passed | "
         "set expect or pattern, so that the check waits for a reply",
