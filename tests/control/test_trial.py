@@ -286,4 +286,13 @@ async def test_a_large_change_tries_first_what_gets_users_and_counts_the_rest(co
 
 async def test_the_names_beyond_the_bound_are_counted(company):
     async with company({}, *(domain(f"n{number}.example.com") for number in range(70))) as (node, _):
-        assert "could not try 9 names at 127.0.2.3" in str((await plan(node, MOVED)).warnings[0])
+        warning = str((await plan(node, MOVED)).warnings[0])
+        assert "could not try 9 names at 127.0.2.3" in warning
+        assert warning.endswith(f"n8.example.com, n9.example.com, {PAY}, {WWW} at {NEW}")
+
+
+async def test_the_warning_says_which_name_was_left_out_at_which_endpoint(company):
+    other = "127.0.2.4"
+    async with company({(NEW, PAY): 429, (other, WWW): "no route"}) as (node, _):
+        warning = str((await plan(node, [*MOVED, address("second", other)])).warnings[0])
+        assert f"Left out: monitor web at {other}; {PAY} at {NEW}" in warning

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from http import HTTPStatus
 from typing import NamedTuple
 
@@ -11,11 +11,14 @@ from trunkline.errors import Problem
 from trunkline.health.unexpected_status import named_servers
 from trunkline.impact.changes.losses import Loss
 from trunkline.impact.changes.services import Service
-from trunkline.impact.trial.responses import OVER_LIMIT, Request, Response, Result
+from trunkline.impact.trial.responses import OVER_LIMIT, UNCHECKED, Request, Response, Result
 from trunkline.reasons.reason import Reason, several
 
 MAX_CAUSES = 3
 """The most causes that one sentence lists."""
+
+MAX_LEFT_OUT = 30
+"""The longest list in the warning about what was not tried."""
 
 
 class _Fault(NamedTuple):
@@ -88,12 +91,15 @@ class Findings:
             parts.append(Reason("trial_names", count=len(names)))
         example_by_code = {cause.code: cause for cause in reversed(self._untried.values())}
         commonest = Counter(cause.code for cause in self._untried.values()).most_common(MAX_CAUSES)
+        left_out = list(_left_out(self._untried))
         return Reason(
             "trial_incomplete",
             place=self._location,
             parts=tuple(parts),
             servers=named_servers({request.endpoint for request in self._untried}),
             causes=tuple(example_by_code[code] for code, _ in commonest),
+            requests=tuple(left_out[:MAX_LEFT_OUT]),
+            more=len(left_out[MAX_LEFT_OUT:]) or None,
         )
 
 
@@ -109,15 +115,29 @@ def _is_4xx(response: Response) -> bool:
     return HTTPStatus.BAD_REQUEST <= (response.status or 0) < HTTPStatus.INTERNAL_SERVER_ERROR
 
 
-def _described(faults: Iterable[_Fault]) -> Iterator[tuple[Reason, Response]]:
-    """Endpoints share a sentence if they give the same response for the same checks or names."""
+def _left_out(requests: Iterable[Request]) -> Iterator[Reason]:
+    for (names, is_page, _), endpoints in _grouped({_Fault.of(request, UNCHECKED) for request in requests}).items():
+        code = "trial_left_out_pages" if is_page else "trial_left_out_checks"
+        yield Reason(code, subjects=_listed(names), servers=_listed(endpoints))
+
+
+def _listed(names: Sequence[str]) -> Reason:
+    return Reason("first_names", names=tuple(names[:MAX_LEFT_OUT]), more=len(names[MAX_LEFT_OUT:]) or None)
+
+
+def _grouped(faults: Iterable[_Fault]) -> dict[tuple[tuple[str, ...], bool, Response], list[str]]:
+    """The endpoints that share a sentence, because they give the same response for the same checks or names."""
     subjects_of: dict[tuple[str, bool, Response], list[str]] = {}
     for fault in sorted(faults, key=lambda fault: (fault.is_page, fault.endpoint, fault.subject)):
         subjects_of.setdefault((fault.endpoint, fault.is_page, fault.response), []).append(fault.subject)
     endpoints_of: dict[tuple[tuple[str, ...], bool, Response], list[str]] = {}
     for (endpoint, is_page, response), subjects in subjects_of.items():
         endpoints_of.setdefault((tuple(subjects), is_page, response), []).append(endpoint)
-    for (names, is_page, response), endpoints in endpoints_of.items():
+    return endpoints_of
+
+
+def _described(faults: Iterable[_Fault]) -> Iterator[tuple[Reason, Response]]:
+    for (names, is_page, response), endpoints in _grouped(faults).items():
         code = "trial_page" if is_page else "trial_check"
         servers = named_servers(endpoints)
         yield Reason(code, subjects=named_servers(names), servers=servers, causes=response.faults), response

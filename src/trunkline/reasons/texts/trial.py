@@ -22,9 +22,12 @@ TEXTS = {
     "trial_page": Text("{subjects} at {servers}: {causes:, }", "在 {servers} 上访问 {subjects}：{causes:，}"),
     "trial_status": Text("HTTP {status}", "HTTP {status}"),
     "trial_incomplete": Text(
-        "node {place} could not try {parts: and } at {servers}: {causes:; }",
-        "节点 {place} 未能在 {servers} 上预检 {parts:、}：{causes:；}",
+        "node {place} could not try {parts: and } at {servers}: {causes:; }"
+        "[. Left out: {requests:; }][; and {more:,} more]",
+        "节点 {place} 未能在 {servers} 上预检 {parts:、}：{causes:；}[。未预检：{requests:；}][；另有 {more:,} 组]",
     ),
+    "trial_left_out_checks": Text("monitor {subjects} at {servers}", "{servers} 上的监控 {subjects}"),
+    "trial_left_out_pages": Text("{subjects} at {servers}", "{servers} 上的 {subjects}"),
     "trial_checks": Text("{count:check|checks}", "{count} 项检查"),
     "trial_names": Text("{count:name|names}", "{count} 个域名"),
     "trial_over_limit": Text("a trial is limited in requests and time", "预检的请求数和时间有限"),
