@@ -44,7 +44,7 @@ async def days_with_reminder(harness: NodeHarness, days: range, **alerts: Any) -
     noon = (time.time() // DAY + 1.5) * DAY
     reminded = []
     for day in days:
-        harness.node.alerting.event_log.remind = lambda message, day=day, **_: reminded.append(day)
+        harness.node.alerting.reporter.remind = lambda message, day=day, **_: reminded.append(day)
         for seconds in (0, 5, 10):
             await reminder.step(Now(noon + day * DAY + seconds, started + (day - days[0]) * DAY + seconds))
     return reminded
@@ -90,7 +90,7 @@ async def test_all_is_not_well_during_a_new_problem(harness: NodeHarness) -> Non
     await harness.put(NO_BACKUPS, Settings.model_validate({"alerts": {"reminder": "always"}}))
     harness.node.problems.report(DISK_FILLING, text("the disk is nearly full"))
     bodies = []
-    harness.node.alerting.event_log.remind = lambda message, **_: bodies.append(str(message.body))
+    harness.node.alerting.reporter.remind = lambda message, **_: bodies.append(str(message.body))
     reminder = Reminder(harness.node, tuple)
     for _ in range(2):
         await reminder.step(Now(time.time(), time.monotonic() + DAY))

@@ -95,7 +95,7 @@ async def run_node(location, store, engine, folder, network, addresses):
         while not node.storage.documents.has_documents or len(node.stored.nodes) > 1:
             await asyncio.sleep(WATCH_INTERVAL)
             if members.is_alerting():
-                node.alerting.event_log.alerts.release(members.last_alert())
+                node.alerting.reporter.alerts.release(members.last_alert())
 
 
 async def run_agent(location, nodes, network, addresses):

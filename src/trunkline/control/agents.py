@@ -117,7 +117,7 @@ def accept_relayed(node: Node, messages: Iterable[Reports], sender: str) -> None
 def _require_awake(node: Node) -> None:
     """Messages state ages, so one that has waited during a pause would seem new. After an error, the sender repeats all
     its current reports."""
-    if node.alerting.event_log.is_waking():
+    if node.alerting.reporter.clocks.is_waking():
         raise NotReady(Reason("reports_after_pause"))
 
 

@@ -96,7 +96,7 @@ class Reminder(Loop):
             problems = [problem for problem in listed.problems if problem.severity != "planned"]
         is_well = not (problems or checkup.gaps)
         message = _all_is_well() if is_well else _message_about(problems, checkup.gaps)
-        node.alerting.event_log.remind(
+        node.alerting.reporter.remind(
             message, is_well=is_well, is_critical=any(problem.severity == "critical" for problem in problems)
         )
         self._reminded = today

@@ -14,7 +14,7 @@ from trunkline.health.resolution import NOTHING_RESOLVED
 from trunkline.health.shared_names import acceptance_times
 from trunkline.health.visits import find_visits
 from trunkline.node.disk.name_faults_file import SavedFault, SavedFaults, read_name_faults, write_name_faults
-from trunkline.node.events.log import PROBLEM_DELAY
+from trunkline.node.events.reporter import PROBLEM_DELAY
 from trunkline.node.loops.loop import Now
 from trunkline.node.name_problems import finding_of
 from trunkline.node.problems import Finding, NodeProblem

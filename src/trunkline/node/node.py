@@ -150,7 +150,7 @@ class Node:
         self.loops = LoopRunner(writer.write, self.problems, common.cluster, self.monitoring.checks.now)
         """Runs the loops that derive state."""
         self.loops.add(*self._all_loops())
-        store_tasks = self.alerting.event_log.keep, self._run_loops_with_store
+        store_tasks = self.alerting.reporter.keep, self._run_loops_with_store
         self._follower: StoreFollower = StoreFollower(
             common, self.storage, self.traffic, self.answers, self.watches, self.loops, store_tasks
         )
@@ -176,7 +176,7 @@ class Node:
         services: dict[str, Callable[[], Awaitable[None]]] = {
             "the loops that derive state": self.loops.run,
             "the delivery of alerts": self.alerting.delivery.run,
-            "the watch of the clocks": self.alerting.event_log.watch_clocks,
+            "the watch of the clocks": self.alerting.reporter.clocks.run,
             "the lookups of hosts": self.monitoring.hosts.scheduler.run,
             "the query log": partial(write_query_log, self.engine, self.watches.sampling.examine),
             "the saving of the state": self.answers.restart_state.file.save_loop,
@@ -270,7 +270,7 @@ class Node:
     @property
     def flapping(self) -> Mapping[str, Flaps]:
         """The addresses that are flapping, by name."""
-        return self.alerting.event_log.flapping
+        return self.alerting.reporter.flapping
 
     @property
     def failure(self) -> Reason | None:
@@ -332,7 +332,7 @@ class Node:
         self.loops.wake(Trigger.PUBLICATION)
 
     def _log_update(self, update: EngineUpdate) -> None:
-        self.alerting.event_log.take(update)
+        self.alerting.reporter.take(update)
 
     def _problem_changed(self, problem: NodeProblem, exists: bool) -> None:
         self.alerting.problem_changed(problem, exists)

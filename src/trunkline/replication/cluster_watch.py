@@ -149,7 +149,7 @@ class ClusterWatch:
         wrong_clocks = self._members.wrong_clocks()
         for member in self._members.others():
             if member.calm_since and member.heard and member.name not in wrong_clocks:
-                self._node.alerting.event_log.cover_absence(member.calm_since, member.heard)
+                self._node.alerting.reporter.cover_absence(member.calm_since, member.heard)
 
     def _note_problems_of_others(self) -> None:
         """Wakes the clients that wait for changes, such as Home, when the problems of another node have changed."""
@@ -167,7 +167,7 @@ class ClusterWatch:
         await self._find_differences(own_status, others)
         if alerting_node.name == own_status.name:
             self._report_rollout(others)
-            self._node.alerting.event_log.alerts.release(self._members.last_alert())
+            self._node.alerting.reporter.alerts.release(self._members.last_alert())
             self._report_others(own_status, others)
         else:
             self._report_rollout(())

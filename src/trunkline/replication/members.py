@@ -219,7 +219,7 @@ class Members:
             reachable=True,
             digest=self._digest if self._digested_snapshot is compiled.snapshot else "",
             table_since=node.line_tables.chosen_since,
-            alerted=node.alerting.event_log.alerts.last,
+            alerted=node.alerting.reporter.alerts.last,
             rollout=rollout,
             overrides=node.answers.publishing.followed,
             checked=self.checked,

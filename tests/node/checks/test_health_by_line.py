@@ -57,14 +57,14 @@ async def test_a_cut_path_is_answered_explained_alerted_and_survives_a_restart(t
         assert harness.query(ONE, MOBILE) == LEFT
 
 
-async def end_wait_when_left_is_down(event_log):
+async def end_wait_when_left_is_down(reporter):
     """Lets the alert's time pass, once the failure that it waits with concerns all lines."""
     wait, _ = await wait_until(
-        lambda: event_log._gate._delayed.get(("address", "left")),
+        lambda: reporter._gate._delayed.get(("address", "left")),
         lambda delayed: delayed and not delayed.change.status.lines,
     )
     wait.due = time.time()
-    event_log._release_due_alerts()
+    reporter._release_due_alerts()
 
 
 async def test_a_failure_that_the_locations_notice_one_after_the_other_is_one_alert(tmp_path, monkeypatch):
@@ -78,7 +78,7 @@ async def test_a_failure_that_the_locations_notice_one_after_the_other_is_one_al
                 report(harness, "left", place, state)
                 await wait_until(lambda before=before: harness.node.published is not before)
             if state is TaskState.ALERT:
-                await end_wait_when_left_is_down(harness.node.alerting.event_log)
+                await end_wait_when_left_is_down(harness.node.alerting.reporter)
             assert await alerts(harness, count) == ["left is down", "left is up again"][:count]
 
 

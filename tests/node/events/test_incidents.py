@@ -78,7 +78,7 @@ def test_a_backup_shows_within_an_hour_until_when_its_record_is_complete(monkeyp
 async def test_nothing_expires_in_the_moment_after_the_clock_has_jumped(tmp_path, monkeypatch) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         logged = await wait_until(lambda: harness.store.read_log(INCIDENT, kind="day"))
-        retention = Retention(harness.node.storage.documents, harness.node.alerting.event_log.expiry_time)
+        retention = Retention(harness.node.storage.documents, harness.node.alerting.reporter.clocks.expiry_time)
         true_time = time.time
         with monkeypatch.context() as patched:
             patched.setattr(time, "time", lambda: true_time() + 366 * DAY)

@@ -18,7 +18,7 @@ from trunkline.documents.settings import AlertSettings, Settings
 from trunkline.health.availability import Availability
 from trunkline.node.engine_update import EngineUpdate
 from trunkline.node.events import entries as event_entries
-from trunkline.node.events.log import EventLog
+from trunkline.node.events.reporter import Reporter
 from trunkline.node.problems import NodeProblem
 from trunkline.node.store_session import HANDOVER
 from trunkline.reasons.reason import Reason, text
@@ -62,13 +62,13 @@ class NotifyingStore(MemoryStore):
 
 
 @asynccontextmanager
-async def running(event_log: EventLog, store: NotifyingStore) -> AsyncIterator[None]:
+async def running(reporter: Reporter, store: NotifyingStore) -> AsyncIterator[None]:
     """Runs the event log during the block, and leaves it when all entries are written."""
-    task = asyncio.create_task(event_log.keep(store))
+    task = asyncio.create_task(reporter.keep(store))
     store.has_all.clear()
     try:
         yield
-        event_log.delivered(DeliveryResult(0, LAST_ENTRY, "", True, 1, ""), time.time())
+        reporter.log.delivered(DeliveryResult(0, LAST_ENTRY, "", True, 1, ""), time.time())
         all_written = asyncio.create_task(store.has_all.wait())
         await asyncio.wait({task, all_written}, timeout=TIMEOUT, return_when=asyncio.FIRST_COMPLETED)
         assert all_written.done()
@@ -96,7 +96,7 @@ def publication(*down: str, changes: Sequence[AnswerChange] = ()) -> EngineUpdat
 async def test_undelivered_group_is_notified_although_another_one_was(store: NotifyingStore) -> None:
     await store.record([alert("o", "n"), delivered(1, "o")])
     outbox = HangingOutbox()
-    async with running(EventLog(outbox, lambda: CONFIG), store):
+    async with running(Reporter(outbox, lambda: CONFIG), store):
         pass
     assert outbox.took == [(1, "n", ["chat"])]
 
@@ -104,7 +104,7 @@ async def test_undelivered_group_is_notified_although_another_one_was(store: Not
 async def test_undelivered_channel_is_notified_although_another_one_of_its_group_was(store: NotifyingStore) -> None:
     await store.record([alert("t"), delivered(1, "t", "a")])
     outbox = HangingOutbox()
-    async with running(EventLog(outbox, lambda: CONFIG), store):
+    async with running(Reporter(outbox, lambda: CONFIG), store):
         pass
     assert outbox.took == [(1, "t", ["b"])]
 
@@ -114,7 +114,7 @@ async def test_delivered_alerts_are_not_sent_again(store: NotifyingStore) -> Non
     channels = (("o", "chat"), ("n", "chat"), ("t", "a"), ("t", "b"))
     await store.record([delivered(number, *channel) for number in numbers for channel in channels])
     outbox = HangingOutbox()
-    async with running(EventLog(outbox, lambda: CONFIG), store):
+    async with running(Reporter(outbox, lambda: CONFIG), store):
         pass
     assert outbox.took == []
 
@@ -122,9 +122,9 @@ async def test_delivered_alerts_are_not_sent_again(store: NotifyingStore) -> Non
 async def test_reopened_store_does_not_resend_alerts_in_progress(store: NotifyingStore) -> None:
     await store.record([alert("o")])
     outbox = HangingOutbox()
-    event_log = EventLog(outbox, lambda: CONFIG)
+    reporter = Reporter(outbox, lambda: CONFIG)
     for groups in ("n", "t"):
-        async with running(event_log, store):
+        async with running(reporter, store):
             pass
         await store.record([alert(groups)])
     assert [(group, channels) for _, group, channels in outbox.took] == [("o", ["chat"]), ("n", ["chat"])]
@@ -132,16 +132,16 @@ async def test_reopened_store_does_not_resend_alerts_in_progress(store: Notifyin
 
 async def test_nothing_from_before_a_restore_is_sent(store: NotifyingStore) -> None:
     config = CONFIG.changed([Settings(alert_groups=("o",), alerts=AlertSettings(flapping_seconds=0))], (), 2)
-    before_the_backup = EventLog(HangingOutbox(), lambda: config)
+    before_the_backup = Reporter(HangingOutbox(), lambda: config)
     before_the_backup.take(replace(publication("a"), config=config))
     async with running(before_the_backup, store):
         pass
     await store.record([alert("o", "t")])
     outbox = HangingOutbox()
     for is_restored in (True, False):
-        event_log = EventLog(outbox, lambda: config, is_restored=is_restored)
-        event_log.take(replace(publication(), config=config))
-        async with running(event_log, store):
+        reporter = Reporter(outbox, lambda: config, is_restored=is_restored)
+        reporter.take(replace(publication(), config=config))
+        async with running(reporter, store):
             pass
     assert outbox.took == []
 
@@ -152,13 +152,13 @@ async def test_the_end_of_flapping_is_sent_by_the_next_process(store: NotifyingS
         CONFIG.changed([Settings(alert_groups=("o",), alerts=AlertSettings(flapping_seconds=seconds))], (), 2)
         for seconds in (3000, 300)
     )
-    earlier = EventLog(HangingOutbox(), lambda: patient)
+    earlier = Reporter(HangingOutbox(), lambda: patient)
     outbox = HangingOutbox()
     async with running(earlier, store), asyncio.timeout(TIMEOUT):
         for second, down in enumerate(("", "a", "", "a", "", "a")):
             earlier.take(replace(publication(*down), config=patient, at=time.time() - 400 + second))
         await wait_until(lambda: store.read_log(ALERT), lambda alerts: len(alerts) >= 5)
-    later = EventLog(outbox, lambda: config)
+    later = Reporter(outbox, lambda: config)
     async with running(later, store), asyncio.timeout(TIMEOUT):
         later.take(replace(publication("a"), config=config))
         await wait_until(lambda: any(number < 0 for number, _, _ in outbox.took))
@@ -167,10 +167,10 @@ async def test_the_end_of_flapping_is_sent_by_the_next_process(store: NotifyingS
 
 
 async def test_delivery_results_are_logged_when_the_store_is_back(store: NotifyingStore) -> None:
-    event_log = EventLog(HangingOutbox(), lambda: CONFIG)
+    reporter = Reporter(HangingOutbox(), lambda: CONFIG)
     for number in range(3000):
-        event_log.delivered(DeliveryResult(number, "o", "chat", True, 1, "sent"), 1.0)
-    async with running(event_log, store):
+        reporter.log.delivered(DeliveryResult(number, "o", "chat", True, 1, "sent"), 1.0)
+    async with running(reporter, store):
         pass
     assert len(await store.read_log(DELIVERY, key="o", limit=10_000)) == 3000
 
@@ -180,11 +180,11 @@ async def test_latest_status_is_kept_when_too_many_publications_wait(
 ) -> None:
     monkeypatch.setattr(event_entries, "MAX_ROWS", 1000)
     change = AnswerChange("x/A", "any", (), ("192.0.2.1",), "why", text("why"))
-    event_log = EventLog(HangingOutbox(), lambda: CONFIG)
-    event_log.take(publication("a"))
+    reporter = Reporter(HangingOutbox(), lambda: CONFIG)
+    reporter.take(publication("a"))
     for _ in range(12):
-        event_log.take(publication("a", changes=[change] * 100))
-    async with running(event_log, store):
+        reporter.take(publication("a", changes=[change] * 100))
+    async with running(reporter, store):
         pass
     assert len(await store.read_log(SWITCH, limit=2000)) == 900
     (last,) = await store.last_per_subject(STATUS)
@@ -199,9 +199,9 @@ def store() -> NotifyingStore:
 async def test_a_replica_sends_no_alert_while_the_primary_is_reloaded() -> None:
     config = CONFIG.changed([Settings(alert_groups=("o",))], (), 2)
     outbox = HangingOutbox()
-    event_log = EventLog(outbox, lambda: config, problem_delay=0.0)
+    reporter = Reporter(outbox, lambda: config, problem_delay=0.0)
     not_followed = Reason("source_not_followed", name="ns1", error=HANDOVER)
-    event_log.node_problem(NodeProblem(STORE_FAILS, Reason("without_store", cause=not_followed), 0.0), True)
-    event_log.node_problem(NodeProblem(STATE_NOT_SAVED, text("the disk is full"), 0.0), True)
+    reporter.node_problem(NodeProblem(STORE_FAILS, Reason("without_store", cause=not_followed), 0.0), True)
+    reporter.node_problem(NodeProblem(STATE_NOT_SAVED, text("the disk is full"), 0.0), True)
     await wait_until(lambda: outbox.took)
     assert len(outbox.took) == 1

@@ -23,7 +23,7 @@ from trunkline.errors import StoreUnreadable
 from trunkline.health.availability import Availability
 from trunkline.node.engine_update import EngineUpdate
 from trunkline.node.events import log as event_log_module
-from trunkline.node.events.log import EventLog
+from trunkline.node.events.reporter import Reporter
 from trunkline.node.problems import NodeProblem, Problems
 from trunkline.reasons.reason import text
 from trunkline.results.logs import DeliveryResult
@@ -65,7 +65,7 @@ class Setup:
 
     def __post_init__(self) -> None:
         self.problems = Problems()
-        self.event_log = EventLog(self, lambda: CONFIG, self.problems, node="ns1", problem_delay=self.delay)
+        self.reporter = Reporter(self, lambda: CONFIG, self.problems, node="ns1", problem_delay=self.delay)
 
     def take(self, alert: Alert, groups: Sequence[ContactGroup]) -> None:
         assert [group.name for group in groups] == ["ops"]
@@ -77,7 +77,7 @@ class Setup:
 
     def publish(self, *down: str) -> None:
         judged = Availability.of(CONFIG, given.verdicts(CONFIG, down))
-        self.event_log.take(EngineUpdate(time.time(), CONFIG, judged, (), (), (), CONFIG.documents))
+        self.reporter.take(EngineUpdate(time.time(), CONFIG, judged, (), (), (), CONFIG.documents))
 
     async def fail(self) -> None:
         """An address goes up, then down, and an alert is sent."""
@@ -88,7 +88,7 @@ class Setup:
 
 @asynccontextmanager
 async def running(setup: Setup, store: MemoryStore) -> AsyncIterator[None]:
-    task = asyncio.create_task(setup.event_log.keep(store))
+    task = asyncio.create_task(setup.reporter.keep(store))
     try:
         yield
         assert not task.done()
@@ -116,7 +116,7 @@ async def test_alerts_are_sent_without_a_store_and_logged_later() -> None:
     setup = Setup()
     store = MemoryStore()
     await setup.fail()
-    setup.event_log.delivered(DeliveryResult(setup.sent[0].number, "ops", "chat", True, 1, "sent"), time.time())
+    setup.reporter.log.delivered(DeliveryResult(setup.sent[0].number, "ops", "chat", True, 1, "sent"), time.time())
     async with running(setup, store):
         (delivery,) = await entries_of(store, DELIVERY, 1)
         (alert,) = await entries_of(store, ALERT, 1)
@@ -212,7 +212,7 @@ async def test_write_in_progress_when_the_store_closes_is_made_once() -> None:
     async with running(setup, store):
         await writing.wait()
     async with running(setup, store):
-        setup.event_log.node_problem(PROBLEM, True)  # its alert is logged after everything that was still waiting
+        setup.reporter.node_problem(PROBLEM, True)  # its alert is logged after everything that was still waiting
         await wait_until(lambda: logged_events(store), lambda events: "node_problem" in events)
     assert await logged_events(store) == ["addr_alert", "node_problem"]
     assert setup.events == ["addr_alert", "node_problem"]
@@ -222,7 +222,7 @@ async def test_unreadable_store_ends_the_loop() -> None:
     store = MemoryStore()
     await store.close()
     with pytest.raises(StoreUnreadable, match="closed"):
-        await Setup().event_log.keep(store)
+        await Setup().reporter.keep(store)
 
 
 PROBLEM = NodeProblem(STORE_FAILS, text("the store cannot be read"), 0.0)
@@ -230,19 +230,19 @@ PROBLEM = NodeProblem(STORE_FAILS, text("the store cannot be read"), 0.0)
 
 async def test_node_problem_and_its_end_are_alerted() -> None:
     setup = Setup()
-    setup.event_log.node_problem(PROBLEM, True)
+    setup.reporter.node_problem(PROBLEM, True)
     await wait_until(lambda: setup.sent)
-    setup.event_log.node_problem(PROBLEM, False)
+    setup.reporter.node_problem(PROBLEM, False)
     assert setup.events == ["node_problem", "node_recovered"]
     assert (setup.sent[0].kind, setup.sent[0].key, setup.sent[0].body) == ("node", "ns1", "the store cannot be read")
 
 
 async def test_short_node_problem_raises_no_alert() -> None:
     setup = Setup(delay=0.02)
-    setup.event_log.node_problem(PROBLEM, True)
-    setup.event_log.node_problem(PROBLEM, False)
+    setup.reporter.node_problem(PROBLEM, True)
+    setup.reporter.node_problem(PROBLEM, False)
     lasting_problem = NodeProblem(STATE_NOT_SAVED, text("the disk is full"), 0.0)
-    setup.event_log.node_problem(lasting_problem, True)  # its alert is due after that of the short problem
+    setup.reporter.node_problem(lasting_problem, True)  # its alert is due after that of the short problem
     await wait_until(lambda: setup.sent)
     assert [alert.body for alert in setup.sent] == ["the disk is full"]
 
@@ -280,7 +280,7 @@ async def test_an_alert_that_causes_an_internal_error_does_not_block_a_simultane
     setup = Setup()
     for down in [], ["a", "b"]:
         judged = Availability.of(config, given.verdicts(config, down))
-        setup.event_log.take(EngineUpdate(time.time(), config, judged, (), (), (), config.documents))
+        setup.reporter.take(EngineUpdate(time.time(), config, judged, (), (), (), config.documents))
     await wait_until(lambda: setup.sent)
     assert ([alert.key for alert in setup.sent], errors) == (["b"], [])
 

@@ -26,7 +26,7 @@ from trunkline.control.status import node_status
 from trunkline.documents.contact_group import Channel, ContactGroup
 from trunkline.documents.settings import Settings
 from trunkline.health.demand import Demand
-from trunkline.node.events.log import EventLog
+from trunkline.node.events.reporter import Reporter
 from trunkline.node.loops.loop import Now
 from trunkline.node.loops.spill_over import SpillWatch
 from trunkline.node.node import Node
@@ -73,8 +73,8 @@ async def shown_by(node: Node) -> Shown:
     (row_of_client,) = problems_of_older_node(node_status(node), Incidents(0, ())).problems
     metrics = Metrics(node, Members(node), AccessLog()).text().decode()
     inbox = Inbox()
-    event_log = EventLog(inbox, lambda: WITH_CONTACT, node.problems, node="ns1")
-    event_log.node_problem(replace(problem, type=replace(problem.type, alert_delay=0.0, has_alert=True)), True)
+    reporter = Reporter(inbox, lambda: WITH_CONTACT, node.problems, node="ns1")
+    reporter.node_problem(replace(problem, type=replace(problem.type, alert_delay=0.0, has_alert=True)), True)
     return Shown(row, row_of_client, metrics, await inbox.get())
 
 

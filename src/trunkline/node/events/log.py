@@ -1,38 +1,14 @@
-"""Sends alerts at once, and writes changes of status and answers to the logs as soon as the store can be written."""
+"""Writes events, incidents and the results of deliveries to the logs, as soon as the store can be written."""
 
 from __future__ import annotations
 
 import asyncio
-import time
 from collections import deque
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence, Set
-from dataclasses import replace
-from functools import partial
+from collections.abc import Iterable, Iterator, Sequence
 from itertools import chain, islice
-from typing import NamedTuple, cast
 
-from trunkline.alerts.channels import title_of
-from trunkline.alerts.compose import (
-    Situation,
-    TeamNews,
-    alerts_for,
-    node_alert,
-    reminder_alert,
-    site_fault_of,
-    team_alert,
-)
-from trunkline.alerts.ends import with_site_fault
-from trunkline.alerts.gate import Gate
-from trunkline.alerts.kept import Addressed
 from trunkline.alerts.text import Alert
-from trunkline.documents.config import Config
-from trunkline.documents.contact_group import BAD, Event, Severity
-from trunkline.documents.pool import Address
 from trunkline.errors import StoreUnreadable
-from trunkline.health.events import AlertReasons, StatusChange, Subject
-from trunkline.impact.history.news import IncidentNews
-from trunkline.node.engine_update import EngineUpdate
-from trunkline.node.events.alert_sender import ALL_NODES, RESEND_WINDOW, AlertDelivery, AlertSender, logged_alerts
 from trunkline.node.events.entries import (
     MAX_ROWS,
     ROWS_AT_ONCE,
@@ -40,388 +16,59 @@ from trunkline.node.events.entries import (
     PendingQueue,
     delivery_entry,
     entries_of,
-    statuses_of,
 )
-from trunkline.node.events.incidents import MIN_GAP, ClockStep, IncidentRecord
-from trunkline.node.events.status_tracker import Statuses, StatusTracker, log_answers
-from trunkline.node.problems import PRIMARY_GONE, NodeProblem, Problems
-from trunkline.node.store_session import HANDOVER
-from trunkline.reasons.flapping import Flaps
+from trunkline.node.events.status_tracker import Statuses
+from trunkline.node.problems import Problems
 from trunkline.reasons.reason import Reason
 from trunkline.results.logs import DeliveryResult
-from trunkline.results.problem_types import CHECKS_OFTEN_FAIL, LOG_NOT_WRITABLE
-from trunkline.runtime.clock_steps import ClockSteps
-from trunkline.runtime.logs import log
-from trunkline.runtime.supervise import note_internal_error, skipped_on_error, uninterrupted
-from trunkline.runtime.threads import MAX_OBJECTS_IN_LOOP, in_background, off_loop, operation
-from trunkline.snapshot.state import EngineState
-from trunkline.store.contract import INCIDENT, STATUS, LogEntry, Store
+from trunkline.results.problem_types import LOG_NOT_WRITABLE
+from trunkline.runtime.supervise import note_internal_error, uninterrupted
+from trunkline.runtime.threads import in_background
+from trunkline.store.contract import LogEntry, Store
 
 RETRY_DELAY = 5.0
-"""Seconds until the next attempt to write the logs, or to create the delayed alerts, after an error."""
-
-PROBLEM_DELAY = 5.0
-"""Seconds for which a problem must last before an alert is sent."""
-
-WATCH_INTERVAL = 1.0
-"""Seconds between two looks at the clocks."""
-
-WAKING_TIME = 1.0
-"""Seconds after a pause in which the process reads what has arrived during it."""
-
-FROM_BACKUP = "not sent, because it is from before a restore"
-
-OVERTAKEN = "not sent, because it was no news when its message was due"
-
-
-class _Publication(NamedTuple):
-    """What the alerts and incidents of one moment are made from. `state` is None if the answers have not changed."""
-
-    events: PendingEvents
-    changes: Sequence[StatusChange]
-    situation: Situation
-    state: EngineState | None
-    clock_step: ClockStep | None = None
+"""Seconds until the next attempt to write the logs."""
 
 
 class EventLog:
-    """Turns changes of health, answers and problems into alerts and log entries. Only for the event loop's thread.
+    """Keeps entries until the store has them, and reports its refusals to `problems`. Only for the event loop."""
 
-    `config` returns the newest documents. `node` is the name of this node in alerts. Errors while writing the logs are
-    reported to `problems`. `situation` has the functions that find what is wrong now. If the store comes from a
-    backup (`is_restored`), nothing that happened before the start is sent.
-    """
-
-    def __init__(
-        self,
-        delivery: AlertDelivery,
-        config: Callable[[], Config],
-        problems: Problems | None = None,
-        *,
-        node: str = "",
-        problem_delay: float = PROBLEM_DELAY,
-        situation: Situation | None = None,
-        is_sender: Callable[[], bool] = lambda: True,
-        console_url: str = "",
-        incidents: IncidentRecord | None = None,
-        is_restored: bool = False,
-        on_alert: Callable[[Alert], None] = lambda alert: None,
-        on_flapping: Callable[[Set[str]], None] = lambda names: None,
-    ) -> None:
-        self._is_restored = is_restored
-        self._incidents = incidents or IncidentRecord()
-        self._incident_entries: dict[tuple[str, str], LogEntry] = {}
-        """The entries about incidents that wait for the store; only the last one of each subject is needed."""
-        self._clock_steps = ClockSteps()
-        self._last_awake: float | None = None
-        """When the clocks were last looked at, on the monotonic one. None unless `watch_clocks` runs."""
-        self._waking_until = 0.0
-        self._config = config
-        self._problems = problems or Problems()
-        self._node = node
-        self._gate = Gate()
-        self._statuses = StatusTracker()
-        self._alerts = AlertSender(
-            delivery, config, is_sender, console_url, self._gate, self._as_of_now, on_alert, self._log_dropped
-        )
-        self._left_out: set[str] = set()
-        """The codes of problems for which no alert was sent."""
-        self._reported: dict[str, Alert] = {}
-        """The last alert about each problem that lasts, by its code."""
-        self._node_alerts = NodeAlerts(self._alert_of_node, problem_delay)
-        self._without_alerts: deque[_Publication] = deque()
-        """The publications whose alerts have not been created yet, oldest first."""
-        self.flapping: Mapping[str, Flaps] = {}
-        """The addresses that are flapping, by name. It is replaced as a whole, so any thread may read it."""
-        self._on_flapping = on_flapping
-        """Called with the addresses that have begun, continued or ceased to flap."""
-        self._using_gate = asyncio.Lock()
-        self._gate_timer: asyncio.TimerHandle | None = None
-        self._situation = situation or Situation()
-        self._creating_alerts: asyncio.Task[None] | None = None
+    def __init__(self, problems: Problems) -> None:
+        self._problems = problems
         self._pending = PendingQueue()
         self._due = asyncio.Event()
         self._delivered: deque[tuple[float, DeliveryResult]] = deque(maxlen=MAX_ROWS)
         self._numbers: dict[int, int] = {}
         """The log numbers of alerts that were sent before they were logged, by their temporary numbers."""
+        self._incident_entries: dict[tuple[str, str], LogEntry] = {}
+        """The entries about incidents that wait for the store; only the last one of each subject is needed."""
 
-    def take(self, update: EngineUpdate) -> None:
-        """Called after each update of the engine: sends alerts and logs the changes."""
-        statuses, changes = self._statuses.take(update)
-        self._situation = replace(self._situation, config=update.config, availability=update.current, held=update.held)
-        log_answers(update.changes, update.left_out)
-        if update.left_out:
-            log.warning(f"too many answers changed at once: {update.left_out} of these changes are not in the log")
-        self._queue(PendingEvents(update.at, statuses, switches=update.changes), changes, update.state)
+    def add(self, events: PendingEvents) -> None:
+        self._pending.append(events)
+        self._due.set()
 
-    def locations_silent(self, last_contacts: Mapping[str, float], now: float) -> None:
-        """Called regularly with the locations that send no reports, and when each was last heard."""
-        if self._look_at_clocks():  # the times are from before the step
-            return
-        self._log_incidents(self._incidents.note_silent(last_contacts, now))
-        often_failing = (problem for problem in self._problems.present if problem.type is CHECKS_OFTEN_FAIL)
-        half_dead = [name for problem in often_failing for name in problem.objects.get(Address.kind, ())]
-        self._log_incidents(self._incidents.note_half_dead(half_dead, now))
-        if self._incidents.is_renewal_due(now) and not self._without_alerts:
-            self._queue(PendingEvents(now))
-
-    def cover_absence(self, calm_since: float, seen_at: float) -> None:
-        """Called with the time since which another node had seen all users served, at the time `seen_at`."""
-        self._log_incidents(self._incidents.cover_absence(calm_since, seen_at))
-
-    def expiry_time(self, now: float) -> float | None:
-        """See IncidentRecord.expiry_time. The clock may have been set since the last look at it. Called hourly."""
-        self._look_at_clocks()
-        self._log_incidents(self._incidents.note_running(time.time()))
-        return self._incidents.expiry_time(now)
-
-    async def watch_clocks(self) -> None:
-        """Notices when the clock is set, or the process was paused. Runs until cancelled."""
-        self._last_awake = time.monotonic()
-        try:
-            while True:
-                await asyncio.sleep(WATCH_INTERVAL)
-                self._look_at_clocks()
-        finally:
-            self._last_awake = None
-
-    def is_waking(self) -> bool:
-        """Whether a pause of this process has only just ended."""
-        self._look_at_clocks()
-        return time.monotonic() < self._waking_until
-
-    def _look_at_clocks(self) -> bool:
-        """Returns whether the clock has been set."""
-        now = time.time()
-        if seconds := self._clock_steps.take():
-            step, entries = self._incidents.note_clock_step(seconds, now)
-            self._log_incidents(entries)
-            self._queue(PendingEvents(now), clock_step=step)
-        if self._last_awake is not None:
-            pause = time.monotonic() - self._last_awake
-            self._last_awake += pause
-            if pause >= MIN_GAP:
-                self._waking_until = self._last_awake + WAKING_TIME
-                log.warning(f"this process was paused for {pause:.0f} s, so failures in that time are unknown")
-                self._log_incidents(self._incidents.note_pause(now - pause, now))
-        return bool(seconds)
-
-    @property
-    def alerts(self) -> AlertSender:
-        """Sends the alerts."""
-        return self._alerts
+    def add_first(self, events: PendingEvents) -> None:
+        """Adds events before all that wait. Call it before `write`."""
+        self._pending.put_back([events])
 
     def delivered(self, result: DeliveryResult, at: float) -> None:
         """Called with the result of a delivery. `at` is in seconds since the epoch."""
         self._delivered.append((at, result))
         self._due.set()
 
-    def _as_of_now(self, end: Alert) -> Alert | None:
-        with skipped_on_error("bringing an alert up to date"):
-            present = self._statuses.as_of_now(end, time.time())
-            if present is None or present.is_unchecked or not (present.is_end and present.kind in ("address", "pool")):
-                return present
-            fault = site_fault_of((cast(Subject, present.kind), present.key), self._situation)
-            return with_site_fault(present, fault) if fault else present
-        return end
+    def add_incidents(self, entries: Sequence[LogEntry]) -> None:
+        if entries:
+            self._incident_entries.update(((entry.kind, entry.key), entry) for entry in entries)
+            self._due.set()
 
-    def _log_dropped(self, addressed: Addressed) -> None:
-        """Without a result in the log, the next process would send the alert."""
-        alert, groups = addressed
-        for group in groups:
-            channels = (channel for channel in group.channels if channel.wants(alert.event, alert.severity))
-            for title in map(title_of, channels):
-                result = DeliveryResult(alert.number, group.name, title, False, 0, OVERTAKEN, skipped=True)
-                self.delivered(result, time.time())
-
-    def node_problem(self, problem: NodeProblem, exists: bool) -> None:
-        """Called when a problem of this node begins or ends. Sends an alert if the problem lasts."""
-        if problem.type.has_alert:
-            self._node_alerts.take(problem, exists)
-
-    def alert_team(self, problem: NodeProblem, news: TeamNews) -> None:
-        """Sends the alert about a problem to a team, unless the team has no contact that needs it."""
-        now = time.time()
-        key = ALL_NODES if problem.type.shared else self._node
-        alert = team_alert(news, self._node, key, problem.type, problem.reason, self._config(), now)
-        if alert.groups:
-            self._send(PendingEvents(now, alerts=[alert]))
-
-    def remind(self, message: AlertReasons, *, is_well: bool, is_critical: bool) -> None:
-        """Sends the weekly reminder, unless another node does."""
-        now = time.time()
-        event = Event.NODE_RECOVERED if is_well else Event.NODE_PROBLEM
-        severity = Severity.CRITICAL if is_critical else Severity.WARNING
-        alert = reminder_alert(event, ALL_NODES, message, severity, self._config(), now)
-        self._send(PendingEvents(now, alerts=[alert]))
-
-    async def keep(self, store: Store) -> None:
-        """Writes the logs until cancelled. If the store refuses a write, tries again later.
-
-        First sends the alerts that an earlier process missed or did not deliver. Raises StoreUnreadable only if the
-        store cannot be read.
-        """
-        logged = statuses_of(await store.last_per_subject(STATUS))
-        since = time.time() - RESEND_WINDOW
-        alerts = await logged_alerts(store, since)
-        if self._is_restored:
-            await self._give_up(store, alerts, since)
-            alerts = []
-            since = time.time()
-        if not self._statuses.knows_log:
-            async with self._using_gate:
-                await asyncio.to_thread(self._gate.restore, alerts, logged, since, self._config())
-        if not self._incidents.is_restored:
-            await uninterrupted(self._restore_incidents(await store.last_per_subject(INCIDENT)))
-        await self._catch_up(logged)
-        await self._alerts.resend(store, alerts, since)
-        self._is_restored = False
-        del alerts  # frees the list, because this method never returns
+    async def write(self, store: Store, logged: Statuses) -> None:
+        """Writes until cancelled. `logged` are the last statuses in the store."""
         while True:
             self._due.clear()
             while self._pending or self._delivered or self._incident_entries:
                 if not await uninterrupted(self._write_next(store, logged)):
                     await asyncio.sleep(RETRY_DELAY)
             await self._due.wait()
-
-    async def _give_up(self, store: Store, alerts: Sequence[Alert], since: float) -> None:
-        """Logs that the undelivered alerts of a backup are not sent, so that no later process sends them either."""
-        for alert, groups in await self._alerts.undelivered(store, alerts, since):
-            for group in groups:
-                for title in map(title_of, group.channels):
-                    self.delivered(DeliveryResult(alert.number, group.name, title, False, 0, FROM_BACKUP), time.time())
-
-    async def _restore_incidents(self, logged: Sequence[LogEntry]) -> None:
-        await self._record_incidents(partial(self._incidents.restore, logged, self._config(), time.time()), len(logged))
-
-    async def _record_incidents(self, work: Callable[[], Sequence[LogEntry]], size: int) -> None:
-        """Changes the record of incidents. An internal error in it must not prevent alerts."""
-        async with self._using_gate:
-            with skipped_on_error("recording an incident"):
-                self._log_incidents(await off_loop(work, size))
-
-    def _log_incidents(self, entries: Sequence[LogEntry]) -> None:
-        if entries:
-            self._incident_entries.update(((entry.kind, entry.key), entry) for entry in entries)
-            self._due.set()
-
-    def _queue(
-        self,
-        events: PendingEvents,
-        changes: Sequence[StatusChange] = (),
-        state: EngineState | None = None,
-        clock_step: ClockStep | None = None,
-    ) -> None:
-        self._look_at_clocks()
-        self._without_alerts.append(_Publication(events, changes, self._situation, state, clock_step))
-        if self._creating_alerts is None or self._creating_alerts.done():
-            self._creating_alerts = asyncio.create_task(self._create_alerts())
-
-    async def _create_alerts(self) -> None:
-        """Creates the alerts of each publication, in order. Uses a thread, because many addresses may fail at once."""
-        while self._without_alerts and len(self._without_alerts[0].changes) <= MAX_OBJECTS_IN_LOOP:
-            await self._create_next_alerts()
-        if self._without_alerts:
-            with operation():  # the logs of a large failure wait, or its alerts would fall behind by seconds
-                while self._without_alerts:
-                    await self._create_next_alerts()
-
-    async def _create_next_alerts(self) -> None:
-        events, changes, situation, state, clock_step = self._without_alerts[0]
-        size = len(situation.config.documents)
-        if clock_step:
-            await self._record_incidents(partial(self._incidents.shift, clock_step), size)
-        record = partial(self._incidents.advance, state, situation.config, events.at)
-        await self._record_incidents(record, size)
-        alerts = await self._alerts_for(changes, situation, events.at)
-        self._without_alerts.popleft()
-        self._send(PendingEvents(events.at, events.statuses, alerts, events.switches))
-
-    async def _alerts_for(self, changes: Sequence[StatusChange], situation: Situation, now: float) -> list[Alert]:
-        """The alerts for these changes, and the delayed alerts that are due. Sets the timer for the next due alert."""
-        async with self._using_gate:
-            if not changes and (self._gate.is_empty or not situation.config.documents):
-                return []
-            alerts: list[Alert] = []
-            try:
-                news = IncidentNews(self._incidents.tracker, now, self._incidents.naming())
-                alerts = await asyncio.to_thread(alerts_for, changes, replace(situation, news=news), self._gate, now)
-                self._note_flapping(self._gate.flapping_addresses)
-                due = self._gate.next_due
-            except Exception as error:  # must not block the later publications
-                note_internal_error("creating alerts", error)
-                due = time.time() + RETRY_DELAY
-            if self._gate_timer:
-                self._gate_timer.cancel()
-            if due is not None:
-                self._gate_timer = asyncio.get_running_loop().call_later(due - time.time(), self._release_due_alerts)
-            return alerts
-
-    def _note_flapping(self, flapping: Mapping[str, Flaps]) -> None:
-        if changed := {name for name, _ in flapping.items() ^ self.flapping.items()}:
-            self.flapping = flapping
-            self._on_flapping(changed)
-
-    def _release_due_alerts(self) -> None:
-        self._queue(PendingEvents(time.time()))
-
-    def _send(self, events: PendingEvents) -> None:
-        self._alerts.send(events.alerts)
-        self._pending.append(events)
-        self._due.set()
-
-    def _alert_of_node(self, event: Event, problem: NodeProblem, delay: float) -> None:
-        config = self._config()
-        now = time.time()
-        same_code = (current for current in self._problems.present if current.code == problem.code)
-        newest = next(same_code, problem)  # the reason may have changed while the alert was delayed
-        if self._is_left_out(event, newest):
-            return
-        key = ALL_NODES if newest.type.shared else self._node
-        was_critical = problem.code in self._reported and self._reported.pop(problem.code).is_critical
-        alert = node_alert(event, self._node, key, newest.type, newest.reason, config, now, was_critical=was_critical)
-        if event is Event.NODE_PROBLEM:
-            self._reported[problem.code] = alert
-        self._send(PendingEvents(now, alerts=[replace(alert, delay=delay)]))
-
-    def _is_left_out(self, event: Event, problem: NodeProblem) -> bool:
-        """Whether to leave out the alert for this event, because there is another alert about its cause, or because
-        the primary is being reloaded.
-
-        Problems whose alerts were left out are remembered, so that the alerts about their end are left out too.
-        """
-        is_about_primary = bool(problem.reason.codes & {*PRIMARY_GONE, HANDOVER.code})
-        if event is Event.NODE_PROBLEM and (is_about_primary or self._repeats_flapping(problem)):
-            self._left_out.add(problem.code)
-            return True
-        is_left_out = problem.code in self._left_out
-        self._left_out.discard(problem.code)
-        return is_left_out
-
-    def _repeats_flapping(self, problem: NodeProblem) -> bool:
-        """Of a flapping server, operators know already that many of its checks fail."""
-        if problem.type is not CHECKS_OFTEN_FAIL or problem.code in self._reported:
-            return False
-        return bool(problem.objects) and self.flapping.keys() >= set(problem.objects[Address.kind])
-
-    async def _catch_up(self, logged: Statuses) -> None:
-        """Compares the current statuses with those in the log. Sends alerts for what changed while the node was not
-        running, and logs the current statuses.
-
-        The alerts are logged before the statuses. Otherwise the alerts would be lost if the process ended in between.
-        """
-        missed = self._statuses.missed(logged)
-        if self._is_restored:  # a recovery may have come at any time since the backup
-            missed = [change for change in missed if change.event in BAD]
-        alerts = await self._alerts_for(missed, self._situation, time.time())
-        outdated = {
-            change.subject for change in missed if self._statuses.newest.get(change.subject) is not change.status
-        }
-        alerts = [alert for alert in alerts if (alert.kind, alert.key) not in outdated]
-        self._statuses.log_was_read(logged)
-        self._alerts.send(alerts)
-        self._pending.put_back([PendingEvents(time.time(), alerts=alerts)])
-        self._queue(PendingEvents(time.time(), dict(self._statuses.newest)))
 
     async def _write_next(self, store: Store, logged: Statuses) -> bool:
         """Writes the oldest events and delivery results. If the store refuses them, keeps them and returns False."""
@@ -480,37 +127,3 @@ async def _record(store: Store, entries: Sequence[LogEntry]) -> Sequence[int]:
             return [-1]
     middle = len(entries) // 2
     return [*await _record(store, entries[:middle]), *await _record(store, entries[middle:])]
-
-
-class NodeAlerts:
-    """Calls `alert` when a problem has lasted for `delay` seconds, and again when it has ended. Its last argument is
-    the time for which the alert was delayed."""
-
-    def __init__(self, alert: Callable[[Event, NodeProblem, float], None], delay: float) -> None:
-        self._alert = alert
-        self._delay = delay
-        self._new: dict[str, asyncio.TimerHandle] = {}
-        self._alerted: set[str] = set()
-
-    def take(self, problem: NodeProblem, exists: bool) -> None:
-        """Called when a problem begins or spreads, and when it ends."""
-        code = problem.code
-        if exists and problem.is_resumed and code not in self._alerted:
-            self._alerted.add(code)
-            return
-        if exists:
-            if code not in self._new:
-                own_delay = problem.type.alert_delay
-                delay = self._delay if own_delay is None else own_delay
-                self._new[code] = asyncio.get_running_loop().call_later(delay, self._lasts, problem, delay)
-            return
-        if timer := self._new.pop(code, None):
-            timer.cancel()
-        if code in self._alerted:
-            self._alerted.remove(code)
-            self._alert(Event.NODE_RECOVERED, problem, 0.0)
-
-    def _lasts(self, problem: NodeProblem, delay: float) -> None:
-        del self._new[problem.code]
-        self._alerted.add(problem.code)
-        self._alert(Event.NODE_PROBLEM, problem, delay)

@@ -13,7 +13,7 @@ from trunkline.node.disk.journal import last_written
 from trunkline.node.disk.state_file import STATE
 from trunkline.node.events.alert_situation import live_situation
 from trunkline.node.events.incidents import IncidentRecord
-from trunkline.node.events.log import EventLog
+from trunkline.node.events.reporter import Reporter
 from trunkline.node.loops.installation_id import key_scopes
 from trunkline.node.parts.answers import Answers
 from trunkline.node.parts.common import Common
@@ -61,7 +61,7 @@ class Alerting:
         situation = live_situation(
             answers.publisher, monitoring.checks, traffic.queries, watches.overload, watches.name_record.faults
         )
-        self.event_log = EventLog(
+        self.reporter = Reporter(
             self.delivery,
             storage.config,
             common.problems,
@@ -78,12 +78,12 @@ class Alerting:
 
     def problem_changed(self, problem: NodeProblem, exists: bool) -> None:
         """Called when a problem of this node begins or ends."""
-        self.event_log.node_problem(problem if exists else self._watches.as_ended(problem), exists)
+        self.reporter.node_problem(problem if exists else self._watches.as_ended(problem), exists)
 
     def alert_team(self, problem: NodeProblem, news: TeamNews) -> None:
         """Tells a team about a problem, or about its end."""
         has_ended = news.event is Event.NODE_RECOVERED
-        self.event_log.alert_team(self._watches.as_ended(problem) if has_ended else problem, news)
+        self.reporter.alert_team(self._watches.as_ended(problem) if has_ended else problem, news)
 
     async def _note_delivered(self, result: DeliveryResult) -> None:
-        self.event_log.delivered(result, time.time())
+        self.reporter.log.delivered(result, time.time())
