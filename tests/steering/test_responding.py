@@ -31,6 +31,9 @@ RESULTS = {
     **{str(status): MONITOR.judge(HttpReply(status, 0.003)).reason for status in (200, 403, 404, 429, 502)},
     "off": Reason("no_answer", seconds=2),
     "refused": Reason("refused"),
+    "untrusted": Reason("certificate_untrusted", error=Reason("certificate_of_unknown_authority")),
+    "misnamed": Reason("certificate_untrusted", error=Reason("certificate_of_other_name", name="www.example.com")),
+    "no-tls": Reason("port_without_tls"),
     "later": Reason("http_retry_later"),
     "sentence": text("HTTP 502 (expected below 400)"),
 }
@@ -126,6 +129,25 @@ def test_the_locations_that_decide_who_is_down_also_decide_who_responds(more, by
     assert site.check("502 502 502", **by_location) == answers
 
 
+UNTRUSTED = "untrusted untrusted untrusted"
+
+
+@pytest.mark.parametrize(
+    ("usual", "by_location", "answers"),
+    [
+        ("misnamed 200 200", {}, "2 2 3"),
+        (UNTRUSTED, {}, "1 2 3"),
+        ("untrusted untrusted off", {}, "1 2 1"),
+        ("untrusted untrusted no-tls", {}, "1 2 1"),
+        ("200 200 200", {"mobile": UNTRUSTED}, "1 2 3"),
+        ("502 200 200", {"mobile": UNTRUSTED}, "2 2 3"),
+        ("off 200 200", {"mobile": "off untrusted untrusted"}, "2 2 3"),
+    ],
+)
+def test_a_server_with_a_refused_certificate_is_down_but_responds(usual, by_location, answers):
+    assert Site(BY_LINE).check(usual, **by_location) == answers
+
+
 def test_a_flattened_host_gives_only_its_ip_addresses_that_respond():
     result = HostResult(ips=("192.0.2.1", "192.0.2.2", "192.0.2.3"), ttl=60)
     resolutions = Resolutions({Host("cdn.example.net", "A"): Resolution((("default", result),))})
@@ -133,6 +155,9 @@ def test_a_flattened_host_gives_only_its_ip_addresses_that_respond():
     site = Site(BY_LINE, cdn, *one_pool("cdn"), resolutions=resolutions)
     assert site.check("502 off 502") == "13 13 13"
     assert site.check("502 off 502", unicom="off off 502") == "13 13 3"
+    assert site.check("untrusted off untrusted") == "13 13 13"
+    assert site.check("200 200 200", mobile=UNTRUSTED) == "123 123 123"
+    assert site.check("502 200 200", mobile=UNTRUSTED) == "23 23 23"
 
 
 def test_the_answer_is_explained_and_still_counts_as_an_outage():

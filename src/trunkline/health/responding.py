@@ -1,6 +1,7 @@
 """Tells a server whose page fails from one that is silent, for `all_down: responding`.
 
-The locations vote a second time, with any HTTP response as a pass. That never changes who is down.
+The locations vote a second time, with any HTTP response as a pass. That never changes who is down. A refused
+certificate is a response too: otherwise one expired certificate would scatter the users of all names on these servers.
 """
 
 from __future__ import annotations
@@ -39,7 +40,7 @@ def _fails_with_response(report: Report) -> bool:
 
 
 def is_response(result: Reason) -> bool:
-    """Whether this result of a check has an HTTP status."""
+    """Whether this result of a check has an HTTP status, or a certificate that the check has refused."""
     if result.code == "text":
         return _RESPONSE_AS_TEXT.match(str(result)) is not None
-    return not result.codes.isdisjoint(RESPONSES)
+    return "certificate_untrusted" in result.codes or not result.codes.isdisjoint(RESPONSES)

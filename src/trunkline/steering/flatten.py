@@ -126,7 +126,7 @@ def answered_ips(
 
     An address can be chosen although it is down for the client, if nothing else is available. The client then gets the
     working IP addresses of another line. If no line has working IP addresses, the client gets the IP addresses of its
-    own line, because the checks may be wrong.
+    own line, because the checks may be wrong: those that work for other lines, or else all.
     """
     if status is None:
         return result.ips if result.exists else ()
@@ -146,4 +146,5 @@ def answered_ips(
         for down in down_by_rank:
             if working := [ip for ip in candidates if ip not in down]:
                 return tuple(working)
-    return own_ips
+    down_everywhere = {ip for ip, of_ip in status.down_ips if not of_ip.anywhere.available}
+    return tuple(ip for ip in own_ips if ip not in down_everywhere) or own_ips
