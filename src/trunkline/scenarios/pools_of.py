@@ -11,7 +11,7 @@ from trunkline.errors import DocumentError, Problem
 from trunkline.reasons.reason import Reason
 from trunkline.scenarios.notes import promised_seconds
 from trunkline.scenarios.scenario import Scenario, build_document
-from trunkline.scenarios.server_scenario import ServerScenario
+from trunkline.scenarios.server_scenario import TIMING_FIELDS, ServerScenario
 from trunkline.scenarios.servers_of import model_domains
 
 
@@ -32,12 +32,22 @@ def sharing_domains(
         models = [first.model_copy(update={"all_down": scenario.all_down}), *others]
     if isinstance(scenario, ServerScenario) and (problem := next(_conflicts(scenario, models, config), None)):
         raise DocumentError([problem])
+    _require_same_check(scenario, models, config)
     domains = []
     for name, typed in public_names.items():
         for domain in models:
             fields = domain.settings.without_defaults() | {"type": domain.type, "enabled": scenario.enable}
             domains.append(build_document("access_domains", name=name, public_names=typed, **fields))
     return tuple(domains)
+
+
+def _require_same_check(scenario: Scenario, models: Sequence[AccessDomain], config: Config) -> None:
+    for domain in models:
+        differences = map(scenario.differences_from_check, config.monitors_of([domain]))
+        if fields := min(differences, key=len, default=["check"] if scenario.check else []):
+            parameter = "check" if scenario.check and fields[0] not in TIMING_FIELDS else fields[0]
+            reason = Reason("not_as_shared", name=domain.name, field=fields[0])
+            raise DocumentError([scenario.problem(parameter, reason)])
 
 
 def _conflicts(scenario: ServerScenario, models: Sequence[AccessDomain], config: Config) -> Iterator[Problem]:
@@ -50,9 +60,6 @@ def _conflicts(scenario: ServerScenario, models: Sequence[AccessDomain], config:
         fields = scenario.differences_from(domain, "sequence_mode")
         for pool in config.pools_of([domain]):
             fields += scenario.differences_from(pool, "judgement")
-        if monitors := config.monitors_of([domain]):
-            of_closest = min(map(scenario.differences_from_check, monitors), key=len)
-            fields += of_closest
         for field in fields:
             yield scenario.problem(field, Reason("not_as_shared", name=name, field=field))
         seconds = promised_seconds(domain, config)

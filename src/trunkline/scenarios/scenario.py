@@ -1,7 +1,7 @@
 """The base class of preset scenarios.
 
 Every scenario creates an access domain for each record type, and optionally its zone. All scenarios except `custom`
-also create a monitor, addresses and pools, unless they share those of another name.
+also create a monitor, addresses and pools, unless they share those of another name. `custom` can create a monitor.
 """
 
 from __future__ import annotations
@@ -16,16 +16,23 @@ from trunkline.documents.access_domain import AccessDomain, RecordType
 from trunkline.documents.document import Document, Part
 from trunkline.documents.editing.sharing import DomainNames
 from trunkline.documents.kinds import SECTIONS
+from trunkline.documents.monitors.monitor import Monitor
+from trunkline.documents.monitors.tls import Certificates
 from trunkline.documents.reading.read import read_document
 from trunkline.documents.values.dns_name import DomainName, with_parents
 from trunkline.documents.values.endpoint import Endpoint, endpoint_type
 from trunkline.errors import Problem
 from trunkline.reasons.reason import Reason
+from trunkline.scenarios.check_url import USUAL_PORTS, CheckUrl, advised_check, require_agreement
+from trunkline.scenarios.extras import AVOID_UNSTEADY, OWN_REDIRECTS
 from trunkline.scenarios.pool_plan import PoolPlan
 from trunkline.scenarios.way_in import address_type, small_zone
 
 EXAMPLE_NAME = "gtm.example.com"
 EXAMPLE_ZONE = "example.com"
+
+DEFAULT_INTERVAL = 10.0
+"""Seconds between checks in a scenario. The default of a monitor is a minute, which would make a failover slow."""
 
 Integer = Annotated[int, Field(strict=True)]
 """An integer without limits. Its range is checked later, by the document that gets the value."""
@@ -63,6 +70,20 @@ class Scenario(Part):
 
     name: DomainName = Field(EXAMPLE_NAME, description="the domain name; wildcards such as *.example.com are possible")
     more_names: DomainNames = Field((), description="further names that share the same pools; at most 1,000")
+    check: CheckUrl | None = Field(
+        None,
+        description="the page that checks fetch from each server, such as https://www.example.com/health. Advised for "
+        "web sites: it sets protocol, host, port and path, status_threshold 400, all_down responding and, for https, "
+        "verify",
+    )
+    verify: bool | None = Field(
+        None,
+        description="whether a certificate that browsers refuse fails an https check; switch it off for origins "
+        "behind a CDN; default: on with check or ca_certificate",
+    )
+    ca_certificate: Certificates | None = Field(
+        None, description="the certificate of your private CA, in PEM; https checks then trust only that authority"
+    )
     pools_of: DomainName | None = Field(
         None,
         description="instead of addresses: an existing name whose pools and checks the new names share, for all its "
@@ -131,6 +152,39 @@ class Scenario(Part):
             numbers = f"{len(self.nameserver_addresses)} addresses for {len(self._own_nameservers)} name servers"
             raise ValueError(f"there are {numbers} inside the zone: give one for each")
         return self
+
+    @model_validator(mode="after")
+    def _check_is_consistent(self) -> Self:
+        if self.check:
+            require_agreement(self.check, self._given(*self.model_fields_set))
+        fields = self.check_fields()
+        for name in ("ca_certificate", "verify"):
+            if getattr(self, name) and fields.get("protocol") != "https":
+                raise ValueError(Reason("needs_https_check", field=name))
+        return self
+
+    def _given(self, *fields: str) -> dict[str, Any]:
+        """The values of those parameters that the scenario has, and that have one."""
+        values = {field: getattr(self, field, None) for field in fields}
+        return {field: value for field, value in values.items() if value is not None}
+
+    def check_fields(self) -> dict[str, Any]:
+        """The fields of the monitor that say what it asks for, and what passes."""
+        fields = advised_check(self.check) if self.check else {}
+        fields |= self._given("protocol", "port", "path", "status_threshold")
+        if fields.get("protocol") == "https":
+            fields |= {"verify": True} if self.ca_certificate else {}
+            fields |= self._given("verify", "ca_certificate")
+        return fields
+
+    def differences_from_check(self, monitor: Monitor) -> list[str]:
+        """The given parameters of the check that an existing monitor does not fulfil."""
+        wanted = self._given("verify", "ca_certificate")
+        if self.check:
+            wanted = self.check_fields()
+            wanted.setdefault("port", USUAL_PORTS[wanted["protocol"]])
+        present = {"verify": False, **dict(monitor), "port": monitor.port_for(None)}
+        return [field for field, value in wanted.items() if value != present.get(field)]
 
     @classmethod
     def command(cls) -> str:
@@ -238,7 +292,18 @@ def _enumeration(words: tuple[str, ...], conjunction: str) -> str:
 
 
 class Custom(Scenario):
-    """Only an access domain. Until it has pools, the records of the zone answer."""
+    """Only an access domain, and with `check` a monitor. Until it has pools, the records of the zone answer."""
 
     code: ClassVar[str] = "custom"
     summary: ClassVar[str] = "an access domain without pools, for a configuration of your own"
+
+    def backend_documents(self, *, is_apex: bool) -> tuple[Document, ...]:
+        """The monitor, for the addresses that the user will add."""
+        if not self.check:
+            return ()
+        fields = {**self.check_fields(), **OWN_REDIRECTS, **AVOID_UNSTEADY, "interval": DEFAULT_INTERVAL}
+        return (build_document("monitors", name=f"{self.name.replace('*', 'any')} {self.type} check", **fields),)
+
+    def access_domain_fields(self, record_type: RecordType) -> Mapping[str, Any]:
+        """What `check` implies."""
+        return {"all_down": "responding"} if self.check else {}

@@ -21,16 +21,14 @@ from trunkline.documents.values.dns_name import DomainName
 from trunkline.documents.values.endpoint import Endpoint, endpoint_type
 from trunkline.errors import DocumentError
 from trunkline.reasons.reason import Reason
+from trunkline.scenarios.check_url import advised_check
 from trunkline.scenarios.extras import AVOID_UNSTEADY, OWN_REDIRECTS
 from trunkline.scenarios.pool_plan import PoolPlan, Server
-from trunkline.scenarios.scenario import Integer, Scenario, build_document
+from trunkline.scenarios.scenario import DEFAULT_INTERVAL, Integer, Scenario, build_document
 from trunkline.scenarios.way_in import label_of
 from trunkline.scenarios.within import Within, timing_within
 
 Endpoints = tuple[Endpoint, ...]
-
-DEFAULT_INTERVAL = 10.0
-"""Seconds between checks in a scenario. The default of a monitor is a minute, which would make a failover slow."""
 
 VERSION_OF = {"A": "IPv4", "AAAA": "IPv6"}
 
@@ -82,7 +80,7 @@ class ServerScenario(Scenario):
     all_down: Literal["all_addresses", "responding", "last_good", "as_if_up", "servfail", "empty"] | None = Field(
         None,
         description="what is answered when all servers are down. With responding, users are steered among those that "
-        "fail with an HTTP status. AAAA beside A is always empty; default: all_addresses",
+        "fail with an HTTP status or a refused certificate. AAAA beside A is always empty; default: all_addresses",
     )
 
     prefix: Name | None = Field(
@@ -91,6 +89,19 @@ class ServerScenario(Scenario):
     pool_names: tuple[Name, ...] = Field(
         (), description="names of the pools, in order; default: the prefix and the purpose of each pool"
     )
+
+    @model_validator(mode="before")
+    @classmethod
+    def _fill_in_from_check(cls, values: Any) -> Any:
+        if not (isinstance(values, Mapping) and isinstance(values.get("check"), str)):
+            return values
+        try:
+            implied = advised_check(values["check"]) | {"all_down": "responding"}
+        except ValueError:  # the validator of the field reports it
+            return values
+        if values.get("pools_of"):
+            del implied["host"]  # it is that of the shared check, not what the users of the new names type
+        return {**values, **{field: value for field, value in implied.items() if values.get(field) is None}}
 
     @model_validator(mode="after")
     def _pool_names_match_named_pools(self) -> Self:
@@ -125,9 +136,10 @@ class ServerScenario(Scenario):
         return [field for field, value in given.items() if value != getattr(document, field, None)]
 
     def differences_from_check(self, monitor: Monitor) -> list[str]:
-        """The given parameters of the check that an existing monitor does not fulfil, apart from the host."""
+        """The given parameters of the check that an existing monitor does not fulfil, apart from `host`."""
         port = [] if self.port in (None, monitor.port_for(None)) else ["port"]
-        return self.differences_from(monitor, "protocol", "path", "status_threshold", *TIMING_FIELDS) + port
+        others = self.differences_from(monitor, "protocol", "path", "status_threshold", *TIMING_FIELDS)
+        return others + port + super().differences_from_check(monitor)
 
     @property
     def types(self) -> tuple[RecordType, ...]:
@@ -219,7 +231,7 @@ class ServerScenario(Scenario):
                 yield name, replace(plan, servers=servers)
 
     def _monitor(self, name: str) -> Document:
-        fields = self._given("protocol", "port", "path", "status_threshold") | self._timing() | dict(AVOID_UNSTEADY)
+        fields = self.check_fields() | self._timing() | dict(AVOID_UNSTEADY)
         if host := self._checked_host():
             fields["host"] = host
         if self.protocol in ("http", "https"):
@@ -228,11 +240,6 @@ class ServerScenario(Scenario):
         monitor = cast(Monitor, build_document("monitors", name=name, **fields))
         self._require_promise(monitor)
         return monitor
-
-    def _given(self, *fields: str) -> dict[str, Any]:
-        """The values of those parameters that have one."""
-        values = {field: getattr(self, field) for field in fields}
-        return {field: value for field, value in values.items() if value is not None}
 
     def _timing(self) -> dict[str, Any]:
         """The fields of the monitor that decide how soon it detects a failure."""

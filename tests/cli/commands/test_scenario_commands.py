@@ -28,7 +28,7 @@ def test_help_shows_an_option_for_every_parameter(run: Run, code: str) -> None:
     shown = run("scenario", code.replace("_", "-"), "--help", COLUMNS="200").stdout
     options = [f"--{field.replace('_', '-')}" for field in SCENARIOS[code].model_fields.keys() - {"name", "more_names"}]
     options = ["--site" if option == "--sites" else option for option in options]
-    assert [option for option in options if f"{option} " not in shown] == []
+    assert [option for option in options if f"{option} " not in shown.replace(",", " ")] == []
 
 
 @pytest.mark.parametrize("name", TYPED)

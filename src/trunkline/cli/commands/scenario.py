@@ -5,6 +5,7 @@ from __future__ import annotations
 import inspect
 from collections.abc import Mapping
 from enum import StrEnum
+from pathlib import Path
 from typing import Annotated, Any
 
 import typer
@@ -14,11 +15,13 @@ from trunkline.cli.change_output import render_applied
 from trunkline.cli.commands.export import sections_to_yaml
 from trunkline.cli.harm import print_harm, print_undo
 from trunkline.cli.hints import with_hints
+from trunkline.cli.limited_file import read_limited
 from trunkline.cli.options import Reason
 from trunkline.cli.output import Output
 from trunkline.cli.output_encoding import print_data
 from trunkline.cli.session import Command, Session, create_group
 from trunkline.client import Json
+from trunkline.documents.monitors.tls import first_public_key
 from trunkline.documents.values.words import items_of
 from trunkline.results.documents import ScenarioSetUp
 from trunkline.scenarios.presets import SCENARIOS
@@ -55,7 +58,7 @@ def _command(model: type[Scenario]) -> Command:
             print_harm(result.applied.harm)
             print_undo(result.applied)
 
-    example = f"For example: trunkline scenario {model.command()} --dry-run"
+    example = f"For example: trunkline scenario {model.command()} --check https://www.example.com/health --dry-run"
     command.__doc__ = f"{_sentence(model.summary)}\n\n{inspect.getdoc(model)}\n\n{example}"
     parameters = [_parameter("session", Session), *(_option(name, schema) for name, schema in schemas.items())]
     parameters += [_parameter("dry_run", DryRun, False), _parameter("reason", Reason, "")]
@@ -88,6 +91,12 @@ def _option(name: str, schema: Mapping[str, Any]) -> inspect.Parameter:
         settings["help"] += " Repeat the option for each."
         option = typer.Option("--site", metavar="SITE=IP,IP,…", **settings)
         return _parameter(name, Annotated[list[str] | None, option])
+    if name == "verify":
+        return _parameter(name, Annotated[bool | None, typer.Option("--verify/--no-verify", **settings)])
+    if name == "ca_certificate":
+        settings |= {"metavar": "FILE", "parser": _read_certificates}
+    if name == "check":
+        settings["metavar"] = "URL"
     if name in ("servers_of", "pools_of"):
         settings["metavar"] = "NAME"
     if schema["type"] == "array":
@@ -96,6 +105,16 @@ def _option(name: str, schema: Mapping[str, Any]) -> inspect.Parameter:
             settings["help"] += " Repeat the option for each."
     option = typer.Option(f"--{name.replace('_', '-')}", **settings)
     return _parameter(name, Annotated[_type(name, schema) | None, option])
+
+
+def _read_certificates(file: str) -> str:
+    try:
+        content = read_limited(Path(file)).decode("ascii", "ignore")
+    except OSError as error:
+        raise typer.BadParameter(f"cannot read {file}: {error.strerror}") from None
+    if not first_public_key(content):
+        raise typer.BadParameter(f"{file} has no certificate in PEM; give a file with -----BEGIN CERTIFICATE-----")
+    return content
 
 
 def _type(name: str, schema: Mapping[str, Any]) -> Any:

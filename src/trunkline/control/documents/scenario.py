@@ -168,7 +168,9 @@ def _zone_remedy(given: str, scenario: Scenario) -> Reason:
     if name == given:
         return Reason("create_zone", name=zone)
     is_web = isinstance(scenario, ServerScenario) and scenario.protocol in ("http", "https")
-    return Reason("use_small_zone", name=name, zone=zone, host=host_for(given) if is_web else None)
+    return Reason(
+        "use_small_zone", name=name, zone=zone, host=host_for(given) if is_web and not scenario.check else None
+    )
 
 
 def _problems(config: Config, scenario: Scenario, documents: Sequence[Document]) -> Iterator[Problem]:

@@ -3,6 +3,28 @@
 from trunkline.reasons.texts import Text
 
 TEXTS = {
+    "check_not_url": Text(
+        "is not the URL of a page | write it as https://www.example.com/health or http://www.example.com:8080/",
+        "不是网页的 URL | 请写成 https://www.example.com/health 或 http://www.example.com:8080/ 的形式",
+    ),
+    "check_with_credentials": Text(
+        "the URL cannot contain a user name or password | check a public page, or give the monitor an Authorization "
+        "header afterwards",
+        "URL 不能包含用户名或密码 | 请检查公开的页面，或在创建后为监控添加 Authorization 请求头",
+    ),
+    "check_of_address": Text(
+        "every server would be asked for the site {address} | write the name that users type in the URL; checks "
+        "still connect to each server's own address",
+        "这样会向每台服务器请求站点 {address} | 请在 URL 中填写用户访问的域名；检查仍会连接各服务器自己的地址",
+    ),
+    "check_contradicted": Text(
+        "{field} contradicts the URL of the check | leave out {field}, and write it in the URL",
+        "{field} 与检查的 URL 矛盾 | 请去掉 {field}，将其写在 URL 中",
+    ),
+    "needs_https_check": Text(
+        "{field} needs a check over HTTPS | check a URL that begins with https://, or leave out {field}",
+        "{field} 仅适用于 HTTPS 检查 | 请检查以 https:// 开头的 URL，或去掉 {field}",
+    ),
     "within_invalid": Text(
         "{given} is not a duration | write 10s, 30s or 1m30s", "{given} 不是时长 | 请写成 10s、30s 或 1m30s"
     ),
