@@ -32,9 +32,9 @@ from trunkline.documents.validation.check import check
 from trunkline.documents.validation.warn import warn
 from trunkline.health.delegation import BROKEN, FAULTY, Fault, Observation
 from trunkline.health.observation import Task
-from trunkline.health.site_survey import SiteFault, SiteSurvey
-from trunkline.health.symptoms import Symptom
-from trunkline.health.unexpected_status import UnexpectedStatus
+from trunkline.health.web.site_survey import SiteFault, SiteSurvey
+from trunkline.health.web.symptoms import Symptom
+from trunkline.health.web.unexpected_status import UnexpectedStatus
 from trunkline.impact.gaps.installation import DAY, Alias, AliasTrace, Installation, TableLayer, set_command
 from trunkline.impact.gaps.rules import MAX_GAPS, RULES, examine, is_gap
 from trunkline.impact.weak_points.report import report

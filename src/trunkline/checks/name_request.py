@@ -10,11 +10,11 @@ from trunkline.documents.monitors.http import HttpsMonitor
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.monitors.requests import CheckCost
 from trunkline.errors import CannotProbe
-from trunkline.health.certificate_flaws import flaws_in
-from trunkline.health.name_faults import Grade, NameResult
 from trunkline.health.observation import Observation
-from trunkline.health.shared_names import NameCheck
-from trunkline.health.unexpected_status import passed_status
+from trunkline.health.web.certificate_flaws import flaws_in
+from trunkline.health.web.name_faults import Grade, NameResult
+from trunkline.health.web.shared_names import NameCheck
+from trunkline.health.web.unexpected_status import passed_status
 from trunkline.reasons.reason import Reason
 
 TIMEOUT = 10.0

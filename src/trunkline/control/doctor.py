@@ -18,7 +18,7 @@ from trunkline.documents.accepted_gap import AcceptedGap, name_for
 from trunkline.documents.config import Config
 from trunkline.errors import NotFound, NotReady, Problem
 from trunkline.health.health_state import ReportsByTask
-from trunkline.health.site_survey import survey
+from trunkline.health.web.site_survey import survey
 from trunkline.impact.gaps.aliases import find_aliases
 from trunkline.impact.gaps.installation import Installation, TableLayer
 from trunkline.impact.gaps.locations import find_agents_without_ipv6

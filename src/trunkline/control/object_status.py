@@ -25,9 +25,9 @@ from trunkline.health.address_status import Verdicts, checked_endpoints, tasks_o
 from trunkline.health.observation import Report, Task
 from trunkline.health.status import Health, Status
 from trunkline.health.tally import CANNOT_CHECK
-from trunkline.health.unexpected_status import warning_of
 from trunkline.health.utilisation import figure_of
 from trunkline.health.verdict import UNKNOWN
+from trunkline.health.web.unexpected_status import warning_of
 from trunkline.impact.analyses import dead_ends_of, domain_statuses_of, once_per_state
 from trunkline.impact.typed_names import typed_names
 from trunkline.node.node import Node

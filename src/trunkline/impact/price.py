@@ -12,8 +12,8 @@ from trunkline.documents.monitors.http import WebMonitor
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.monitors.requests import CheckCost
 from trunkline.health.observation import Task
-from trunkline.health.shared_names import MAX_BYTES_PER_SECOND, REQUEST_GAP, ROUND_SECONDS, NameCheck, name_checks
-from trunkline.health.unexpected_status import MAX_NAMED, named_servers
+from trunkline.health.web.shared_names import MAX_BYTES_PER_SECOND, REQUEST_GAP, ROUND_SECONDS, NameCheck, name_checks
+from trunkline.health.web.unexpected_status import MAX_NAMED, named_servers
 from trunkline.reasons.durations import DAY
 from trunkline.reasons.reason import Reason
 

@@ -7,12 +7,12 @@ from collections.abc import Mapping, Sequence, Set
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.documents.pool import Address
-from trunkline.health.certificate_flaws import urgency
-from trunkline.health.name_faults import FAULT_TYPES, NameFault, NameFaults
-from trunkline.health.shared_names import NO_WEB_SITE
-from trunkline.health.site_survey import failing_everywhere
-from trunkline.health.unexpected_status import MAX_NAMED, named_servers
-from trunkline.health.visits import Visit
+from trunkline.health.web.certificate_flaws import urgency
+from trunkline.health.web.name_faults import FAULT_TYPES, NameFault, NameFaults
+from trunkline.health.web.shared_names import NO_WEB_SITE
+from trunkline.health.web.site_survey import failing_everywhere
+from trunkline.health.web.unexpected_status import MAX_NAMED, named_servers
+from trunkline.health.web.visits import Visit
 from trunkline.impact.problems.server_problems import first_names
 from trunkline.node.problems import Finding
 from trunkline.reasons.reason import Reason, several

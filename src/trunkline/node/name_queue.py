@@ -7,8 +7,8 @@ from collections.abc import Callable, Sequence
 from math import inf
 
 from trunkline.documents.monitors.requests import CheckCost
-from trunkline.health.shared_names import MAX_BYTES_PER_SECOND, REQUEST_GAP, ROUND_SECONDS
-from trunkline.health.visits import Visit
+from trunkline.health.web.shared_names import MAX_BYTES_PER_SECOND, REQUEST_GAP, ROUND_SECONDS
+from trunkline.health.web.visits import Visit
 
 
 class NameQueue:

@@ -9,10 +9,10 @@ from functools import partial
 from pathlib import Path
 
 from trunkline.documents.config import Config
-from trunkline.health.name_faults import NameFault, NameFaults
 from trunkline.health.resolution import NOTHING_RESOLVED
-from trunkline.health.shared_names import acceptance_times
-from trunkline.health.visits import find_visits
+from trunkline.health.web.name_faults import NameFault, NameFaults
+from trunkline.health.web.shared_names import acceptance_times
+from trunkline.health.web.visits import find_visits
 from trunkline.node.disk.name_faults_file import SavedFault, SavedFaults, read_name_faults, write_name_faults
 from trunkline.node.events.reporter import PROBLEM_DELAY
 from trunkline.node.loops.loop import Now

@@ -26,8 +26,8 @@ from trunkline.health.assignment import expected_of
 from trunkline.health.events import node_message
 from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Report, Task
-from trunkline.health.site_survey import survey
-from trunkline.health.visits import Visit
+from trunkline.health.web.site_survey import survey
+from trunkline.health.web.visits import Visit
 from trunkline.impact.gaps.installation import Installation
 from trunkline.impact.gaps.rules import examine
 from trunkline.node.cluster import Alone

@@ -23,7 +23,7 @@ from trunkline.documents.pool import Address, Pool
 from trunkline.documents.secrets import without_secrets
 from trunkline.errors import DocumentError, NotFound, Problem
 from trunkline.health.availability import Availability
-from trunkline.health.unexpected_status import named_servers
+from trunkline.health.web.unexpected_status import named_servers
 from trunkline.impact.problems.unwatched_names import likely_names, unwatched_domains, where_asked
 from trunkline.impact.typed_names import name_behind, typed_name, typed_names
 from trunkline.reasons.reason import Reason

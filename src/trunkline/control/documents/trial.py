@@ -27,8 +27,8 @@ from trunkline.documents.monitors.tcp import TcpMonitor
 from trunkline.documents.role import Role
 from trunkline.errors import CannotProbe
 from trunkline.health.assignment import runs_at
-from trunkline.health.name_faults import Grade
 from trunkline.health.resolution import Resolution
+from trunkline.health.web.name_faults import Grade
 from trunkline.impact.changes.forecast import Transition
 from trunkline.impact.present import Present
 from trunkline.impact.trial.comparison import Comparison, Page, Watched

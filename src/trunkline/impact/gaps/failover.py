@@ -13,7 +13,7 @@ from trunkline.documents.monitors.http import WebMonitor
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.pool import Address
 from trunkline.documents.zones.zone import Zone
-from trunkline.health.unexpected_status import UnexpectedStatus, failure_of, remedy_for_obstacle
+from trunkline.health.web.unexpected_status import UnexpectedStatus, failure_of, remedy_for_obstacle
 from trunkline.impact.gaps.installation import (
     Finding,
     Findings,

@@ -16,8 +16,8 @@ from trunkline.documents.pool import Address, Pool
 from trunkline.errors import Problem
 from trunkline.health.delegation import Observation
 from trunkline.health.observation import Task
-from trunkline.health.site_survey import SiteSurvey
-from trunkline.health.unexpected_status import UnexpectedStatus
+from trunkline.health.web.site_survey import SiteSurvey
+from trunkline.health.web.unexpected_status import UnexpectedStatus
 from trunkline.impact.price import Costs
 from trunkline.lines.catalogue import DEFAULT, canonical
 from trunkline.policies import find_policy

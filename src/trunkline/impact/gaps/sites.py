@@ -11,9 +11,9 @@ from trunkline.documents.editing.sharing import MAX_NAMES
 from trunkline.documents.monitors.host import host_for
 from trunkline.documents.monitors.http import HttpsMonitor, WebMonitor
 from trunkline.documents.values.ip_text import is_address
-from trunkline.health.shared_names import NO_WEB_SITE
-from trunkline.health.symptoms import Symptom
-from trunkline.health.unexpected_status import named_servers
+from trunkline.health.web.shared_names import NO_WEB_SITE
+from trunkline.health.web.symptoms import Symptom
+from trunkline.health.web.unexpected_status import named_servers
 from trunkline.impact.gaps.installation import Finding, Findings, Installation, Unknown, set_command
 from trunkline.impact.problems.unwatched_names import likely_names, unwatched_domains
 from trunkline.reasons.reason import Reason

@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from trunkline.documents.config import Config
 from trunkline.documents.monitors.host import host_for
 from trunkline.documents.monitors.http import WebMonitor
-from trunkline.health.unexpected_status import named_servers
+from trunkline.health.web.unexpected_status import named_servers
 from trunkline.reasons.reason import Reason
 
 _FAILURES_OF_ONE_SITE = ("http_", "certificate_", "tls_", "redirect", "hung_up", "no_answer")

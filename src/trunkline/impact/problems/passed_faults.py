@@ -6,9 +6,9 @@ from collections.abc import Iterable
 
 from trunkline.documents.config import Config
 from trunkline.health.observation import Report
-from trunkline.health.symptoms import Baselines, Symptom
-from trunkline.health.unexpected_status import passed_status
-from trunkline.health.visits import visit_of
+from trunkline.health.web.symptoms import Baselines, Symptom
+from trunkline.health.web.unexpected_status import passed_status
+from trunkline.health.web.visits import visit_of
 from trunkline.impact.trial.responses import Response
 from trunkline.reasons.reason import Reason, several
 

@@ -10,7 +10,7 @@ from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.documents.monitors.host import host_for
 from trunkline.documents.monitors.http import HttpsMonitor, WebMonitor
-from trunkline.health.shared_names import web_tasks
+from trunkline.health.web.shared_names import web_tasks
 from trunkline.impact.typed_names import typed_names
 from trunkline.reasons.reason import Reason
 from trunkline.scenarios.way_in import alias_of

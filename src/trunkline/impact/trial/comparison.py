@@ -19,9 +19,9 @@ from trunkline.documents.monitors.host import host_for
 from trunkline.documents.monitors.http import WebMonitor
 from trunkline.documents.pool import Address
 from trunkline.health.assignment import addresses_with_changed_checks
-from trunkline.health.name_faults import NameResult
-from trunkline.health.shared_names import NameCheck, permitted_names
 from trunkline.health.status import Health
+from trunkline.health.web.name_faults import NameResult
+from trunkline.health.web.shared_names import NameCheck, permitted_names
 from trunkline.impact.changes.forecast import Transition
 from trunkline.impact.changes.losses import Loss
 from trunkline.impact.changes.services import Service

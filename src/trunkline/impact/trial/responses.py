@@ -9,13 +9,13 @@ from typing import NamedTuple
 
 from trunkline.documents.monitors.http import HttpsMonitor, WebMonitor
 from trunkline.documents.monitors.monitor import Monitor
-from trunkline.health.certificate_flaws import flaws_in, is_about_chain
-from trunkline.health.name_faults import Grade, NameResult
 from trunkline.health.observation import Task
 from trunkline.health.responding import is_response
-from trunkline.health.shared_names import NameCheck
-from trunkline.health.unexpected_status import passed_status
 from trunkline.health.verdict import Verdict
+from trunkline.health.web.certificate_flaws import flaws_in, is_about_chain
+from trunkline.health.web.name_faults import Grade, NameResult
+from trunkline.health.web.shared_names import NameCheck
+from trunkline.health.web.unexpected_status import passed_status
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
 

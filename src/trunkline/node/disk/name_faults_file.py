@@ -8,12 +8,12 @@ from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from trunkline.health.certificate_flaws import flaws_in
-from trunkline.health.name_faults import Grade, NameFaults, NameResult
 from trunkline.health.observation import Task
-from trunkline.health.shared_names import NameCheck
-from trunkline.health.symptoms import SeenWithout, Symptom
-from trunkline.health.visits import Visit
+from trunkline.health.web.certificate_flaws import flaws_in
+from trunkline.health.web.name_faults import Grade, NameFaults, NameResult
+from trunkline.health.web.shared_names import NameCheck
+from trunkline.health.web.symptoms import SeenWithout, Symptom
+from trunkline.health.web.visits import Visit
 from trunkline.node.disk.journal import write_whole
 from trunkline.reasons.reason import Reason, read_reason
 from trunkline.runtime.logs import log

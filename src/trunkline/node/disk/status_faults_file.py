@@ -6,8 +6,8 @@ import json
 from pathlib import Path
 
 from trunkline.health.observation import Task
-from trunkline.health.status_faults import StatusesByTask
-from trunkline.health.unexpected_status import UnexpectedStatus
+from trunkline.health.web.status_faults import StatusesByTask
+from trunkline.health.web.unexpected_status import UnexpectedStatus
 from trunkline.node.disk.journal import write_whole
 from trunkline.runtime.logs import log
 

@@ -7,8 +7,8 @@ from collections.abc import Collection, Mapping, Set
 
 from trunkline.alerts.compose import Situation
 from trunkline.health.by_line import lines_of_location
-from trunkline.health.name_faults import NameFaults
 from trunkline.health.observation import Report
+from trunkline.health.web.name_faults import NameFaults
 from trunkline.impact.analyses import object_problems_of, outages_of
 from trunkline.impact.history.partial import fails_where_up
 from trunkline.impact.load.moved_load import MovedLoad, moved_load

@@ -13,12 +13,12 @@ from typing import NamedTuple
 
 from trunkline.documents.config import Config
 from trunkline.documents.monitors.http import HttpsMonitor
-from trunkline.health.certificate_flaws import flaws_in
 from trunkline.health.health_state import HealthState
-from trunkline.health.name_faults import CERTIFICATE_TYPES, Grade, NameResult
 from trunkline.health.observation import Report, Task
-from trunkline.health.unexpected_status import passed_status, reports_of_up
-from trunkline.health.visits import Visit
+from trunkline.health.web.certificate_flaws import flaws_in
+from trunkline.health.web.name_faults import CERTIFICATE_TYPES, Grade, NameResult
+from trunkline.health.web.unexpected_status import passed_status, reports_of_up
+from trunkline.health.web.visits import Visit
 from trunkline.node.loops.loop import WATCH_CPU_SHARE, Loop, Now, Outcome, watch_slowdown
 from trunkline.node.name_record import NameRecord
 from trunkline.reasons.reason import Reason

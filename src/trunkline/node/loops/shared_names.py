@@ -16,12 +16,12 @@ from trunkline.documents.monitors.requests import CheckCost
 from trunkline.errors import CannotProbe
 from trunkline.health.assignment import runs_at
 from trunkline.health.health_state import HealthState
-from trunkline.health.name_faults import CONFIRM_SECONDS, NameResult
 from trunkline.health.observation import Report, Task
-from trunkline.health.shared_names import ROUND_SECONDS, NameCheck
-from trunkline.health.symptoms import Symptom
-from trunkline.health.unexpected_status import passed_status, reports_of_up
-from trunkline.health.visits import Visit
+from trunkline.health.web.name_faults import CONFIRM_SECONDS, NameResult
+from trunkline.health.web.shared_names import ROUND_SECONDS, NameCheck
+from trunkline.health.web.symptoms import Symptom
+from trunkline.health.web.unexpected_status import passed_status, reports_of_up
+from trunkline.health.web.visits import Visit
 from trunkline.node.cluster import Cluster
 from trunkline.node.loops.loop import WATCH_CPU_SHARE, Loop, Now, Outcome
 from trunkline.node.name_problems import address_warning

@@ -12,9 +12,9 @@ from trunkline.documents.monitors.http import WebMonitor
 from trunkline.documents.pool import Address
 from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Report
-from trunkline.health.status_faults import StatusFaults
-from trunkline.health.symptoms import Baselines
-from trunkline.health.unexpected_status import reports_of_up, warning_of
+from trunkline.health.web.status_faults import StatusFaults
+from trunkline.health.web.symptoms import Baselines
+from trunkline.health.web.unexpected_status import reports_of_up, warning_of
 from trunkline.impact.problems.passed_faults import fault_in_passes
 from trunkline.node.disk.status_faults_file import read_status_faults, write_status_faults
 from trunkline.node.loops.loop import WATCH_CPU_SHARE, Loop, Now, Outcome, watch_slowdown

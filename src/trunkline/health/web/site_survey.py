@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence, Set
 from typing import NamedTuple
 
-from trunkline.health.name_faults import Grade, NameFaults
-from trunkline.health.symptoms import Symptom
-from trunkline.health.visits import Visit
+from trunkline.health.web.name_faults import Grade, NameFaults
+from trunkline.health.web.symptoms import Symptom
+from trunkline.health.web.visits import Visit
 from trunkline.reasons.reason import Reason
 
 

@@ -15,7 +15,7 @@ from trunkline.documents.monitors.monitor import Monitor
 from trunkline.health.address_status import reference_of
 from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Report, Task
-from trunkline.health.unexpected_status import UnexpectedStatus, find_unexpected, passed_status, reports_of_up
+from trunkline.health.web.unexpected_status import UnexpectedStatus, find_unexpected, passed_status, reports_of_up
 
 StatusesByTask = Mapping[Task, Sequence[UnexpectedStatus]]
 

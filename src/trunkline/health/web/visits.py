@@ -11,7 +11,7 @@ from trunkline.health.address_status import checked_endpoints, endpoint_of
 from trunkline.health.assignment import assignment_of
 from trunkline.health.observation import Report, Task
 from trunkline.health.resolution import Resolutions
-from trunkline.health.shared_names import NameCheck, name_checks
+from trunkline.health.web.shared_names import NameCheck, name_checks
 
 Site = tuple[str, str, str]
 """A name, the access domain or monitor that asks for it, and a location, because each trusts its own authorities."""

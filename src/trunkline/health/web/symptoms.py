@@ -9,8 +9,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from enum import StrEnum
 
-from trunkline.health.certificate_flaws import PROBLEM_TYPES, is_about_chain
-from trunkline.health.visits import Site, Visit
+from trunkline.health.web.certificate_flaws import PROBLEM_TYPES, is_about_chain
+from trunkline.health.web.visits import Site, Visit
 from trunkline.reasons.reason import Reason
 from trunkline.results.problem_types import (
     SERVER_CERTIFICATE_EXPIRED,

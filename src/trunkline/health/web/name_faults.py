@@ -15,9 +15,9 @@ from enum import IntEnum
 from math import inf
 from typing import NamedTuple
 
-from trunkline.health.certificate_flaws import PROBLEM_TYPES
-from trunkline.health.symptoms import Baselines, Symptom
-from trunkline.health.visits import Site, Visit
+from trunkline.health.web.certificate_flaws import PROBLEM_TYPES
+from trunkline.health.web.symptoms import Baselines, Symptom
+from trunkline.health.web.visits import Site, Visit
 from trunkline.reasons.reason import Reason
 from trunkline.results.problem_types import SHARED_NAME_FAILS, ProblemType
 
