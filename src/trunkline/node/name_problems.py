@@ -7,10 +7,11 @@ from collections.abc import Mapping, Sequence, Set
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.documents.pool import Address
-from trunkline.health.web.certificate_flaws import urgency
 from trunkline.health.web.name_faults import FAULT_TYPES, NameFault, NameFaults
+from trunkline.health.web.response import Cause
 from trunkline.health.web.shared_names import NO_WEB_SITE
 from trunkline.health.web.site_survey import failing_everywhere
+from trunkline.health.web.symptoms import FLAWS
 from trunkline.health.web.unexpected_status import MAX_NAMED, named_servers
 from trunkline.health.web.visits import Visit
 from trunkline.impact.problems.server_problems import first_names
@@ -94,14 +95,14 @@ def _remedy_for_all_servers(shown: Shown, faults: NameFaults) -> Reason | None:
 
 
 def _sentences(problem_type: ProblemType, shown: Shown, faults: NameFaults, config: Config) -> list[Reason]:
-    addresses_of: dict[tuple[int | Reason, str], set[str]] = {}
+    addresses_of: dict[tuple[Cause, str], set[str]] = {}
     for visit in sorted(shown):
         # The name of the address may now stand for another machine.
         address = visit.task.address if visit in faults.server_of else visit.endpoint
         shared_name = visit.name if visit.domain else ""
         addresses_of.setdefault((shown[visit].cause, shared_name), set()).add(address)
     sentences = []
-    names_of: dict[tuple[int | Reason, frozenset[str]], list[str]] = {}
+    names_of: dict[tuple[Cause, frozenset[str]], list[str]] = {}
     for (cause, name), addresses in addresses_of.items():
         if name:
             names_of.setdefault((cause, frozenset(addresses)), []).append(name)
@@ -111,15 +112,20 @@ def _sentences(problem_type: ProblemType, shown: Shown, faults: NameFaults, conf
         servers = first_names(config.servers.titles(sorted(failing), _asked_addresses(names, faults)))
         sentences.append(_sentence(problem_type, cause, names, servers))
     if problem_type is not SHARED_NAME_FAILS:
-        sentences.sort(key=lambda sentence: urgency(dict(sentence.parameters)["cause"]))
+        sentences.sort(key=lambda sentence: _urgency(dict(sentence.parameters)["cause"]))
     return sentences
+
+
+def _urgency(flaw: Reason) -> tuple[int, int, str]:
+    """The sort key that puts the worst flaw first."""
+    return FLAWS.index(flaw.code), dict(flaw.parameters).get("days", 0), str(flaw)
 
 
 def _asked_addresses(names: Sequence[str], faults: NameFaults) -> Set[str]:
     return {visit.task.address for name in names for visit in faults.visits_of_name.get(name, ())}
 
 
-def _sentence(problem_type: ProblemType, cause: int | Reason, names: Sequence[str], servers: Reason | None) -> Reason:
+def _sentence(problem_type: ProblemType, cause: Cause, names: Sequence[str], servers: Reason | None) -> Reason:
     listed = named_servers(names)
     if problem_type is not SHARED_NAME_FAILS:
         return Reason("certificate_of_names", names=listed, servers=servers, cause=cause)

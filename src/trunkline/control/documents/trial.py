@@ -28,12 +28,12 @@ from trunkline.documents.role import Role
 from trunkline.errors import CannotProbe
 from trunkline.health.assignment import runs_at
 from trunkline.health.resolution import Resolution
-from trunkline.health.web.name_faults import Grade
+from trunkline.health.web.response import Grade, Response
 from trunkline.impact.changes.forecast import Transition
 from trunkline.impact.present import Present
 from trunkline.impact.trial.comparison import Comparison, Page, Watched
 from trunkline.impact.trial.findings import Findings
-from trunkline.impact.trial.responses import Request, Response, Result
+from trunkline.impact.trial.responses import Request, Result
 from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason, reason_of
 
@@ -169,10 +169,10 @@ class Trial:
         """Raises CannotProbe if the response says nothing about the server."""
         monitor = request.monitor
         if request.page:
-            result, _ = await ask_for_name(self._node.prober, request.page, monitor, request.endpoint)
-            if result.grade and self._node.watches.shared_names.has_had_home_page(request.page.name):
-                result = result._replace(grade=Grade.FAILS)  # a 404 serves its users no better than a 502
-            return Response.of_page(monitor, result)
+            reply = await ask_for_name(self._node.prober, request.page, monitor, request.endpoint)
+            if reply.response.grade and self._node.watches.shared_names.has_had_home_page(request.page.name):
+                return reply.response._replace(grade=Grade.FAILS)  # a 404 serves its users no better than a 502
+            return reply.response
         whole = _without_credentials(monitor)
         sent = whole or _only_connecting(monitor)
         observation = await self._node.prober.check(sent, request.endpoint, request.task.port, request.task.ip)

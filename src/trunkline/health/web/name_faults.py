@@ -11,15 +11,19 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, replace
-from enum import IntEnum
 from math import inf
-from typing import NamedTuple
 
-from trunkline.health.web.certificate_flaws import PROBLEM_TYPES
+from trunkline.health.web.response import Cause, Grade, Response
 from trunkline.health.web.symptoms import Baselines, Symptom
 from trunkline.health.web.visits import Site, Visit
 from trunkline.reasons.reason import Reason
-from trunkline.results.problem_types import SHARED_NAME_FAILS, ProblemType
+from trunkline.results.problem_types import (
+    SERVER_CERTIFICATE_EXPIRED,
+    SERVER_CERTIFICATE_EXPIRES,
+    SERVER_CERTIFICATE_REFUSED,
+    SHARED_NAME_FAILS,
+    ProblemType,
+)
 
 CONFIRM_SECONDS = 120.0
 """How long the fault of a shared name has to last. That is longer than the restart of an application."""
@@ -30,40 +34,9 @@ GATHER_SECONDS = 120.0
 MAX_ENDING_SECONDS = 600.0
 """The longest time that the end of a fault waits for the responses of other servers."""
 
-CERTIFICATE_TYPES = tuple(dict.fromkeys(PROBLEM_TYPES.values()))
+CERTIFICATE_TYPES = (SERVER_CERTIFICATE_EXPIRED, SERVER_CERTIFICATE_EXPIRES, SERVER_CERTIFICATE_REFUSED)
 
 FAULT_TYPES = (SHARED_NAME_FAILS, *CERTIFICATE_TYPES)
-
-
-class Grade(IntEnum):
-    """How well a server responds, the best first."""
-
-    WORKS = 0
-    CLIENT_ERROR = 1
-    FAILS = 2
-
-
-_SYMPTOM_OF_GRADE = {Grade.CLIENT_ERROR: Symptom.CLIENT_ERROR, Grade.FAILS: Symptom.FAILS}
-
-
-class NameResult(NamedTuple):
-    """The response to a visit. `failure` is its HTTP status or its error, and `flaws` are of its certificate."""
-
-    grade: Grade
-    failure: int | Reason
-    flaws: tuple[Reason, ...] = ()
-    is_trusted: bool = False
-    at: float = -inf
-    needs_get: bool = False
-    """Whether the next request should not try HEAD first."""
-
-    @property
-    def symptoms(self) -> dict[Symptom, int | Reason]:
-        """Each symptom with its cause."""
-        symptoms: dict[Symptom, int | Reason] = {Symptom.of_flaw(flaw): flaw for flaw in self.flaws}
-        if self.grade:
-            symptoms[_SYMPTOM_OF_GRADE[self.grade]] = self.failure
-        return symptoms
 
 
 @dataclass
@@ -71,7 +44,7 @@ class NameFault:
     """A fault that was absent or unknown at `absent_at`, and first seen at `since`."""
 
     symptom: Symptom
-    cause: int | Reason
+    cause: Cause
     absent_at: float = -inf
     since: float = -inf
     confirmed_at: float | None = None
@@ -92,7 +65,7 @@ class NameFaults:
         self.baselines = Baselines()
         self.server_of: Mapping[Visit, str] = {}
         self.visits_of_name: dict[str, list[Visit]] = {}
-        self.results: dict[Visit, NameResult] = {}
+        self.results: dict[Visit, Response] = {}
         self.obstacles: dict[Visit, Reason] = {}
         """Why visits have no result."""
         self.faults: dict[FaultKey, NameFault] = {}
@@ -131,6 +104,7 @@ class NameFaults:
         self.baselines.pass_on(former.site, present.site)
         if former.domain and present.domain and former in self.results:
             self.results[present] = self.results[former]
+            self._known_at[present] = self._known_at[former]
         for problem_type in FAULT_TYPES if present.domain else CERTIFICATE_TYPES:
             if (fault := self.faults.get((former, problem_type))) and fault.alert:
                 self.faults[present, problem_type] = replace(fault)
@@ -144,11 +118,11 @@ class NameFaults:
 
     # Results
 
-    def record(self, visit: Visit, result: NameResult, now: float) -> bool:
+    def record(self, visit: Visit, result: Response, now: float) -> bool:
         """Adds a result. Returns whether a new fault of its site is suspected."""
         absent_at = self._known_at[visit]
         self._known_at[visit] = now
-        self.results[visit] = result._replace(at=now)
+        self.results[visit] = result
         self.obstacles.pop(visit, None)
         is_news = self.baselines.learn(visit, _absent_symptoms(visit, result))
         is_suspected = False
@@ -179,7 +153,7 @@ class NameFaults:
         fault.cause = seen.cause
         if not visit.domain:
             fault.alert = fault.alert or visit.task.address
-        elif fault.confirmed_at is None and self.results[visit].at >= fault.since + CONFIRM_SECONDS:
+        elif fault.confirmed_at is None and self._known_at[visit] >= fault.since + CONFIRM_SECONDS:
             fault.confirmed_at = now
 
     def give_up(self, visit: Visit, now: float) -> None:
@@ -278,7 +252,7 @@ class NameFaults:
 
     def _not_seen_since(self, time: float, name: str) -> Iterator[Visit]:
         for visit in filter(self.is_in_view, self.visits_of_name.get(name, ())):
-            if visit not in self.results or self.results[visit].at < time:
+            if visit not in self.results or self._known_at[visit] < time:
                 yield visit
 
     def _is_repaired(self, name: str, keys: list[FaultKey]) -> bool:
@@ -302,22 +276,17 @@ class NameFaults:
         if problem_type is SHARED_NAME_FAILS:
             is_usual = result.grade is Grade.CLIENT_ERROR and self.baselines.was_always_so(visit, Symptom.CLIENT_ERROR)
             return is_usual or result.grade is Grade.WORKS
-        has_seen_certificate = visit == faulty or result.is_trusted
+        has_seen_certificate = visit == faulty or result.has_certificate
         return has_seen_certificate and all(symptom.problem_type is not problem_type for symptom in result.symptoms)
 
 
-def _can_show(visit: Visit, result: NameResult, problem_type: ProblemType) -> bool:
+def _can_show(visit: Visit, result: Response, problem_type: ProblemType) -> bool:
     """A monitor asks for another page than users do, and a request without a response shows no certificate."""
-    return bool(visit.domain) if problem_type is SHARED_NAME_FAILS else isinstance(result.failure, int)
+    return bool(visit.domain) if problem_type is SHARED_NAME_FAILS else not result.failure
 
 
-def _absent_symptoms(visit: Visit, result: NameResult) -> Iterator[Symptom]:
-    if visit.domain:
-        yield from (symptom for grade, symptom in _SYMPTOM_OF_GRADE.items() if result.grade < grade)
-    if result.is_trusted:
-        yield Symptom.UNTRUSTED
-    if result.is_trusted or Symptom.UNTRUSTED in result.symptoms:
-        yield Symptom.WRONG_NAME
+def _absent_symptoms(visit: Visit, result: Response) -> Iterator[Symptom]:
+    return (symptom for symptom in result.ruled_out if _can_show(visit, result, symptom.problem_type))
 
 
 def _identity(visit: Visit, fault: NameFault) -> tuple[object, ...]:

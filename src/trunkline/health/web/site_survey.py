@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence, Set
 from typing import NamedTuple
 
-from trunkline.health.web.name_faults import Grade, NameFaults
+from trunkline.health.web.name_faults import NameFaults
+from trunkline.health.web.response import Cause, Grade
 from trunkline.health.web.symptoms import Symptom
 from trunkline.health.web.visits import Visit
 from trunkline.reasons.reason import Reason
@@ -79,5 +80,5 @@ def _never_served(visits: Sequence[Visit], faults: NameFaults) -> Iterator[SiteF
             return
 
 
-def _as_reason(cause: int | Reason) -> Reason:
+def _as_reason(cause: Cause) -> Reason:
     return Reason("site_status", status=cause) if isinstance(cause, int) else cause

@@ -15,7 +15,8 @@ from trunkline.documents.monitors.monitor import Monitor
 from trunkline.health.address_status import reference_of
 from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Report, Task
-from trunkline.health.web.unexpected_status import UnexpectedStatus, find_unexpected, passed_status, reports_of_up
+from trunkline.health.web.response import Response
+from trunkline.health.web.unexpected_status import UnexpectedStatus, find_unexpected, reports_of_up
 
 StatusesByTask = Mapping[Task, Sequence[UnexpectedStatus]]
 
@@ -80,7 +81,8 @@ class StatusFaults:
         for report in reports:
             task = report.task
             is_comparable = report.checked > self._comparable_from.get(task.monitor, -inf)
-            if is_comparable and (passed_status(report.reason) or 0) in statuses:
+            response = Response.of_pass(self._monitors[task.monitor], report.reason)
+            if is_comparable and response and response.status in statuses:
                 checks.append((task.monitor, task.port, report.place))
         return checks
 
@@ -113,8 +115,7 @@ class StatusFaults:
         if not reports:
             unnoticed = (found for found in earlier if found.is_expired_copy or monitor.passes_unasked(found.status))
             return [found._replace(is_stale=True) for found in unnoticed]
-        statuses = [passed_status(report.reason) for report in reports]
-        return [] if all(status and monitor.accepts(status) for status in statuses) else list(earlier)
+        return [] if all(Response.of_pass(monitor, report.reason) for report in reports) else list(earlier)
 
 
 def _as_failures(statuses: Sequence[UnexpectedStatus]) -> list[UnexpectedStatus]:

@@ -9,7 +9,6 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from enum import StrEnum
 
-from trunkline.health.web.certificate_flaws import PROBLEM_TYPES, is_about_chain
 from trunkline.health.web.visits import Site, Visit
 from trunkline.reasons.reason import Reason
 from trunkline.results.problem_types import (
@@ -22,6 +21,11 @@ from trunkline.results.problem_types import (
 
 FAILS_EVERYWHERE = "fails_everywhere"
 """The rule of `trunkline doctor` with whose gaps operators accept a symptom."""
+
+FLAWS = ("certificate_expired", "certificate_expires_today", "certificate_expires", "browsers_refuse")
+"""The reason codes with which a check reports a certificate, the worst first."""
+
+_OF_OTHER_NAME = ("certificate_of_other_name", "certificate_for_another_name")
 
 
 class Symptom(StrEnum):
@@ -38,8 +42,8 @@ class Symptom(StrEnum):
     def of_flaw(cls, flaw: Reason) -> Symptom:
         """The symptom for a flaw of a certificate."""
         if flaw.code == "browsers_refuse":
-            return cls.UNTRUSTED if is_about_chain(flaw) else cls.WRONG_NAME
-        return cls.EXPIRED if PROBLEM_TYPES[flaw.code] is SERVER_CERTIFICATE_EXPIRED else cls.EXPIRES
+            return cls.UNTRUSTED if flaw.codes.isdisjoint(_OF_OTHER_NAME) else cls.WRONG_NAME
+        return cls.EXPIRED if flaw.code == "certificate_expired" else cls.EXPIRES
 
     @property
     def problem_type(self) -> ProblemType:
@@ -50,6 +54,11 @@ class Symptom(StrEnum):
     def is_expiry(self) -> bool:
         """An expiry is always a fault, and cannot be accepted."""
         return self in (Symptom.EXPIRED, Symptom.EXPIRES)
+
+    @property
+    def costs_page(self) -> bool:
+        """Whether users who had a page have none with this symptom."""
+        return self is not Symptom.EXPIRES
 
     def gap_of(self, name: str) -> str:
         """The id of the gap that accepts this symptom for a name."""

@@ -6,7 +6,6 @@ The status is read from the reports and compared with the present monitor, so ag
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable, Mapping
 from http import HTTPStatus
 from typing import NamedTuple
@@ -15,14 +14,12 @@ from trunkline.documents.config import Config
 from trunkline.documents.monitors.http import REDIRECTS, REFUSALS, WebMonitor
 from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Report, Task
+from trunkline.health.web.response import Response
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
 
 MAX_NAMED = 5
 """The maximum number of monitors in a warning, and of addresses for each of them."""
-
-_PASSED_AS_TEXT = re.compile(r"HTTP ([0-9]{3}) in ")
-"""The reason `http_ok` as a sentence. Early releases report only sentences."""
 
 
 class UnexpectedStatus(NamedTuple):
@@ -133,9 +130,8 @@ def reports_of_up(task: Task, health: HealthState, now: float) -> list[Report]:
 def _unexpected_in(reports: Iterable[Report], monitor: WebMonitor) -> list[UnexpectedStatus]:
     locations_by_response: dict[tuple[int, bool], list[str]] = {}
     for report in reports:
-        if status := passed_status(report.reason):
-            is_expired_copy = "http_expired_copy" in report.reason.codes
-            locations_by_response.setdefault((status, is_expired_copy), []).append(report.place)
+        if (response := Response.of_pass(monitor, report.reason)) and response.status:
+            locations_by_response.setdefault((response.status, response.is_expired_copy), []).append(report.place)
     unexpected = []
     for (status, is_expired_copy), locations in locations_by_response.items():
         named = tuple(locations) if len(locations_by_response) > 1 else ()
@@ -148,12 +144,3 @@ def _unexpected_in(reports: Iterable[Report], monitor: WebMonitor) -> list[Unexp
 
 def _can_follow(monitor: WebMonitor, status: int) -> bool:
     return status in REDIRECTS and not monitor.follow_redirects
-
-
-def passed_status(reason: Reason) -> int | None:
-    """The status of an HTTP check that has passed; None for any other result."""
-    status = dict(reason.parameters).get("status")
-    if reason.code == "http_ok" and isinstance(status, int):
-        return status
-    passed = _PASSED_AS_TEXT.match(str(reason))  # also finds a result that is followed by a note on the certificate
-    return int(passed[1]) if passed else None

@@ -9,8 +9,9 @@ from operator import attrgetter
 from trunkline.documents.monitors.http import WebMonitor
 from trunkline.health.address_status import checked_endpoints
 from trunkline.health.observation import Report, Task
+from trunkline.health.web.response import Response
 from trunkline.impact.present import Present
-from trunkline.impact.trial.responses import UNCHECKED, Request, Response
+from trunkline.impact.trial.responses import UNCHECKED, Request
 from trunkline.results.checks import TaskState
 
 

@@ -20,7 +20,7 @@ from trunkline.documents.monitors.http import WebMonitor
 from trunkline.documents.pool import Address
 from trunkline.health.assignment import addresses_with_changed_checks
 from trunkline.health.status import Health
-from trunkline.health.web.name_faults import NameResult
+from trunkline.health.web.response import Response
 from trunkline.health.web.shared_names import NameCheck, permitted_names
 from trunkline.impact.changes.forecast import Transition
 from trunkline.impact.changes.losses import Loss
@@ -28,7 +28,7 @@ from trunkline.impact.changes.services import Service
 from trunkline.impact.trial.checks import Checks
 from trunkline.impact.trial.findings import Findings
 from trunkline.impact.trial.moves import Move, find_moves
-from trunkline.impact.trial.responses import UNCHECKED, Request, Response, Result
+from trunkline.impact.trial.responses import UNCHECKED, Request, Result, verdict_of
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
 from trunkline.snapshot.advance import advance, settle
@@ -43,7 +43,7 @@ MAX_PAGES = 1000
 
 _UNSUITABLE_LOCATION = ("no_route", "destination_denied")
 
-Watched = Callable[[NameCheck], NameResult | None]
+Watched = Callable[[NameCheck], Response | None]
 """Returns the last result of the watch of shared names."""
 
 
@@ -60,7 +60,7 @@ class Page(NamedTuple):
 class Comparison:
     """The trial of one transition."""
 
-    def __init__(self, transition: Transition, watched: Watched, results: Mapping[Request, Result]) -> None:
+    def __init__(self, transition: Transition, watched: Watched, results: Mapping[Request, Result, verdict_of]) -> None:
         self._transition = transition
         self._watched = watched
         self._results = results
@@ -120,7 +120,7 @@ class Comparison:
         verdicts = {}
         for request in (request for name in self._tried_addresses for request in self._added[name]):
             if response := self._tried.get(request):
-                verdicts[request.task] = response.verdict
+                verdicts[request.task] = verdict_of(response)
         failing = {task.address for task, verdict in verdicts.items() if verdict.state is TaskState.ALERT}
         changed = [name for name in self._tried_addresses if name in failing or not _is_in_service(name, after.state)]
         if not changed:
@@ -215,8 +215,7 @@ class Comparison:
         return all(present and not seen.is_worse_than(present) for present in map(self._last_seen, page.at_origins))
 
     def _last_seen(self, request: Request) -> Response | None:
-        result = self._watched(request.page) if request.page else None
-        return Response.of_page(request.monitor, result) if result else None
+        return self._watched(request.page) if request.page else None
 
     # What the responses mean
 

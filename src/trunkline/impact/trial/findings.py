@@ -8,10 +8,11 @@ from http import HTTPStatus
 from typing import NamedTuple
 
 from trunkline.errors import Problem
+from trunkline.health.web.response import Response
 from trunkline.health.web.unexpected_status import named_servers
 from trunkline.impact.changes.losses import Loss
 from trunkline.impact.changes.services import Service
-from trunkline.impact.trial.responses import OVER_LIMIT, UNCHECKED, Request, Response, Result
+from trunkline.impact.trial.responses import OVER_LIMIT, UNCHECKED, Request, Result
 from trunkline.reasons.reason import Reason, several
 
 MAX_CAUSES = 3

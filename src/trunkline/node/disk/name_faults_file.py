@@ -9,10 +9,10 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from trunkline.health.observation import Task
-from trunkline.health.web.certificate_flaws import flaws_in
-from trunkline.health.web.name_faults import Grade, NameFaults, NameResult
+from trunkline.health.web.name_faults import NameFaults
+from trunkline.health.web.response import Cause, Grade, Response
 from trunkline.health.web.shared_names import NameCheck
-from trunkline.health.web.symptoms import SeenWithout, Symptom
+from trunkline.health.web.symptoms import FLAWS, SeenWithout, Symptom
 from trunkline.health.web.visits import Visit
 from trunkline.node.disk.journal import write_whole
 from trunkline.reasons.reason import Reason, read_reason
@@ -27,7 +27,7 @@ class SavedFault(NamedTuple):
 
     visit: Visit
     symptom: Symptom
-    cause: int | Reason
+    cause: Cause
     alert: str
 
 
@@ -71,13 +71,22 @@ def _read_fault(row: Mapping[str, Any]) -> SavedFault:
     visit = Visit(**row["visit"] | {"task": Task(*row["visit"]["task"])})
     symptom = Symptom(row["symptom"])
     cause = _read_cause(row["cause"])
-    if symptom not in (Symptom.FAILS, Symptom.CLIENT_ERROR) and (isinstance(cause, int) or flaws_in(cause) != [cause]):
+    if symptom not in (Symptom.FAILS, Symptom.CLIENT_ERROR) and (isinstance(cause, int) or cause.code not in FLAWS):
         raise ValueError(cause)
     return SavedFault(visit, symptom, cause, str(row["alert"]))
 
 
-def _read_cause(body: Any) -> int | Reason:
+def _read_cause(body: Any) -> Cause:
     return body if isinstance(body, int) else read_reason(body, "")
+
+
+def _read_response(row: Mapping[str, Any]) -> Response:
+    reasons = (read_reason(body, "") for body in row["flaws"])
+    flaws = tuple(reason for reason in reasons if reason.code in FLAWS)
+    cause = _read_cause(row["failure"])
+    if isinstance(cause, Reason):
+        return Response(Grade.FAILS, failure=cause)
+    return Response(Grade(row["grade"]), cause, has_certificate=bool(row["is_trusted"] or flaws), flaws=flaws)
 
 
 def _from_results(rows: Iterable[Any], visits: Mapping[Visit, str], since: Mapping[str, float]) -> SavedFaults:
@@ -87,8 +96,6 @@ def _from_results(rows: Iterable[Any], visits: Mapping[Visit, str], since: Mappi
     visit_of = {visit.check: visit for visit in visits}
     for row in rows:
         if visit := visit_of.get(NameCheck(row["name"], row["domain"], Task(*row["task"]))):
-            flaws = tuple(flaw for body in row["flaws"] for flaw in flaws_in(read_reason(body, "")))
-            result = NameResult(Grade(row["grade"]), _read_cause(row["failure"]), flaws, bool(row["is_trusted"]))
-            replay.record(visit, result, 0.0)
+            replay.record(visit, _read_response(row), 0.0)
     faults = [SavedFault(visit, fault.symptom, fault.cause, "saved") for (visit, _), fault in replay.faults.items()]
     return SavedFaults(faults, replay.baselines.seen_without, since)

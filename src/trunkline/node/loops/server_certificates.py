@@ -12,12 +12,11 @@ from math import inf
 from typing import NamedTuple
 
 from trunkline.documents.config import Config
-from trunkline.documents.monitors.http import HttpsMonitor
 from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Report, Task
-from trunkline.health.web.certificate_flaws import flaws_in
-from trunkline.health.web.name_faults import CERTIFICATE_TYPES, Grade, NameResult
-from trunkline.health.web.unexpected_status import passed_status, reports_of_up
+from trunkline.health.web.name_faults import CERTIFICATE_TYPES
+from trunkline.health.web.response import Response
+from trunkline.health.web.unexpected_status import reports_of_up
 from trunkline.health.web.visits import Visit
 from trunkline.node.loops.loop import WATCH_CPU_SHARE, Loop, Now, Outcome, watch_slowdown
 from trunkline.node.name_record import NameRecord
@@ -41,7 +40,7 @@ class _Target(NamedTuple):
 class _Reading(NamedTuple):
     """`silent` has the visits whose location does not find the server up, each with whether another sees no flaw."""
 
-    results: dict[Visit, NameResult]
+    results: dict[Visit, Response]
     silent: dict[Visit, bool]
 
 
@@ -95,15 +94,16 @@ class ServerCertificateWatch(Loop):
             if target.request != visit.request:
                 delay = 0.0 if visit.location == self._record.location else AGENT_DELAY
                 target = _Target(visit.request, now + delay, target.flaws)
+            monitor = config.monitors[visit.task.monitor]
             reports = reports_on(visit.task)
             report = reports.get(visit.location)
-            if report and (result := _result_of(report, config)) and _is_about(target, report, result):
+            if report and (result := Response.of_pass(monitor, report.reason)) and _is_about(target, report, result):
                 target = _Target(visit.request, flaws=result.flaws)
                 known = None if visit in faults.obstacles else faults.results.get(visit)
-                if visit.name in open_names or not known or known._replace(at=result.at) != result:
+                if visit.name in open_names or known != result:
                     reading.results[visit] = result
             elif reports and not report and (visit.name in open_names or visit not in faults.obstacles):
-                others = filter(None, (_result_of(other, config) for other in reports.values()))
+                others = filter(None, (Response.of_pass(monitor, other.reason) for other in reports.values()))
                 reading.silent[visit] = any(not other.flaws for other in others)
             self._targets[key] = target
         return reading
@@ -112,20 +112,5 @@ class ServerCertificateWatch(Loop):
         return {report.place: report for report in reports_of_up(task, self._health, now)}
 
 
-def _is_about(target: _Target, report: Report, result: NameResult) -> bool:
+def _is_about(target: _Target, report: Report, result: Response) -> bool:
     return report.checked > target.changed_at or any(flaw not in target.flaws for flaw in result.flaws)
-
-
-def _result_of(report: Report, config: Config) -> NameResult | None:
-    """None unless the check has passed, because only then does its result have all flaws."""
-    codes = report.reason.codes
-    status = passed_status(report.reason)
-    if status is None or "http_ok" not in codes:
-        return None
-    monitor = config.monitors[report.task.monitor]
-    flaws = tuple(flaws_in(report.reason))
-    if not isinstance(monitor, HttpsMonitor):  # it may have seen no TLS
-        return NameResult(Grade.WORKS, status, flaws)
-    if monitor.certificate_fails and any(flaw.code != "browsers_refuse" for flaw in flaws):
-        return None
-    return NameResult(Grade.WORKS, status, flaws, is_trusted="browsers_refuse" not in codes)

@@ -10,17 +10,17 @@ import asyncio
 from collections.abc import Callable, Mapping
 from functools import cache, partial
 
-from trunkline.checks.name_request import ask_for_name
+from trunkline.checks.name_request import NameReply, ask_for_name
 from trunkline.checks.prober import Prober
-from trunkline.documents.monitors.requests import CheckCost
 from trunkline.errors import CannotProbe
 from trunkline.health.assignment import runs_at
 from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Report, Task
-from trunkline.health.web.name_faults import CONFIRM_SECONDS, NameResult
+from trunkline.health.web.name_faults import CONFIRM_SECONDS
+from trunkline.health.web.response import Response
 from trunkline.health.web.shared_names import ROUND_SECONDS, NameCheck
 from trunkline.health.web.symptoms import Symptom
-from trunkline.health.web.unexpected_status import passed_status, reports_of_up
+from trunkline.health.web.unexpected_status import reports_of_up
 from trunkline.health.web.visits import Visit
 from trunkline.node.cluster import Cluster
 from trunkline.node.loops.loop import WATCH_CPU_SHARE, Loop, Now, Outcome
@@ -47,7 +47,7 @@ class SharedNameWatch(Loop):
 
     def __init__(self, prober: Prober, health: HealthState, record: NameRecord, cluster: Callable[[], Cluster]) -> None:
         super().__init__()
-        self.running: dict[Visit, asyncio.Task[tuple[NameResult, CheckCost]]] = {}
+        self.running: dict[Visit, asyncio.Task[NameReply]] = {}
         self._prober = prober
         self._health = health
         self._record = record
@@ -56,6 +56,7 @@ class SharedNameWatch(Loop):
         self._queued: Mapping[Visit, str] = {}
         self._visit_of: Mapping[NameCheck, Visit] = {}
         self._queues: dict[str, NameQueue] = {}
+        self._needs_get: dict[Visit, bool] = {}
         self._passed_at: dict[Visit, float] = {}
         """The time of the monitor's last success when each visit had its last result."""
 
@@ -80,7 +81,7 @@ class SharedNameWatch(Loop):
         """The reported faults that an address has for the access domain with this key."""
         return address_warning(address, domain, self._faults, self._record.config)
 
-    def last_result(self, check: NameCheck) -> NameResult | None:
+    def last_result(self, check: NameCheck) -> Response | None:
         """The last response to a check; None if there is none. May be called from another thread."""
         visit = self._visit_of.get(check)
         return self._faults.results.get(visit) if visit else None
@@ -95,6 +96,7 @@ class SharedNameWatch(Loop):
         if server_of is not self._queued:
             self._queued = server_of
             self._visit_of = {visit.check: visit for visit in server_of if visit.domain}
+            self._needs_get = {visit: needs for visit, needs in self._needs_get.items() if visit in server_of}
             self._passed_at = {visit: at for visit, at in self._passed_at.items() if visit in server_of}
             visits: dict[str, list[Visit]] = {}
             for visit, server in server_of.items():
@@ -116,7 +118,7 @@ class SharedNameWatch(Loop):
         reports = reports_of_up(task, self._health, now)
         if runs_at(monitor, self._record.location):
             reports = [report for report in reports if report.place == self._record.location]
-        return next((report for report in reports if passed_status(report.reason)), None)
+        return next((report for report in reports if Response.of_pass(monitor, report.reason)), None)
 
     def _start_due(self, last_pass: Callable[[Task], Report | None], slowdown: int, now: float) -> None:
         faults = self._faults
@@ -137,7 +139,7 @@ class SharedNameWatch(Loop):
         for queue in sorted(self._queues.values(), key=lambda queue: queue.free_at):
             if len(self.running) < limit and (visit := queue.take(now, slowdown, can_ask)):
                 monitor = self._record.config.monitors[visit.task.monitor]
-                needs_get = visit in faults.results and faults.results[visit].needs_get
+                needs_get = self._needs_get.get(visit, False)
                 request = ask_for_name(self._prober, visit.check, monitor, visit.endpoint, needs_get=needs_get)
                 self.running[visit] = asyncio.create_task(request)
 
@@ -149,7 +151,7 @@ class SharedNameWatch(Loop):
     def _finish(self, visit: Visit, last_pass: Report | None, slowdown: int, now: float) -> None:
         faults = self._faults
         try:
-            result, cost = self.running.pop(visit).result()
+            result, cost, needs_get = self.running.pop(visit).result()
         except CannotProbe as error:
             faults.obstacles[visit] = reason_of(error)
             if reason_of(error).code in ("destination_denied", "no_route"):
@@ -157,10 +159,11 @@ class SharedNameWatch(Loop):
             return
         if visit not in faults.server_of:
             return
+        self._needs_get[visit] = needs_get
         self._queues[faults.server_of[visit]].charge(cost, slowdown)
         if last_pass is None:
             return
-        if isinstance(result.failure, Reason) and last_pass.place != self._record.location:
+        if result.failure and last_pass.place != self._record.location:
             faults.obstacles[visit] = result.failure  # the cause may be this node's route to the server
             return
         if self._may_be_of_server(visit, result, last_pass):
@@ -171,7 +174,7 @@ class SharedNameWatch(Loop):
                 if peer.domain:
                     self._queues[faults.server_of[peer]].confirm(peer, now + CONFIRM_SECONDS)
 
-    def _may_be_of_server(self, visit: Visit, result: NameResult, last_pass: Report) -> bool:
+    def _may_be_of_server(self, visit: Visit, result: Response, last_pass: Report) -> bool:
         """A suspected failure is confirmed only if the monitor has passed in between."""
         fault = self._faults.faults.get((visit, SHARED_NAME_FAILS))
         return bool(result.grade and fault and not fault.alert) and last_pass.checked == self._passed_at.get(visit)
