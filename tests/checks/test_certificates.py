@@ -11,9 +11,10 @@ import trustme
 from tests.checks.conftest import Serve
 from tests.checks.web_servers import responding, serve
 from trunkline.checks.prober import NetworkProber
-from trunkline.documents.monitors.http import DAY, HttpMonitor, HttpsMonitor
-from trunkline.documents.monitors.requests import HttpReply
+from trunkline.documents.monitors.http import HttpMonitor, HttpsMonitor
+from trunkline.documents.monitors.requests import HttpReply, SeenCertificate
 from trunkline.health.observation import Observation
+from trunkline.reasons.durations import DAY
 from trunkline.runtime import browser_view
 
 pytestmark = pytest.mark.anyio
@@ -144,5 +145,5 @@ LEFT = [(30.0, None), (29.9, "expires in 29 days"), (0.5, "expires in less than 
 
 @pytest.mark.parametrize(("days", "warning"), LEFT)
 def test_remaining_days_are_rounded_down(days: float, warning: str | None) -> None:
-    finding = secure(certificate_days=30).judge(HttpReply(200, 0.1, certificate_left=days * DAY))
+    finding = secure(certificate_days=30).judge(HttpReply(200, 0.1, certificate=SeenCertificate(days * DAY)))
     assert str(finding.reason) == "HTTP 200 in 100 ms" + (f"; the certificate {warning}" if warning else "")

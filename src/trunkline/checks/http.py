@@ -12,7 +12,7 @@ import re
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, replace
 from functools import lru_cache, partial
-from time import monotonic, time
+from time import monotonic
 from urllib.parse import SplitResult, quote, unquote, urljoin, urlsplit
 
 from trunkline.checks import http1
@@ -24,10 +24,10 @@ from trunkline.checks.target import Target, try_in_turn
 from trunkline.documents.document import HEADER_VALUE
 from trunkline.documents.monitors.host import normal_host_name
 from trunkline.documents.monitors.http import REDIRECTS
-from trunkline.documents.monitors.requests import NO_COST, HttpReply, HttpRequest, TlsOptions
+from trunkline.documents.monitors.requests import NO_COST, HttpReply, HttpRequest, SeenCertificate, TlsOptions
 from trunkline.errors import CannotProbe
 from trunkline.reasons.reason import Reason
-from trunkline.runtime.browser_view import ServerCertificate, server_certificate
+from trunkline.runtime.browser_view import server_certificate
 
 DEFAULT_PORT = {"http": 80, "https": 443}
 DEFAULT_HEADERS = {"User-Agent": "trunkline", "Accept": "*/*", "Accept-Encoding": "identity", "Connection": "close"}
@@ -137,8 +137,8 @@ def headers_from(environment: Mapping[str, str], variables: Mapping[str, str]) -
 
 
 async def _send(
-    hop: _Hop, target: Target, began: float, earlier: ServerCertificate | None
-) -> tuple[HttpReply, ServerCertificate | None]:
+    hop: _Hop, target: Target, began: float, earlier: SeenCertificate | None
+) -> tuple[HttpReply, SeenCertificate | None]:
     """The reply, and the checked server's certificate. That is the `earlier` one if this request shows none."""
     request = hop.request
     connection = await _connect(hop, target, "h2" if request.http2 else "http/1.1")
@@ -163,7 +163,7 @@ async def _send(
         connection.close()
 
 
-def _certificate_of(connection: Connection, hop: _Hop) -> ServerCertificate | None:
+def _certificate_of(connection: Connection, hop: _Hop) -> SeenCertificate | None:
     """It is judged as a browser would if the monitor asks for a name, and the handshake has not verified it."""
     tls = hop.request.tls
     if tls is None or not tls.read_expiry:
@@ -173,17 +173,11 @@ def _certificate_of(connection: Connection, hop: _Hop) -> ServerCertificate | No
     return server_certificate(connection.transport.get_extra_info("ssl_object"), name)
 
 
-def _with_certificate(reply: HttpReply, certificate: ServerCertificate | None) -> HttpReply:
+def _with_certificate(reply: HttpReply, certificate: SeenCertificate | None) -> HttpReply:
     if certificate is None:
         return reply
-    return replace(
-        reply,
-        certificate_left=certificate.expires.timestamp() - time(),
-        certificate_date=certificate.expires.date().isoformat(),
-        certificate_lifetime=certificate.lifetime,
-        certificate_refusal=certificate.refusal,
-        cost=reply.cost._replace(size=reply.cost.size + TLS_BYTES + certificate.chain_size),
-    )
+    cost = reply.cost._replace(size=reply.cost.size + TLS_BYTES + certificate.chain_size)
+    return replace(reply, certificate=certificate, cost=cost)
 
 
 async def _connect(hop: _Hop, target: Target, alpn: str) -> Connection:

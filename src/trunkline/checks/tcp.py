@@ -10,7 +10,8 @@ from trunkline.checks.connection import Connection, connect
 from trunkline.checks.searches import run_search
 from trunkline.checks.target import Target
 from trunkline.checks.time_limit import TimeLimit
-from trunkline.documents.monitors.requests import TcpReply, TcpRequest
+from trunkline.documents.monitors.requests import SeenCertificate, TcpReply, TcpRequest
+from trunkline.runtime.browser_view import server_certificate
 
 CLOSE_TIMEOUT = 1.0
 """Seconds for which a check waits until the server has read the last message and closed the connection."""
@@ -52,6 +53,7 @@ class _Conversation:
         self._began = 0.0
         self._latency = 0.0
         self._received = b""
+        self._certificate: SeenCertificate | None = None
 
     async def open(self, target: Target) -> None:
         """Connects, and sends the request."""
@@ -60,6 +62,9 @@ class _Conversation:
         tls = self._request.tls
         self.connection = await connect(address, target.port, tls, target.endpoint, alpn="", seconds=target.timeout)
         self._latency = monotonic() - self._began
+        if tls:
+            judged_name = "" if tls.verify else tls.name or ""
+            self._certificate = server_certificate(self.connection.transport.get_extra_info("ssl_object"), judged_name)
         self.connection.write(self._request.send)
 
     async def read_reply(self) -> None:
@@ -102,4 +107,4 @@ class _Conversation:
         """The reply so far. If it `is_late`, it includes data that arrived while a pattern search was still running."""
         assert self.connection
         data = self._received + self.connection.unread if is_late else self._received
-        return TcpReply(self._latency, data[: self._request.read], is_late)
+        return TcpReply(self._latency, data[: self._request.read], is_late, self._certificate)

@@ -11,6 +11,7 @@ from functools import cache, lru_cache
 from ipaddress import ip_address
 from typing import TYPE_CHECKING, Any, NamedTuple
 
+from trunkline.documents.monitors.requests import SeenCertificate
 from trunkline.reasons.durations import DAY
 from trunkline.reasons.reason import Reason
 from trunkline.runtime.certificate_names import names_of, uncovered
@@ -24,7 +25,7 @@ MAX_CACHED = 4096
 MAX_INTERMEDIATES = 10
 
 
-class ServerCertificate(NamedTuple):
+class _Examined(NamedTuple):
     """`lifetime` is in seconds. `refusal` says why browsers refuse the certificate, apart from its expiry."""
 
     expires: datetime
@@ -34,16 +35,21 @@ class ServerCertificate(NamedTuple):
     """The bytes of all certificates that the server has sent."""
 
 
-def server_certificate(tls: Any, name: str) -> ServerCertificate | None:
+def server_certificate(tls: Any, name: str) -> SeenCertificate | None:
     """The certificate of an `ssl.SSLObject`; None if it cannot be read. It is judged only if `name` is a host name."""
     chain = tls._sslobj.get_unverified_chain() if tls else None  # Python has a public method only since 3.13
     if not chain:
         return None
-    return _examine(tuple(member.public_bytes() for member in chain), name, int(time.time() // DAY))
+    now = time.time()
+    examined = _examine(tuple(member.public_bytes() for member in chain), name, int(now // DAY))
+    if examined is None:
+        return None
+    expires, lifetime, refusal, chain_size = examined
+    return SeenCertificate(expires.timestamp() - now, lifetime, expires.date().isoformat(), refusal, chain_size)
 
 
 @lru_cache(MAX_CACHED)
-def _examine(chain: tuple[str, ...], name: str, day: int) -> ServerCertificate | None:
+def _examine(chain: tuple[str, ...], name: str, day: int) -> _Examined | None:
     """Each `day` has its own result, because an intermediate certificate may expire."""
     leaf = _read(chain[0])
     if leaf is None:
@@ -52,7 +58,7 @@ def _examine(chain: tuple[str, ...], name: str, day: int) -> ServerCertificate |
     intermediates = list(filter(None, map(_read, chain[1:])))
     refusal = _refusal(leaf, intermediates, name.lower().rstrip(".")) if _is_host_name(name) else None
     chain_size = sum(len(ssl.PEM_cert_to_DER_cert(member)) for member in chain)
-    return ServerCertificate(expires, (expires - leaf.not_valid_before_utc).total_seconds(), refusal, chain_size)
+    return _Examined(expires, (expires - leaf.not_valid_before_utc).total_seconds(), refusal, chain_size)
 
 
 def _refusal(leaf: x509.Certificate, intermediates: list[x509.Certificate], name: str) -> Reason | None:

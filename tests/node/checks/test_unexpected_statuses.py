@@ -7,8 +7,7 @@ from typing import Any
 import pytest
 
 from tests.support import given
-from trunkline.documents.monitors.http import DAY
-from trunkline.documents.monitors.requests import HttpReply
+from trunkline.documents.monitors.requests import HttpReply, SeenCertificate
 from trunkline.health.assignment import expected_of
 from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Report, Task
@@ -16,6 +15,7 @@ from trunkline.node.loops.loop import Now
 from trunkline.node.loops.server_certificates import ServerCertificateWatch
 from trunkline.node.loops.unexpected_statuses import UnexpectedStatusWatch
 from trunkline.node.name_record import NameRecord
+from trunkline.reasons.durations import DAY
 from trunkline.reasons.reason import Reason, text
 from trunkline.results.checks import TaskState
 
@@ -40,7 +40,7 @@ class Watch:
 
     def respond(self, status: int, location: str = "here") -> None:
         head = f"HTTP/1.1 {status} Text\r\n\r\n".encode()
-        result = self.monitor.request(0).judge(HttpReply(status, 0.003, head=head, certificate_left=100))
+        result = self.monitor.request(0).judge(HttpReply(status, 0.003, head=head, certificate=SeenCertificate(100)))
         self.report(result.reason, TaskState.OK if result.ok else TaskState.ALERT, location)
 
     def report(self, reason: Reason, state: TaskState = TaskState.OK, location: str = "here") -> None:
@@ -111,7 +111,7 @@ async def test_a_certificate_is_one_problem_before_its_expiry_and_another_after_
     loop = certificate_watch(watch, tmp_path)
 
     async def problems(days_left: int, status: int = 200) -> dict[str, str]:
-        reply = HttpReply(status, 0.003, certificate_left=days_left * DAY, certificate_date="2030-01-31")
+        reply = HttpReply(status, 0.003, certificate=SeenCertificate(days_left * DAY, date="2030-01-31"))
         watch.report(watch.monitor.request(0).judge(reply).reason if status else Reason("refused"))
         outcome = await loop.step(Now(NOW, NOW))
         return {finding.type.code: finding.reason.parts[0] for finding in outcome.findings}
@@ -134,7 +134,8 @@ SELF_SIGNED = Reason("certificate_self_signed")
         ("https", OTHER_NAME, OTHER_NAME, {"left", "right"}),
         ("https", None, SELF_SIGNED, {"right"}),
         ("https", SELF_SIGNED, SELF_SIGNED, set()),
-        ("http", None, SELF_SIGNED, set()),
+        ("http", None, SELF_SIGNED, {"right"}),
+        ("http", SELF_SIGNED, SELF_SIGNED, set()),
     ],
 )
 async def test_a_wrong_name_is_a_problem_and_so_is_an_untrusted_chain_beside_a_trusted_one(
@@ -143,7 +144,11 @@ async def test_a_wrong_name_is_a_problem_and_so_is_an_untrusted_chain_beside_a_t
     watch = Watch("left", "right", protocol=protocol, host="www.example.com", follow_redirects=True)
     for name, refusal in {"left": left, "right": right}.items():
         watch.names = (name,)
-        watch.report(watch.monitor.request(0).judge(HttpReply(200, 0.003, certificate_refusal=refusal)).reason)
+        watch.report(
+            watch.monitor.request(0)
+            .judge(HttpReply(200, 0.003, certificate=SeenCertificate(DAY, refusal=refusal)))
+            .reason
+        )
     outcome = await certificate_watch(watch, tmp_path).step(Now(NOW, NOW))
     problems = {finding.type.code: finding.subjects for finding in outcome.findings}
     assert problems == ({"server_certificate_refused": servers} if servers else {})
@@ -154,7 +159,11 @@ async def test_each_location_has_its_own_trust_and_a_lost_one_keeps_no_repaired_
     loop = certificate_watch(watch, tmp_path)
 
     async def is_refused_after(location: str, refusal: Reason | None, state: TaskState = TaskState.OK) -> bool:
-        passed = watch.monitor.request(0).judge(HttpReply(200, 0.003, certificate_refusal=refusal)).reason
+        passed = (
+            watch.monitor.request(0)
+            .judge(HttpReply(200, 0.003, certificate=SeenCertificate(DAY, refusal=refusal)))
+            .reason
+        )
         watch.report(passed if state is TaskState.OK else Reason("refused"), state, location)
         return bool((await loop.step(Now(NOW, NOW))).findings)
 
@@ -171,7 +180,11 @@ async def test_an_untrusted_standby_stays_a_problem_while_it_has_the_users(tmp_p
 
     async def refused_after(name: str, refusal: Reason | None, state: TaskState = TaskState.OK) -> list[object]:
         watch.names = (name,)
-        passed = watch.monitor.request(0).judge(HttpReply(200, 0.003, certificate_refusal=refusal)).reason
+        passed = (
+            watch.monitor.request(0)
+            .judge(HttpReply(200, 0.003, certificate=SeenCertificate(DAY, refusal=refusal)))
+            .reason
+        )
         watch.report(passed if state is TaskState.OK else Reason("refused"), state)
         return [finding.subjects for finding in (await loop.step(Now(NOW, NOW))).findings]
 

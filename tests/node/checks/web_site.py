@@ -3,7 +3,7 @@
 import asyncio
 
 from tests.support import given
-from trunkline.documents.monitors.requests import HttpReply
+from trunkline.documents.monitors.requests import HttpReply, SeenCertificate
 from trunkline.health.assignment import expected_of
 from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Observation, Report
@@ -35,9 +35,7 @@ def reply_with(symptom):
     headers = {"age": "9000", "cache-control": "max-age=60"} if symptom == "old copy" else {}
     left = DAYS_LEFT.get(symptom, 80) * DAY
     refusal = REFUSALS.get(symptom)
-    return HttpReply(
-        status, 0.003, headers, certificate_left=left, certificate_lifetime=90 * DAY, certificate_refusal=refusal
-    )
+    return HttpReply(status, 0.003, headers, certificate=SeenCertificate(left, 90 * DAY, refusal=refusal))
 
 
 class WebSite:

@@ -8,6 +8,7 @@ from typing import Annotated, ClassVar, Literal, Self
 from pydantic import Field, model_validator
 
 from trunkline.documents.field_problem import FieldProblems
+from trunkline.documents.monitors.certificate_notes import transport_of, with_notes
 from trunkline.documents.monitors.host import Host, host_problems
 from trunkline.documents.monitors.requests import CheckResult, HttpReply, HttpRequest, round_milliseconds
 from trunkline.documents.monitors.tls import TlsMonitor
@@ -85,7 +86,9 @@ class GrpcMonitor(TlsMonitor):
             return CheckResult(False, _status_failure(status))
         state = _serving_state(reply.body)
         if state == SERVING:
-            return CheckResult(True, Reason("grpc_ok", milliseconds=round_milliseconds(reply.latency)))
+            milliseconds = round_milliseconds(reply.latency)
+            passed = Reason("grpc_ok", milliseconds=milliseconds, transport=transport_of(reply.certificate))
+            return with_notes(CheckResult(True, passed), reply.certificate)
         if 0 <= state < len(STATES):
             return CheckResult(False, Reason("grpc_state", state=STATES[state]))
         return CheckResult(False, Reason("not_grpc_health"))

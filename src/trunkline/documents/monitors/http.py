@@ -12,6 +12,7 @@ from pydantic import AfterValidator, Field, StringConstraints, field_validator, 
 
 from trunkline.documents.document import HEADER_VALUE, PATH
 from trunkline.documents.field_problem import FieldProblems
+from trunkline.documents.monitors.certificate_notes import expiry_of, transport_of, with_notes
 from trunkline.documents.monitors.fronts import is_challenge, seconds_expired
 from trunkline.documents.monitors.host import Host, host_problems
 from trunkline.documents.monitors.load_header import load_text
@@ -25,10 +26,6 @@ from trunkline.documents.reading.text_length import ADDRESS, CONTENT, SHORT_TEXT
 from trunkline.reasons.reason import Reason, several
 
 DEFAULT_THRESHOLD: Final = 500
-NOTICE_SHARE = 1 / 6
-"""By default, an expiry is reported in this last share of a certificate's life. ACME clients renew at a third."""
-
-MAX_NOTICE_DAYS = 30
 
 REDIRECTS = (301, 302, 303, 307, 308)
 MAX_REDIRECTS = 5
@@ -41,8 +38,6 @@ acknowledgement (RFC 6928), so it costs no further round trip."""
 
 DECODED = ("", "identity", "gzip", "x-gzip", "deflate")
 """Values of Content-Encoding that the HTTP client decodes."""
-
-DAY = 86_400
 
 REFRESH_TIME = 60
 """Seconds that a cache may need to replace an expired copy, after the next check has asked for it."""
@@ -187,13 +182,7 @@ class WebMonitor(PatternMonitor):
         """Evaluates the response, and adds a note if browsers refuse the certificate, or soon will."""
         if obstacle := self._obstacle(reply):
             return CheckResult(False, obstacle, says_nothing=True)
-        result = self._judge_response(reply)
-        notes = []
-        if result.ok and reply.certificate_refusal:
-            notes.append(Reason("browsers_refuse", cause=reply.certificate_refusal))
-        if expiry := self._expiry(reply):
-            notes.append(expiry)
-        return replace(result, reason=several([result.reason, *notes])) if notes else result
+        return with_notes(self._judge_response(reply), reply.certificate, self._warning_days)
 
     def _obstacle(self, reply: HttpReply) -> Reason | None:
         """Why the response says nothing about the server; None if it counts."""
@@ -203,16 +192,6 @@ class WebMonitor(PatternMonitor):
         if is_limited and not self._pattern_failure(reply):  # a pattern may be a rule about the status
             return Reason("http_rate_limited")
         return None
-
-    def _expiry(self, reply: HttpReply) -> Reason | None:
-        seconds_left = reply.certificate_left
-        usual_notice = min(MAX_NOTICE_DAYS * DAY, NOTICE_SHARE * reply.certificate_lifetime)
-        if seconds_left is None or seconds_left >= (self._warning_days * DAY or usual_notice):
-            return None
-        date = reply.certificate_date
-        if seconds_left < DAY:
-            return Reason("certificate_expired" if seconds_left <= 0 else "certificate_expires_today", date=date)
-        return Reason("certificate_expires", days=int(seconds_left // DAY), date=date)
 
     @property
     def _warning_days(self) -> int:
@@ -228,7 +207,9 @@ class WebMonitor(PatternMonitor):
         if reply.is_late and (self.absent_text or self.absent_pattern):
             # The forbidden text may be in the part of the body that did not arrive in time.
             return CheckResult(False, Reason("http_body_late", status=reply.status, seconds=self.timeout))
-        reason = Reason("http_ok", status=reply.status, milliseconds=round_milliseconds(reply.latency))
+        transport = None if self.protocol == "https" else transport_of(reply.certificate)
+        milliseconds = round_milliseconds(reply.latency)
+        reason = Reason("http_ok", status=reply.status, milliseconds=milliseconds, transport=transport)
         if seconds_expired(reply.headers) > self.interval + REFRESH_TIME:
             reason = several([reason, Reason("http_expired_copy")])
         load = load_text(reply, self.load_header) if self.load_header else None
@@ -363,14 +344,15 @@ class HttpsMonitor(TlsMonitor, WebMonitor):
     def judge(self, reply: HttpReply) -> CheckResult:
         """Evaluates the reply as for http, and with `certificate_fails` also by the validity of the certificate."""
         result = super().judge(reply)
-        return replace(result, ok=False) if self.certificate_fails and self._expiry(reply) else result
+        expires = self.certificate_fails and expiry_of(reply.certificate, self._warning_days)
+        return replace(result, ok=False) if expires else result
 
     @property
     def _warning_days(self) -> int:
         return self.certificate_days or 0
 
     def _tls(self) -> TlsOptions:
-        return self.tls_options(sni=self.sni, read_expiry=True)
+        return self.tls_options(sni=self.sni)
 
     @model_validator(mode="after")
     def _check_tls_options(self) -> Self:

@@ -75,6 +75,19 @@ class TlsOptions:
     client_key: str | None = field(default=None, repr=False)
 
 
+class SeenCertificate(NamedTuple):
+    """The certificate of the checked server."""
+
+    seconds_left: float
+    lifetime: float = 0.0
+    """The seconds for which it was issued."""
+    date: str | None = None
+    """The day on which it expires in UTC, such as 2030-01-31."""
+    refusal: Reason | None = None
+    """Why browsers refuse it, apart from its expiry."""
+    chain_size: int = 0
+
+
 @dataclass(frozen=True, slots=True)
 class TcpReply:
     """An accepted TCP connection, and the data that came over it."""
@@ -84,6 +97,7 @@ class TcpReply:
     data: bytes = b""
     is_late: bool = False
     """Whether the timeout expired while the reply was being read."""
+    certificate: SeenCertificate | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -143,8 +157,6 @@ class HttpReply:
 
     headers, trailers  with names in lower case
     body               the beginning of the body, up to the `read` bytes of the request
-    certificate_left   the seconds until the checked server's certificate expires
-    certificate_date   the day on which it expires in UTC, such as 2030-01-31
     is_late            whether the timeout expired before the end of the body
     lacks_body         whether no byte of an announced body has arrived
     head               the raw status line and headers, including the final empty line; empty with HTTP/2
@@ -155,15 +167,10 @@ class HttpReply:
     headers: Mapping[str, str] = field(default_factory=dict)
     body: bytes = b""
     trailers: Mapping[str, str] = field(default_factory=dict)
-    certificate_left: float | None = None
+    certificate: SeenCertificate | None = None
     is_late: bool = False
     head: bytes = b""
-    certificate_date: str | None = None
     lacks_body: bool = False
-    certificate_lifetime: float = 0.0
-    """The seconds for which that certificate was issued."""
-    certificate_refusal: Reason | None = None
-    """Why browsers refuse it, apart from its expiry."""
     cost: CheckCost = field(default=NO_COST, compare=False)
 
 

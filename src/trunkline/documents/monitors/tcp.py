@@ -10,6 +10,7 @@ from typing import ClassVar, Literal, Self
 
 from pydantic import Field, model_validator
 
+from trunkline.documents.monitors.certificate_notes import transport_of, with_notes
 from trunkline.documents.monitors.patterns import SEARCHED_BYTES, PatternMonitor
 from trunkline.documents.monitors.payload import Payload, payload_bytes, quoted, quoted_reply
 from trunkline.documents.monitors.requests import CheckResult, TcpReply, TcpRequest, round_milliseconds
@@ -50,12 +51,12 @@ class TcpMonitor(TlsMonitor, PatternMonitor):
 
     def judge(self, reply: TcpReply) -> CheckResult:
         """Without an expected reply, every accepted connection counts as up."""
-        milliseconds = round_milliseconds(reply.latency)
-        if not self.needs_reply:
-            return CheckResult(True, Reason("connected", milliseconds=milliseconds))
-        expected = self._unmet_expectation(reply.data)
+        expected = self._unmet_expectation(reply.data) if self.needs_reply else None
         if expected is None:
-            return CheckResult(True, Reason("answered", milliseconds=milliseconds))
+            code = "answered" if self.needs_reply else "connected"
+            milliseconds = round_milliseconds(reply.latency)
+            passed = Reason(code, milliseconds=milliseconds, transport=transport_of(reply.certificate))
+            return with_notes(CheckResult(True, passed), reply.certificate)
         seconds = self.timeout if reply.is_late else None
         if reply.data:
             received = quoted_reply(reply.data, self.send)

@@ -52,12 +52,12 @@ class TlsMonitor(PortMonitor):
         description="the private key of client_certificate, in PEM and without a password; always shown as (hidden)",
     )
 
-    def tls_options(self, *, sni: bool = True, read_expiry: bool = False) -> TlsOptions:
+    def tls_options(self, *, sni: bool = True) -> TlsOptions:
         """The options for a connection with these settings."""
         return TlsOptions(
             sni=sni,
             verify=self.verify,
-            read_expiry=read_expiry,
+            read_expiry=True,
             name=self.tls_name,
             ca_certificate=self.ca_certificate,
             client_certificate=self.client_certificate,

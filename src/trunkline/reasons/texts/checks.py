@@ -25,8 +25,12 @@ TEXTS = {
         "no answer within {seconds} s, and the port is not reported as closed",
         "{seconds} 秒内无响应，也未被拒绝",
     ),
-    "connected": Text("connected in {milliseconds} ms", "已连接，用时 {milliseconds} ms"),
-    "answered": Text("answered in {milliseconds} ms", "已响应，用时 {milliseconds} ms"),
+    "connected": Text(
+        "connected in {milliseconds} ms[ over {transport}]", "已连接，用时 {milliseconds} ms[，经 {transport}]"
+    ),
+    "answered": Text(
+        "answered in {milliseconds} ms[ over {transport}]", "已响应，用时 {milliseconds} ms[，经 {transport}]"
+    ),
     "other_answer": Text(
         "the reply of {size} bytes does not begin as expected",
         "收到 {size} 字节的响应，其开头与预期不符",
@@ -56,7 +60,10 @@ TEXTS = {
         "{sent} 个数据包丢失 {lost} 个，达到 {per_cent}% 即为失败",
     ),
     "no_packet": Text("no packet came back within {seconds} s[: {cause}]", "{seconds} 秒内没有数据包返回[：{cause}]"),
-    "http_ok": Text("HTTP {status} in {milliseconds} ms", "HTTP {status}，用时 {milliseconds} ms"),
+    "http_ok": Text(
+        "HTTP {status} in {milliseconds} ms[ over {transport}]",
+        "HTTP {status}，用时 {milliseconds} ms[，经 {transport}]",
+    ),
     "unexpected_status": Text(
         "{causes:; }[; and {more} more], so a failure of the site may go unnoticed | "
         "set the monitor's host to the name that users type and its path to a page that works, "
@@ -200,7 +207,9 @@ TEXTS = {
     "not_dns": Text("the response is not DNS: {error}", "响应不是 DNS：{error}"),
     "dns_other_question": Text("the response does not match the query", "响应对应的是另一个查询"),
     "grpc_state": Text("{state}", "{state}"),
-    "grpc_ok": Text("SERVING in {milliseconds} ms", "SERVING，用时 {milliseconds} ms"),
+    "grpc_ok": Text(
+        "SERVING in {milliseconds} ms[ over {transport}]", "SERVING，用时 {milliseconds} ms[，经 {transport}]"
+    ),
     "grpc_http": Text("HTTP {status}: this is not a gRPC server", "HTTP {status}：对方不是 gRPC 服务"),
     "grpc_status": Text("gRPC status {status}", "gRPC 状态 {status}"),
     "grpc_no_service": Text(
