@@ -43,7 +43,6 @@ from trunkline.impact.problems.faults import Faults
 from trunkline.lines.catalogue import DEFAULT, chain
 from trunkline.reasons.reason import Reason, reasons_among
 from trunkline.results.problem_types import LOCATIONS_SILENT, UNREACHABLE, ProblemType
-from trunkline.runtime.logs import log
 
 NODE = "node"
 """The kind of the alerts that a node sends about itself."""
@@ -107,11 +106,9 @@ def alerts_for(changes: Iterable[StatusChange], situation: Situation, gate: Gate
     # at once.
     users_of_pools = cache(partial(users_of, config=situation.config))
     for change in ready_changes:
-        try:
+        with gate.observers.guard("alert_texts"):
             users = users_of_pools(pools_of(change.subject, situation.config))
             alerts.append(_alert(change, users, impacts, situation.config, gate))
-        except Exception:
-            log.exception(f"internal error: cannot create the alert {change.event} for {' '.join(change.subject)}")
     gate.look_for_deaths(situation.availability, now)
     return alerts
 

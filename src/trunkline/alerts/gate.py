@@ -47,7 +47,7 @@ from trunkline.health.events import (
 from trunkline.health.status import Health
 from trunkline.reasons.flapping import Flaps
 from trunkline.reasons.reason import Reason
-from trunkline.runtime.supervise import skipped_on_error
+from trunkline.runtime.observers import Observers
 
 MAX_WAIT = 8.0
 """Seconds for which the first failure of an incident waits for other servers. The message is then out within 10 s."""
@@ -119,7 +119,9 @@ class Gate:
     publication.
     """
 
-    def __init__(self) -> None:
+    def __init__(self, observers: Observers | None = None) -> None:
+        self.observers = observers or Observers()
+        """Guards the work on each alert, here and after the gate."""
         self._sent: dict[SubjectKey, _Sent] = {}
         self._delayed: dict[SubjectKey, Delayed] = {}
         """The changes that wait until other checks have had time to notice them."""
@@ -183,11 +185,11 @@ class Gate:
                 delayed.wait.due = now
             for sent in self._sent.values():
                 sent.recovered = -math.inf
-        with skipped_on_error("waiting for the other checks of a server"):
+        with self.observers.guard("alert_waits"):
             self._wait_for_servers(config, now, is_in_doubt)
         ready_changes = []
         for change in changes:
-            with skipped_on_error("delaying an alert"):
+            with self.observers.guard("alert_delays"):
                 self._count(change.subject, change.event, change.status.at, config)
                 ready_changes += self._take(change, config, now, incident_of)
                 self._hasten_first_outage(change, config, availability, now)

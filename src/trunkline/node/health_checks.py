@@ -18,9 +18,11 @@ from trunkline.health.health_state import ExpectedTask, HealthState
 from trunkline.health.lookup import HostNews
 from trunkline.health.observation import Report, Task
 from trunkline.health.receipt import Receipt
+from trunkline.health.recent import Recent
 from trunkline.health.resolution import NOTHING_RESOLVED, Resolutions
 from trunkline.results.checks import TaskState
 from trunkline.runtime.clock_steps import ClockSteps
+from trunkline.runtime.observers import Observers
 from trunkline.runtime.threads import off_loop
 
 REVIEW_GAP = 0.05
@@ -68,6 +70,18 @@ def _addresses_with_changed_ips(before: _Basis, after: _Basis) -> list[str]:
     return [name for name in after.config.addresses_with(hosts) if after.config.addresses[name].monitors]
 
 
+class _GuardedRecent(Recent):
+    """A report counts even if it cannot be noted for the charts."""
+
+    def __init__(self, observers: Observers) -> None:
+        super().__init__()
+        self._observers = observers
+
+    def note(self, report: Report) -> None:
+        with self._observers.guard("recent_checks"):
+            super().note(report)
+
+
 class HealthChecks:
     """Runs the checks of one `location`, and calls `on_report` whenever reports were added."""
 
@@ -78,8 +92,11 @@ class HealthChecks:
         on_report: Callable[[], None],
         max_concurrent_checks: int = MAX_CONCURRENT_CHECKS,
         on_clock_jump: Callable[[float], None] = lambda step: None,
+        observers: Observers | None = None,
     ) -> None:
+        self._observers = observers or Observers()
         self.health = HealthState(location)
+        self.health.recent = _GuardedRecent(self._observers)
         self.changed: set[str] = set()
         """The names of the addresses whose verdicts have changed since the last publication."""
         self.scheduler = CheckScheduler(prober, location, self._take_own, at_once=max_concurrent_checks)
@@ -176,7 +193,8 @@ class HealthChecks:
         """Gives news to all `listeners`. `sender` is the node that has relayed them, and so does not need them.
         They may wait `delay` seconds for other news."""
         for listener in self.listeners:
-            listener(news, sender, delay)
+            with self._observers.guard("relay"):
+                listener(news, sender, delay)
 
     def now(self) -> float:
         """The time in seconds since the epoch. If the clock has jumped, the times in all reports are shifted first."""

@@ -60,6 +60,7 @@ from trunkline.node.store_session import SYSTEM_USER
 from trunkline.reasons.flapping import Flaps
 from trunkline.reasons.reason import Reason, several
 from trunkline.results.problem_types import NOT_PUBLISHED, ROLLOUT
+from trunkline.runtime.observers import Observers
 from trunkline.runtime.supervise import restart_on_error
 from trunkline.snapshot.server_options import NO_IDENTITY, ServerIdentity
 from trunkline.snapshot.state import EngineState
@@ -118,6 +119,7 @@ class Node:
         self.prober = prober
         """Checks a server once."""
         self._answers_from_start = is_answering
+        self._observers = Observers()
 
         self._common = common = Common(
             place,
@@ -126,6 +128,7 @@ class Node:
             line_tables,
             self.problems,
             self.change_feed,
+            self._observers,
             snapshot_file=saved,
             cluster=lambda: self.cluster,
             owns_state_folder=self._owns_state_folder,
@@ -150,7 +153,7 @@ class Node:
         self.loops = LoopRunner(writer.write, self.problems, common.cluster, self.monitoring.checks.now)
         """Runs the loops that derive state."""
         self.loops.add(*self._all_loops())
-        store_tasks = self.alerting.reporter.keep, self._run_loops_with_store
+        store_tasks = self._observers.watched("event_log", self.alerting.reporter.keep), self._run_loops_with_store
         self._follower: StoreFollower = StoreFollower(
             common, self.storage, self.traffic, self.answers, self.watches, self.loops, store_tasks
         )
@@ -173,15 +176,16 @@ class Node:
         self.answers.restart_state.load(is_answering=self._answers_from_start)
         if self._answers_from_start:
             self.answers.publishing.answer_from_disk()
+        watched = self._observers.watched
         services: dict[str, Callable[[], Awaitable[None]]] = {
             "the loops that derive state": self.loops.run,
-            "the delivery of alerts": self.alerting.delivery.run,
+            "the delivery of alerts": watched("delivery", self.alerting.delivery.run),
             "the watch of the clocks": self.alerting.reporter.clocks.run,
             "the lookups of hosts": self.monitoring.hosts.scheduler.run,
             "the query log": partial(write_query_log, self.engine, self.watches.sampling.examine),
             "the saving of the state": self.answers.restart_state.file.save_loop,
-            "the sampling for charts": self.traffic.recorder.run,
-            "the sampling of query rates": self.traffic.recorder.run_meter,
+            "the sampling for charts": watched("charts", self.traffic.recorder.run),
+            "the sampling of query rates": watched("query_rates", self.traffic.recorder.run_meter),
         }
         async with self.monitoring.checks.scheduler.running():
             background = [asyncio.create_task(restart_on_error(run, name)) for name, run in services.items()]
@@ -327,7 +331,8 @@ class Node:
         self.answers.publishing.wake()
 
     def _engine_updated(self, update: EngineUpdate) -> None:
-        self.traffic.queries.meter.note_published(self.answers.state())
+        with self._observers.guard("query_counts"):
+            self.traffic.queries.meter.note_published(self.answers.state())
         self.watches.active_members.note_recompiled(update.keys)
         self.loops.wake(Trigger.PUBLICATION)
 
@@ -335,7 +340,8 @@ class Node:
         self.alerting.reporter.take(update)
 
     def _problem_changed(self, problem: NodeProblem, exists: bool) -> None:
-        self.alerting.problem_changed(problem, exists)
+        with self._observers.guard("problem_alerts"):
+            self.alerting.problem_changed(problem, exists)
         self.answers.publishing.status_changed.set()
         self.change_feed.notify_soon(frozenset())
 

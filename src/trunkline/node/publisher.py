@@ -21,6 +21,7 @@ from trunkline.health.resolution import NOTHING_RESOLVED
 from trunkline.lines.table import LineTable
 from trunkline.node.disk.state_file import HealthChange
 from trunkline.node.engine_update import EngineUpdate
+from trunkline.runtime.observers import Observers
 from trunkline.runtime.threads import wait_for_operations
 from trunkline.snapshot.advance import advance, advance_health
 from trunkline.snapshot.braking import with_moves_noted
@@ -67,6 +68,7 @@ class Publisher:
 
     `notify` is called right after each update. `log_update` is called with the same update and its changed answers; for
     a large update that call comes later. `record` saves a change that health checks caused, before it is published.
+    All three are `observers`: their errors stop no publication.
     """
 
     def __init__(
@@ -77,7 +79,9 @@ class Publisher:
         identity: ServerIdentity = NO_IDENTITY,
         record: Callable[[HealthChange], Awaitable[None]] = _record_nothing,
         log_update: Callable[[EngineUpdate], None] = lambda update: None,
+        observers: Observers | None = None,
     ) -> None:
+        self._observers = observers or Observers()
         self.published = EngineState.empty(table, identity)
         self.engine = engine
         self._notify = notify
@@ -154,8 +158,8 @@ class Publisher:
         update, step = self._postponed
         self._postponed = None
         await wait_for_operations(MAX_WAIT_FOR_WRITER)
-        changes, total = await _answer_changes(step)
-        self._log_update(replace(update, changes=changes, left_out=total - len(changes)))
+        changes, total = await self._answer_changes(step)
+        self._log(replace(update, changes=changes, left_out=total - len(changes)))
 
     async def publish_table(self, table: LineTable) -> None:
         """Publishes the same documents and availability with another line table."""
@@ -186,7 +190,8 @@ class Publisher:
         step = await _promptly(decide, self._work_for(names))
         held = step.state.held
         addresses = {name for kind, name in step.reevaluated if kind == Address.kind}
-        await self._record(HealthChange(addresses, before.compiled.snapshot, step.state.compiled.snapshot, held))
+        with self._observers.guard("saved_health"):
+            await self._record(HealthChange(addresses, before.compiled.snapshot, step.state.compiled.snapshot, held))
         await _promptly(lambda: self._send(step), max(len(step.keys), len(addresses)))
         await self._adopt(step)
 
@@ -216,8 +221,17 @@ class Publisher:
     async def _adopt(self, step: Step) -> None:
         """Notes the state that the engine already has, and calls `notify` and `log_update`."""
         had_answers = bool(step.before.config.revision)  # the first update is not a change
-        first_changes = await _answer_changes(step) if had_answers else NO_CHANGES
-        self._log_update(self._announce(step, first_changes))
+        first_changes = await self._answer_changes(step) if had_answers else NO_CHANGES
+        self._log(self._announce(step, first_changes))
+
+    def _log(self, update: EngineUpdate) -> None:
+        with self._observers.guard("events"):
+            self._log_update(update)
+
+    async def _answer_changes(self, step: Step) -> FirstChanges:
+        with self._observers.guard("answer_changes"):
+            return await _promptly(lambda: step.changes, len(step.keys))
+        return NO_CHANGES
 
     def _announce(self, step: Step, first_changes: FirstChanges) -> EngineUpdate:
         """Makes the state after this step the published state, and calls `notify`."""
@@ -235,14 +249,11 @@ class Publisher:
             left_out=total - len(changes),
             state=after,
         )
-        self._notify(update)
+        with self._observers.guard("notifications"):
+            self._notify(update)
         return update
 
 
 async def _promptly(work: Callable[[], T], count: int) -> T:
     """Runs work on `count` objects."""
     return await asyncio.to_thread(work) if count > MAX_FAILOVER_IN_LOOP else work()
-
-
-async def _answer_changes(step: Step) -> FirstChanges:
-    return await _promptly(lambda: step.changes, len(step.keys))

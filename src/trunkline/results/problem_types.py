@@ -258,6 +258,9 @@ NO_RECIPIENT = ProblemType("no_recipient", kinds.ALERTS, shared=True, has_alert=
 
 # Other parts
 
+REPORTING_FAILS = ProblemType("reporting_fails", kinds.NODE)
+"""Alerts, incidents, logs, charts or other observers have an internal error."""
+
 LOOP_FAILING = ProblemType("loop_failing", kinds.NODE)
 """Loops that derive state fail repeatedly."""
 

@@ -21,7 +21,6 @@ from trunkline.alerts.text import Alert
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import BAD, ContactGroup
 from trunkline.node.events.entries import alert_of
-from trunkline.runtime.supervise import skipped_on_error
 from trunkline.store.contract import ALERT, DELIVERY, LogEntry, Store
 
 RESEND_WINDOW = 3600.0
@@ -125,7 +124,7 @@ class AlertSender:
         now = time.monotonic()
         has_added = False
         for addressed in alerts:
-            with skipped_on_error("sending an alert"):
+            with self._gate.observers.guard("alert_groups"):
                 has_added |= self._add(addressed, is_sender, now)
         for oldest in list(islice(self._sent, max(0, len(self._sent) - MAX_REMEMBERED_ALERTS))):
             del self._sent[oldest]
@@ -147,6 +146,10 @@ class AlertSender:
         return self._grouping.note_unsent(alert, now)
 
     def _deliver_due(self) -> None:
+        with self._gate.observers.guard("alert_messages"):
+            self._deliver_and_set_timer()
+
+    def _deliver_and_set_timer(self) -> None:
         """Delivers the messages that are due, and sets a timer for the next."""
         settings = self._config().settings
         console = settings.alerts.console_url or next(iter(settings.sign_in.console_urls), self._console_url)
@@ -154,7 +157,7 @@ class AlertSender:
         now = time.monotonic()
         for alert, groups in self._grouping.take_due(now, settings.alerts.flapping_seconds):
             self._newest_sent = max(self._newest_sent, alert.at)
-            with skipped_on_error("sending an alert"):
+            with self._gate.observers.guard("alert_sending"):
                 self._delivery.take(replace(alert, time_zone=time_zone, console_url=console), groups)
         for addressed in self._grouping.take_dropped():
             self._on_dropped(addressed)

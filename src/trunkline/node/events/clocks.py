@@ -10,6 +10,7 @@ from trunkline.node.events.incidents import MIN_GAP, ClockStep, IncidentRecord
 from trunkline.node.events.log import EventLog
 from trunkline.runtime.clock_steps import ClockSteps
 from trunkline.runtime.logs import log
+from trunkline.runtime.observers import Observers
 
 WATCH_INTERVAL = 1.0
 """Seconds between two looks at the clocks."""
@@ -22,9 +23,14 @@ class ClockWatch:
     """Calls `on_step` with each step of the clock, and the time after it."""
 
     def __init__(
-        self, incidents: IncidentRecord, event_log: EventLog, on_step: Callable[[ClockStep, float], None]
+        self,
+        incidents: IncidentRecord,
+        event_log: EventLog,
+        on_step: Callable[[ClockStep, float], None],
+        observers: Observers,
     ) -> None:
         self._incidents = incidents
+        self._observers = observers
         self._log = event_log
         self._on_step = on_step
         self._clock_steps = ClockSteps()
@@ -55,6 +61,11 @@ class ClockWatch:
 
     def look(self) -> bool:
         """Returns whether the clock has been set."""
+        with self._observers.guard("clocks"):
+            return self._look()
+        return False
+
+    def _look(self) -> bool:
         now = time.time()
         if seconds := self._clock_steps.take():
             step, entries = self._incidents.note_clock_step(seconds, now)

@@ -22,7 +22,8 @@ from trunkline.node.problems import Problems
 from trunkline.reasons.reason import Reason
 from trunkline.results.logs import DeliveryResult
 from trunkline.results.problem_types import LOG_NOT_WRITABLE
-from trunkline.runtime.supervise import note_internal_error, uninterrupted
+from trunkline.runtime.observers import Observers
+from trunkline.runtime.supervise import uninterrupted
 from trunkline.runtime.threads import in_background
 from trunkline.store.contract import LogEntry, Store
 
@@ -33,7 +34,8 @@ RETRY_DELAY = 5.0
 class EventLog:
     """Keeps entries until the store has them, and reports its refusals to `problems`. Only for the event loop."""
 
-    def __init__(self, problems: Problems) -> None:
+    def __init__(self, problems: Problems, observers: Observers) -> None:
+        self._observers = observers
         self._problems = problems
         self._pending = PendingQueue()
         self._due = asyncio.Event()
@@ -81,7 +83,7 @@ class EventLog:
         incident_entries = dict(islice(self._incident_entries.items(), ROWS_AT_ONCE))
         entries += incident_entries.values()
         try:
-            numbers = await _record(store, entries) if entries else ()
+            numbers = await _record(store, entries, self._observers) if entries else ()
         except StoreUnreadable as error:
             self._pending.put_back(events)
             self._delivered.extendleft(reversed(delivered))
@@ -115,15 +117,18 @@ class EventLog:
             del self._numbers[oldest]
 
 
-async def _record(store: Store, entries: Sequence[LogEntry]) -> Sequence[int]:
+async def _record(store: Store, entries: Sequence[LogEntry], observers: Observers) -> Sequence[int]:
     """Writes the entries, and returns their numbers. One that causes an internal error is left out, and gets -1."""
     try:
-        return await store.record(entries)
+        numbers = await store.record(entries)
     except StoreUnreadable:
         raise
     except Exception as error:
         if len(entries) == 1:
-            note_internal_error("writing a log entry", error)
+            observers.note_error("log_entries", error)
             return [-1]
+    else:
+        observers.note_success("log_entries")
+        return numbers
     middle = len(entries) // 2
-    return [*await _record(store, entries[:middle]), *await _record(store, entries[middle:])]
+    return [*await _record(store, entries[:middle], observers), *await _record(store, entries[middle:], observers)]

@@ -45,7 +45,8 @@ from trunkline.reasons.flapping import Flaps
 from trunkline.results.logs import DeliveryResult
 from trunkline.results.problem_types import CHECKS_OFTEN_FAIL
 from trunkline.runtime.logs import log
-from trunkline.runtime.supervise import note_internal_error, skipped_on_error, uninterrupted
+from trunkline.runtime.observers import Observers
+from trunkline.runtime.supervise import uninterrupted
 from trunkline.runtime.threads import MAX_OBJECTS_IN_LOOP, off_loop, operation
 from trunkline.snapshot.state import EngineState
 from trunkline.store.contract import INCIDENT, STATUS, LogEntry, Store
@@ -94,15 +95,17 @@ class Reporter:
         is_restored: bool = False,
         on_alert: Callable[[Alert], None] = lambda alert: None,
         on_flapping: Callable[[Set[str]], None] = lambda names: None,
+        observers: Observers | None = None,
     ) -> None:
+        self._observers = observers or Observers()
         self._is_restored = is_restored
         self._incidents = incidents or IncidentRecord()
         self._config = config
         self._problems = problems or Problems()
-        self.log = EventLog(self._problems)
-        self.clocks = ClockWatch(self._incidents, self.log, self._clock_stepped)
+        self.log = EventLog(self._problems, self._observers)
+        self.clocks = ClockWatch(self._incidents, self.log, self._clock_stepped, self._observers)
         self._node = node
-        self._gate = Gate()
+        self._gate = Gate(self._observers)
         self._statuses = StatusTracker()
         self._alerts = AlertSender(
             delivery, config, is_sender, console_url, self._gate, self._as_of_now, on_alert, self._log_dropped
@@ -125,9 +128,13 @@ class Reporter:
 
     def take(self, update: EngineUpdate) -> None:
         """Called after each update of the engine: sends alerts and logs the changes."""
-        statuses, changes = self._statuses.take(update)
+        statuses: Statuses = {}
+        changes: list[StatusChange] = []
+        with self._observers.guard("statuses"):
+            statuses, changes = self._statuses.take(update)
         self._situation = replace(self._situation, config=update.config, availability=update.current, held=update.held)
-        log_answers(update.changes, update.left_out)
+        with self._observers.guard("answer_log"):
+            log_answers(update.changes, update.left_out)
         if update.left_out:
             log.warning(f"too many answers changed at once: {update.left_out} of these changes are not in the log")
         self._queue(PendingEvents(update.at, statuses, switches=update.changes), changes, update.state)
@@ -145,7 +152,8 @@ class Reporter:
 
     def cover_absence(self, calm_since: float, seen_at: float) -> None:
         """Called with the time since which another node had seen all users served, at the time `seen_at`."""
-        self.log.add_incidents(self._incidents.cover_absence(calm_since, seen_at))
+        with self._observers.guard("absences"):
+            self.log.add_incidents(self._incidents.cover_absence(calm_since, seen_at))
 
     @property
     def alerts(self) -> AlertSender:
@@ -153,7 +161,7 @@ class Reporter:
         return self._alerts
 
     def _as_of_now(self, end: Alert) -> Alert | None:
-        with skipped_on_error("bringing an alert up to date"):
+        with self._observers.guard("alert_updates"):
             present = self._statuses.as_of_now(end, time.time())
             if present is None or present.is_unchecked or not (present.is_end and present.kind in ("address", "pool")):
                 return present
@@ -230,7 +238,7 @@ class Reporter:
     async def _record_incidents(self, work: Callable[[], Sequence[LogEntry]], size: int) -> None:
         """Changes the record of incidents. An internal error in it must not prevent alerts."""
         async with self._using_gate:
-            with skipped_on_error("recording an incident"):
+            with self._observers.guard("incidents"):
                 self.log.add_incidents(await off_loop(work, size))
 
     def _clock_stepped(self, step: ClockStep, now: float) -> None:
@@ -274,14 +282,15 @@ class Reporter:
             if not changes and (self._gate.is_empty or not situation.config.documents):
                 return []
             alerts: list[Alert] = []
-            try:
-                news = IncidentNews(self._incidents.tracker, now, self._incidents.naming())
-                alerts = await asyncio.to_thread(alerts_for, changes, replace(situation, news=news), self._gate, now)
+            due: float | None = time.time() + RETRY_DELAY
+            with self._observers.guard("incident_news"):
+                situation = replace(
+                    situation, news=IncidentNews(self._incidents.tracker, now, self._incidents.naming())
+                )
+            with self._observers.guard("alerts"):
+                alerts = await asyncio.to_thread(alerts_for, changes, situation, self._gate, now)
                 self._note_flapping(self._gate.flapping_addresses)
                 due = self._gate.next_due
-            except Exception as error:  # must not block the later publications
-                note_internal_error("creating alerts", error)
-                due = time.time() + RETRY_DELAY
             if self._gate_timer:
                 self._gate_timer.cancel()
             if due is not None:
@@ -297,10 +306,16 @@ class Reporter:
         self._queue(PendingEvents(time.time()))
 
     def _send(self, events: PendingEvents) -> None:
-        self._alerts.send(events.alerts)
-        self.log.add(events)
+        with self._observers.guard("alert_queue"):
+            self._alerts.send(events.alerts)
+        with self._observers.guard("log_queue"):
+            self.log.add(events)
 
     def _alert_of_node(self, event: Event, problem: NodeProblem, delay: float) -> None:
+        with self._observers.guard("problem_texts"):
+            self._send_problem(event, problem, delay)
+
+    def _send_problem(self, event: Event, problem: NodeProblem, delay: float) -> None:
         config = self._config()
         now = time.time()
         same_code = (current for current in self._problems.present if current.code == problem.code)

@@ -73,6 +73,7 @@ class Alerting:
             is_restored=is_restored,
             on_alert=self.delivery.note_change,
             on_flapping=common.addresses_changed,
+            observers=common.observers,
         )
         """Turns changes of health, answers and problems into alerts and log entries."""
 

@@ -15,6 +15,7 @@ from trunkline.node.loops.expired_sign_ins import ExpiredSignIns
 from trunkline.node.loops.host_problems import HostProblems
 from trunkline.node.loops.installation_id import InstallationId
 from trunkline.node.loops.loop import Loop
+from trunkline.node.loops.observer_watch import ObserverWatch
 from trunkline.node.loops.overload import LostQueryWatch, lost_queries
 from trunkline.node.loops.overrides import MaintenanceStarts, OverrideEnds, SilenceEnds
 from trunkline.node.loops.proxy_drops import ProxyDropWatch
@@ -94,5 +95,6 @@ def all_loops(
         watches.alert_watch,
         TeamAlerts(lambda: common.problems.present, storage.config, alerting.alert_team),
         watches.disk_watch,
+        ObserverWatch(common.observers),
         DnstapWatch(common.engine.dnstap_status),
     )

@@ -37,10 +37,13 @@ class Answers:
         log_update: Callable[[EngineUpdate], None],
     ) -> None:
         self._problems = common.problems
+        self._observers = common.observers
         self._documents = storage.documents
         self._on_update = on_update
         table = common.line_tables.current.table
-        self.publisher = Publisher(common.engine, table, self._engine_updated, identity, self._record, log_update)
+        self.publisher = Publisher(
+            common.engine, table, self._engine_updated, identity, self._record, log_update, common.observers
+        )
         """Compiles the answers and sends them to the engine."""
         self.restart_state = RestartState(
             common.snapshot_file,
@@ -91,7 +94,8 @@ class Answers:
         await self.restart_state.record(change)
 
     def _engine_updated(self, update: EngineUpdate) -> None:
-        self.restart_state.note_published()
+        with self._observers.guard("saved_answers"):
+            self.restart_state.note_published()
         self._note_brake()
         self.publishing.touch(update)
         self._on_update(update)

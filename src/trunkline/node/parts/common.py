@@ -12,6 +12,7 @@ from trunkline.node.change_feed import ChangeFeed
 from trunkline.node.cluster import Cluster
 from trunkline.node.network import Network
 from trunkline.node.problems import Problems
+from trunkline.runtime.observers import Observers
 
 
 @dataclass(frozen=True, slots=True)
@@ -24,6 +25,7 @@ class Common:
     line_tables: LineTables
     problems: Problems
     change_feed: ChangeFeed
+    observers: Observers
     snapshot_file: Path
     cluster: Callable[[], Cluster]
     """Returns the other nodes. It is a function, because a node joins them after its parts are made."""

@@ -24,7 +24,9 @@ class Monitoring:
         on_report: Callable[[], None],
         on_resolved: Callable[[], None],
     ) -> None:
-        self.checks = HealthChecks(prober, common.place, on_report, checks_at_once, on_clock_jump=self._clock_jumped)
+        self.checks = HealthChecks(
+            prober, common.place, on_report, checks_at_once, self._clock_jumped, common.observers
+        )
         """Runs the health checks of this location, and takes the reports of the others."""
         self.health = self.checks.health
         """The reports of all locations, and the verdicts that follow from them."""

@@ -83,6 +83,7 @@ TEXTS = {
     "fault_move_broken": Text("resolvers may reject a zone that is being moved", "Local DNS 可能拒绝迁移中区域的应答"),
     "fault_move_faulty": Text("the move of a signed zone needs attention", "签名区域的迁移需要处理"),
     "fault_channel_fails": Text("alerts do not reach a channel", "告警无法送达某个渠道"),
+    "fault_reporting_fails": Text("alerts or records may be missing", "告警或记录可能缺失"),
     "fault_loop_failing": Text("a background task keeps failing", "后台任务反复失败"),
     "fault_xdp": Text("an interface cannot use AF_XDP", "网卡无法使用 AF_XDP"),
     "fault_certificate": Text("the certificate of the API cannot be used", "API 证书不可用"),
