@@ -4,8 +4,10 @@ import gc
 import sys
 
 from tests.previews.pages.clock import CLOCK
+from tests.previews.pages.network import enter_namespace
 
 if __name__ == "__main__":
+    enter_namespace()
     gc.set_threshold(50_000)
     CLOCK.install()  # before trunkline is imported, which keeps references to the functions of `time`
 

@@ -7,8 +7,10 @@ import ssl
 from typing import NamedTuple
 
 from tests.previews.pages.machines import AUTHORITY, CURVE, page_of
+from tests.previews.pages.network import PORT, PORTS
 
-PATIENCE = 5.0
+PATIENCE = 10.0
+TOO_SLOW = "no response in time"
 
 _TLS = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
 _TLS.set_ecdh_curve(CURVE)
@@ -25,11 +27,15 @@ class Page(NamedTuple):
         return f"{self.name}{self.path} at {self.ip}"
 
 
-async def error_of(page: Page) -> str:
+async def error_of(page: Page, patience: float) -> str:
     """What the user sees instead of the page; empty if it loads."""
     try:
-        async with asyncio.timeout(PATIENCE):
+        async with asyncio.timeout(patience):
             response = await _fetch(page)
+            if f"Location: https://{page.name}{page.path}\r".encode() in response:
+                response = await _fetch(page._replace(port=PORT))
+    except TimeoutError:
+        return TOO_SLOW
     except ssl.SSLCertVerificationError as error:
         return "expired certificate" if "expired" in error.verify_message else "refused certificate"
     except OSError:
@@ -43,7 +49,8 @@ async def error_of(page: Page) -> str:
 
 
 async def _fetch(page: Page) -> bytes:
-    reader, writer = await asyncio.open_connection(page.ip, page.port, ssl=_TLS, server_hostname=page.name)
+    tls = {} if page.port in PORTS["http"] else {"ssl": _TLS, "server_hostname": page.name}
+    reader, writer = await asyncio.open_connection(page.ip, page.port, **tls)
     try:
         writer.write(f"GET {page.path} HTTP/1.1\r\nHost: {page.name}\r\nConnection: close\r\n\r\n".encode())
         return await reader.read()

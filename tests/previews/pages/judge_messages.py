@@ -76,7 +76,7 @@ def _subjects(alert: Json, message: Message) -> set[Page]:
     """The failing pages that an alert is about."""
     scene = message.scene
     if alert["kind"] in ("address", "pool"):
-        checked = {(page.ip, page.name) for page, _ in scene.checks()}
+        checked = {(check.page.ip, check.page.name) for check in scene.checks()}
         pages = {use.page for use in _uses_of(alert, scene)}
         return {page for page in pages if scene.errors[page] and (page.ip, page.name) in checked}
     errors = next((errors for word, errors in ERRORS_OF_PROBLEMS.items() if word in alert["id"]), ())

@@ -1,4 +1,4 @@
-"""Web servers with TLS on loopback addresses, and the faults that they can have."""
+"""Web servers that redirect HTTP to HTTPS, and the faults that they can have."""
 
 from __future__ import annotations
 
@@ -13,8 +13,9 @@ from typing import NamedTuple
 
 import trustme
 
+from tests.previews.pages.network import PORTS, ip_of, version_of
+
 NAMES = tuple(f"{label}.example.com" for label in ("www", "shop", "pay", "api", "blog"))
-IPS = tuple(f"127.0.1.{number}" for number in range(1, 9))
 STATUS_OF_PATH = {"/": 200, "/health": 200, "/retired": 502}
 
 CURVE = "prime256v1"
@@ -24,23 +25,31 @@ AUTHORITY = trustme.CA()
 _INTERMEDIATE = AUTHORITY.create_child_ca()
 
 CERTIFICATE_FAULTS = ("wrong name", "expired", "no intermediate")
-FAULTS = ("off", "silent", "404", "404", "closes", "502", "502", *CERTIFICATE_FAULTS)
-FAULTS_OF_ONE_NAME = ("502", "502", "404", "closes", *CERTIFICATE_FAULTS)
+SLOW_FAULTS = ("502", "502", "503", "404", "404", "403", "closes")
+"""These come from an application, which may take its time."""
+FAULTS_OF_ONE_NAME = (*SLOW_FAULTS, "hangs", *CERTIFICATE_FAULTS)
+FAULTS = ("off", "silent", *FAULTS_OF_ONE_NAME)
 
 
 class Condition(NamedTuple):
-    """A machine has the `fault` for one name, or else for all. It responds after `delay` seconds."""
+    """A machine has the `fault`, and responds after `delay` seconds. Both may hold for only one name or IP version."""
 
     fault: str = ""
     only_name: str = ""
     delay: float = 0.0
+    only_version: int = 0
 
     def __str__(self) -> str:
-        parts = self.fault or "works", self.only_name and f"for {self.only_name}", self.delay and f"in {self.delay:g} s"
+        parts = (
+            self.fault or "works",
+            self.only_name and f"for {self.only_name}",
+            self.only_version and f"over IPv{self.only_version}",
+            self.delay and f"in {self.delay:g} s",
+        )
         return " ".join(filter(None, parts))
 
-    def fault_for(self, name: str | None) -> str:
-        return self.fault if self.only_name in ("", name) else ""
+    def met_by(self, version: int, name: str | None = None) -> Condition:
+        return self if self.only_name in ("", name) and self.only_version in (0, version) else Condition()
 
 
 def page_of(name: str) -> bytes:
@@ -50,43 +59,59 @@ def page_of(name: str) -> bytes:
 class Machine:
     """`unknown_hosts` is the fault for names that are not the company's."""
 
-    def __init__(self, ip: str, ports: tuple[int, ...], unknown_hosts: str) -> None:
+    def __init__(self, ip: str, unknown_hosts: str) -> None:
         self.condition = Condition("off")
-        self.tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-        self.tls.num_tickets = 0
-        self.tls.set_ecdh_curve(CURVE)
-        self.tls.sni_callback = self._choose_certificate
+        self.tls = {version: self._tls_for(version) for version in (4, 6)}
         self._ip = ip
-        self._ports = ports
         self._unknown_hosts = unknown_hosts
-        self._listeners: list[asyncio.Server] = []
+        self._listeners: dict[int, list[asyncio.Server]] = {4: [], 6: []}
 
     async def change(self, condition: Condition) -> None:
         loop = asyncio.get_running_loop()
         self.condition = condition
-        if condition.fault == "off":
-            while self._listeners:
-                self._listeners.pop().close()
-                loop.waiting_sockets -= 1
-        elif not self._listeners:
-            for port in self._ports:
-                self._listeners.append(await loop.create_server(lambda: _Connection(self), self._ip, port))
-                loop.waiting_sockets += 1
+        for version, listeners in self._listeners.items():
+            if condition.met_by(version).fault == "off":
+                while listeners:
+                    listeners.pop().close()
+                    loop.waiting_sockets -= 1
+            elif not listeners:
+                ip = ip_of(self._ip, version)
+                for port in (*PORTS["http"], *PORTS["https"]):
+                    listeners.append(await loop.create_server(lambda: _Connection(self), ip, port))
+                    loop.waiting_sockets += 1
 
-    def response_to(self, request: str) -> bytes:
-        """Empty if the machine only closes the connection. As with nginx, a missing file needs no application."""
-        method, path, _ = request.split(maxsplit=2)
+    def response_to(self, request: str, version: int, *, has_tls: bool) -> tuple[bytes, float | None]:
+        """The response and its delay. It is empty if the machine only closes the connection, and None means never.
+
+        As with nginx, a missing file and the redirect need no application.
+        """
+        method, target, _ = request.split(maxsplit=2)
+        path = target.partition("?")[0]
         name = re.search(r"(?im)^host: *([^:\s]*)", request)[1]
-        fault = self.condition.fault_for(name) if name in NAMES else self._unknown_hosts
-        if fault == "closes":
-            return b""
+        if not has_tls:
+            return _head(301, 0, f"Location: https://{name}{target}"), 0
+        condition = self.condition.met_by(version, name)
+        fault = condition.fault if name in NAMES else self._unknown_hosts
+        if fault in ("closes", "hangs"):
+            return b"", condition.delay if fault == "closes" else None
         status = int(fault) if fault.isdigit() and path in STATUS_OF_PATH else STATUS_OF_PATH.get(path, 404)
         body = page_of(name) if status == 200 else b"Sorry."
-        head = f"HTTP/1.1 {status} \r\nContent-Length: {len(body)}\r\nConnection: close\r\n\r\n"
-        return head.encode() + (b"" if method == "HEAD" else body)
+        return _head(status, len(body)) + (b"" if method == "HEAD" else body), condition.delay
 
-    def _choose_certificate(self, tls: ssl.SSLObject, name: str | None, _: ssl.SSLContext) -> None:
-        tls.context = _context_with(self.condition.fault_for(name))
+    def _tls_for(self, version: int) -> ssl.SSLContext:
+        def choose_certificate(tls: ssl.SSLObject, name: str | None, _: ssl.SSLContext) -> None:
+            tls.context = _context_with(self.condition.met_by(version, name).fault)
+
+        context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        context.num_tickets = 0
+        context.set_ecdh_curve(CURVE)
+        context.sni_callback = choose_certificate
+        return context
+
+
+def _head(status: int, length: int, *headers: str) -> bytes:
+    lines = f"HTTP/1.1 {status} ", f"Content-Length: {length}", "Connection: close", *headers
+    return "\r\n".join(lines).encode() + b"\r\n\r\n"
 
 
 @cache
@@ -109,12 +134,16 @@ class _Connection(asyncio.Protocol):
         self._loop = asyncio.get_running_loop()
         self._incoming = ssl.MemoryBIO()
         self._outgoing = ssl.MemoryBIO()
-        self._tls = machine.tls.wrap_bio(self._incoming, self._outgoing, server_side=True)
+        self._tls: ssl.SSLObject | None = None
         self._request = b""
         self._is_waiting = False
 
     def connection_made(self, transport: asyncio.Transport) -> None:
         self._transport = transport
+        ip, port, *_ = transport.get_extra_info("sockname")
+        self._version = version_of(ip)
+        if port in PORTS["https"]:
+            self._tls = self._machine.tls[self._version].wrap_bio(self._incoming, self._outgoing, server_side=True)
 
     def connection_lost(self, error: Exception | None) -> None:
         self._set_waiting(False)
@@ -122,29 +151,36 @@ class _Connection(asyncio.Protocol):
     def data_received(self, data: bytes) -> None:
         # A client sends its request only after an ACK, which the kernel would delay for 40 ms.
         self._transport.get_extra_info("socket").setsockopt(socket.IPPROTO_TCP, socket.TCP_QUICKACK, 1)
-        condition = self._machine.condition
-        if self._is_waiting or condition.fault == "silent":
+        if self._is_waiting or self._machine.condition.met_by(self._version).fault == "silent":
             self._set_waiting(True)
             return
-        self._incoming.write(data)
         try:
-            with suppress(ssl.SSLWantReadError):
-                while part := self._tls.read():
-                    self._request += part
+            self._request += self._decrypt(data) if self._tls else data
         except ssl.SSLError:  # the client has refused the certificate
             self._transport.close()
             return
-        self._transport.write(self._outgoing.read())
         if self._request.endswith(b"\r\n\r\n"):
             self._set_waiting(True)
-            self._loop.call_later(condition.delay, self._respond)
+            response, delay = self._machine.response_to(self._request.decode(), self._version, has_tls=bool(self._tls))
+            if delay is not None:
+                self._loop.call_later(delay, self._respond, response)
 
-    def _respond(self) -> None:
+    def _decrypt(self, data: bytes) -> bytes:
+        self._incoming.write(data)
+        plain = b""
+        with suppress(ssl.SSLWantReadError):
+            while part := self._tls.read():
+                plain += part
+        self._transport.write(self._outgoing.read())
+        return plain
+
+    def _respond(self, response: bytes) -> None:
         self._set_waiting(False)
-        response = self._machine.response_to(self._request.decode())
         if response and not self._transport.is_closing():
-            self._tls.write(response)
-            self._transport.write(self._outgoing.read())
+            if self._tls:
+                self._tls.write(response)
+                response = self._outgoing.read()
+            self._transport.write(response)
         self._transport.close()
 
     def _set_waiting(self, is_waiting: bool) -> None:

@@ -2,17 +2,38 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections import defaultdict
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from typing import NamedTuple
 
 from tests.previews.company import Json
 from tests.previews.pages.browser import Page
+from tests.previews.pages.network import PORT, PORTS
 
 
 class User(NamedTuple):
+    """A user of IPv6 takes IPv4 if the name has no IPv6 address."""
+
     name: str
     carrier: str
+    version: int = 4
+
+    def __str__(self) -> str:
+        return f"{self.name} on {self.carrier} with IPv{self.version}"
+
+
+class Check(NamedTuple):
+    """A monitor asks for this page, and fails from the status `threshold`."""
+
+    page: Page
+    threshold: int
+    timeout: float
+    headers: tuple[str, ...]
+    verifies: bool
+
+    def at(self, ip: str) -> Check:
+        return self._replace(page=self.page._replace(ip=ip))
 
 
 class Use(NamedTuple):
@@ -27,7 +48,6 @@ class Use(NamedTuple):
 class Scene:
     documents: dict[str, dict[str, Json]]
     """The objects of each section, by name."""
-    port: int
     visits: dict[User, set[Page]]
     """All pages that DNS may send each user to."""
     errors: dict[Page, str]
@@ -46,16 +66,17 @@ class Scene:
             for pool in (self.documents["pools"][member["pool"]] for member in domain["pools"]):
                 for address in (self.documents["addresses"][member["address"]] for member in pool["addresses"]):
                     if domain["enabled"] and pool["enabled"] and address["enabled"]:
-                        yield Use(Page(address["endpoint"], name, self.port), pool, address)
+                        yield Use(Page(address["endpoint"], name, PORT), pool, address)
 
-    def checks(self) -> set[tuple[Page, int]]:
-        """The pages that monitors ask for, each with the status from which the check fails."""
+    def checks(self) -> set[Check]:
         checks = set()
         for address in self.documents["addresses"].values():
             for entry in address["monitors"] if address["enabled"] else ():
                 monitor = self.documents["monitors"][entry["monitor"]]
-                page = Page(address["endpoint"], monitor["host"], entry["port"] or monitor["port"], monitor["path"])
-                checks.add((page, monitor["status_threshold"]))
+                port = entry["port"] or monitor["port"] or PORTS[monitor["protocol"]][0]
+                page = Page(address["endpoint"], monitor["host"], port, monitor["path"])
+                limits = monitor["status_threshold"], monitor["timeout"]
+                checks.add(Check(page, *limits, tuple(monitor["headers"]), monitor.get("verify", False)))
         return checks
 
     def has_checks_of(self, other: Scene) -> bool:
@@ -63,14 +84,14 @@ class Scene:
 
     def summary(self) -> Iterator[str]:
         for name in dict.fromkeys(user.name for user, pages in self.visits.items() if pages):
-            ips = {
-                user.carrier: sorted(page.ip for page in pages)
-                for user, pages in self.visits.items()
-                if user.name == name
-            }
-            yield f"{name}: " + ", ".join(f"{carrier} {'+'.join(ips[carrier])}" for carrier in ips)
+            ips = defaultdict(set)
+            for user in (user for user in self.visits if user.name == name):
+                ips[user.carrier] |= {page.ip for page in self.visits[user]}
+            yield f"{name}: " + ", ".join(f"{carrier} {'+'.join(sorted(ips[carrier]))}" for carrier in ips)
         for monitor in self.documents["monitors"].values():
-            yield "{name}: {host}:{port}{path}, threshold {status_threshold}".format(**monitor)
+            fields = "port", "status_threshold", "timeout", "headers", "verify"
+            settings = ", ".join(f"{field} {monitor[field]}" for field in fields if monitor.get(field))
+            yield "{name}: {protocol}://{host}{path}, ".format(**monitor) + settings
 
 
 class Reply(NamedTuple):
@@ -80,6 +101,22 @@ class Reply(NamedTuple):
     text: str
     warnings: frozenset[str] = frozenset()
     harm: frozenset[str] = frozenset()
+    reasons: tuple[Json, ...] = ()
+    """The warnings with their parameters."""
+
+
+class Write(NamedTuple):
+    """A write with --refuse-harm. If it was refused, it was then made anyway."""
+
+    reply: Reply
+    before: Scene
+    after: list[Scene]
+    """The scenes from the write until the checks have settled."""
+    load: Callable[[list[Page], float], dict[Page, str]]
+    """Loads pages within so many seconds, and returns their errors."""
+    tried: frozenset[Page] = frozenset()
+    """The requests that its trial has sent."""
+    is_drain: bool = False
 
 
 class Message(NamedTuple):

@@ -7,21 +7,25 @@ import os
 import time
 from collections.abc import Iterator, Sequence
 from contextlib import AsyncExitStack, contextmanager
+from contextvars import copy_context
+from dataclasses import replace
 from ipaddress import ip_network
 from itertools import product
 from pathlib import Path
 
 import httpx
 
-from tests.previews.pages.browser import Page, error_of
+from tests.previews.company import Json
+from tests.previews.pages.browser import PATIENCE, Page, error_of
 from tests.previews.pages.clock import CLOCK, SkippingLoop
-from tests.previews.pages.machines import AUTHORITY, IPS, NAMES, Condition, Machine
+from tests.previews.pages.machines import AUTHORITY, NAMES, Condition, Machine
+from tests.previews.pages.network import ALL_IPS, IPV6_OF, PORT, machine_of, version_of
+from tests.previews.pages.prober import IS_FOR_OPERATOR, SparingProber
 from tests.previews.pages.scene import Message, Scene, User
 from tests.previews.resolver import Resolver
 from tests.previews.scene import SERVFAIL, Question
 from tests.previews.stage import NOWHERE, running_stage, weighted_ips
 from tests.support.in_process_node import NodeHarness
-from tests.support.ports import free_port
 from tests.support.three_carriers import CARRIERS
 from trunkline.alerts.limits import TextLimit
 from trunkline.checks.prober import NetworkProber
@@ -30,40 +34,37 @@ from trunkline.node.node import Node
 from trunkline.results.checks import TaskState
 from trunkline.runtime.destinations import Destinations
 
-ONLY_MACHINES = Destinations(allowed=tuple(map(ip_network, IPS)), denied=NOWHERE.denied)
+ONLY_MACHINES = Destinations(allowed=tuple(map(ip_network, ALL_IPS)), denied=NOWHERE.denied)
 SECTIONS = ("monitors", "addresses", "pools", "access_domains")
 QUESTIONS = {
-    User(name, carrier): Question(name.replace(".", ".gtm.", 1), "A", carrier)
+    User(name, carrier, version): Question(name.replace(".", ".gtm.", 1), type_, carrier)
     for name, carrier in product(NAMES, CARRIERS)
+    for version, type_ in ((4, "A"), (6, "AAAA"))
 }
 """The CNAME records are at the company's DNS provider, so users ask the node for their targets."""
-
-PORT = free_port()
-SECOND_PORT = free_port()
-CLOSED_PORT = free_port()
 
 MAX_SETTLING_SECONDS = 900
 
 
 class Stage:
     def __init__(self, runner: asyncio.Runner, unknown_hosts: str) -> None:
-        self.machines = {ip: Machine(ip, (PORT, SECOND_PORT), unknown_hosts) for ip in IPS}
+        self.machines = {ip: Machine(ip, unknown_hosts) for ip in IPV6_OF}
         self.messages: list[Message] = []
-        self._prober = NetworkProber(destinations=ONLY_MACHINES)
+        self.prober = SparingProber(NetworkProber(destinations=ONLY_MACHINES), self.machines)
         self._run = runner.run
         self._loop = runner.get_loop()
         self._errors: dict[Page, str] = {}
+        self._loaded: dict[tuple[Page, Condition], str] = {}
         self._stored = None
+        self._scenes: list[Scene] = []
         self._documents = {}
 
     def make_node(self, open_store, engine, line_tables, scripted_prober, *arguments, **options) -> Node:
-        return Node(
-            open_store, engine, line_tables, self._prober, *arguments, send_alert=self._receive_alert, **options
-        )
+        return Node(open_store, engine, line_tables, self.prober, *arguments, send_alert=self._receive_alert, **options)
 
     def connect(self, harness: NodeHarness, client: httpx.AsyncClient, resolver: Resolver) -> None:
         self._node = harness.node
-        self._node.prober = self._prober  # the harness gives trials a scripted one
+        self._node.prober = self.prober  # the harness gives trials a scripted one
         self._publications = harness.engine.published
         self._client = client
         self._resolver = resolver
@@ -77,17 +78,42 @@ class Stage:
         return sorted(self._node.stored.overrides)
 
     def send(self, request: httpx.Request) -> httpx.Response:
-        return self._run(self._client.send(request))
+        context = copy_context()
+        context.run(IS_FOR_OPERATOR.set, True)
+        return self._run(self._send(request), context=context)
+
+    async def _send(self, request: httpx.Request) -> httpx.Response:
+        """A plain write returns only after its trial. By then, checks may have taken a broken machine out again."""
+        revision = self.revision
+        sending = asyncio.create_task(self._client.send(request))
+        while not sending.done():
+            await asyncio.wait([sending], timeout=0.5)
+            if self.revision != revision:
+                self._scenes.append(self.scene())
+        return sending.result()
+
+    def problems(self) -> list[Json]:
+        return self._run(self._client.get("/v1/problems")).json()["problems"]
 
     def change_machines(self, ips: Sequence[str], condition: Condition) -> None:
         """Also loads all their pages. A page stays as it is until its machine changes again."""
+        earlier = len(self.messages)
         for ip in ips:
             self._run(self.machines[ip].change(condition))
-        self._errors = self._errors | self.load([Page(ip, name, PORT) for ip, name in product(ips, NAMES)])
+        pages = [Page(ip, name, PORT) for ip, name in product([*ips, *map(IPV6_OF.get, ips)], NAMES)]
+        unknown = [page for page in pages if (page, self._condition_of(page)) not in self._loaded]
+        self._loaded |= {(page, self._condition_of(page)): error for page, error in self.load(unknown).items()}
+        self._errors = self._errors | {page: self._loaded[page, self._condition_of(page)] for page in pages}
+        # Messages may have arrived while the browser was waiting.
+        for index, message in enumerate(self.messages[earlier:], earlier):
+            self.messages[index] = message._replace(scene=replace(message.scene, errors=self._errors))
 
-    def load(self, pages: Sequence[Page]) -> dict[Page, str]:
+    def _condition_of(self, page: Page) -> Condition:
+        return self.machines[machine_of(page.ip)].condition.met_by(version_of(page.ip), page.name)
+
+    def load(self, pages: Sequence[Page], patience: float = PATIENCE) -> dict[Page, str]:
         async def load_all() -> list[str]:
-            return await asyncio.gather(*map(error_of, pages))
+            return await asyncio.gather(*(error_of(page, patience) for page in pages))
 
         return dict(zip(pages, self._run(load_all()), strict=True))
 
@@ -95,7 +121,7 @@ class Stage:
         self._run(asyncio.sleep(seconds))
 
     def settle(self, *, checks_again: bool = True) -> list[Scene]:
-        """Runs until further checks would change nothing. Returns all scenes from now until then."""
+        """Runs until further checks would change nothing. Returns all scenes from the last write until then."""
         return self._run(self._settle(time.time() if checks_again else 0.0))
 
     def scene(self) -> Scene:
@@ -114,10 +140,12 @@ class Stage:
             user: {Page(ip, user.name, PORT) for ip in answers[question].data - {SERVFAIL}}
             for user, question in QUESTIONS.items()
         }
-        return Scene(self._documents, PORT, visits, self._errors)
+        visits = {user: pages or visits[user._replace(version=4)] for user, pages in visits.items()}
+        return Scene(self._documents, visits, self._errors)
 
     async def _settle(self, since: float) -> list[Scene]:
-        scenes = [self.scene()]
+        scenes = [*self._scenes, self.scene()]
+        self._scenes.clear()
         for _ in range(MAX_SETTLING_SECONDS):
             self._publications.clear()
             await asyncio.sleep(1)
@@ -162,9 +190,9 @@ def stage_with_machines(folder: Path, unknown_hosts: str) -> Iterator[Stage]:
         stage = Stage(runner, unknown_hosts)
         stack = AsyncExitStack()
         try:
-            stage.change_machines(IPS, Condition())
+            stage.change_machines([*IPV6_OF], Condition())
             runner.run(stack.enter_async_context(running_stage(folder, stage.connect, stage.make_node, ONLY_MACHINES)))
             yield stage
         finally:
             runner.run(stack.aclose())
-            stage.change_machines(IPS, Condition("off"))
+            stage.change_machines([*IPV6_OF], Condition("off"))

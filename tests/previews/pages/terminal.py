@@ -16,8 +16,9 @@ import httpx
 from typer.main import get_command
 
 from tests.previews.company import Json
+from tests.previews.pages.network import CLOSED_PORT
 from tests.previews.pages.scene import Reply
-from tests.previews.pages.stage import CLOSED_PORT, Stage
+from tests.previews.pages.stage import Stage
 from trunkline.__main__ import command_line
 from trunkline.client.harm import refusing_harm
 
@@ -73,7 +74,7 @@ class Terminal:
             if "".join(warning["message"].split()) in "".join(text.split())
         ]
         harm = [body if _is_refusal(body) else body.get("harm") for body in self._bodies]
-        return Reply(outcome, text, _codes_in(warnings), _codes_in(harm))
+        return Reply(outcome, text, _codes_in(warnings), _codes_in(harm), tuple(warnings))
 
     def output_of(self, command: Command) -> str:
         reply = self.make(command)

@@ -1,21 +1,26 @@
 """The judges of pages notice each broken rule, and accept only their excuses."""
 
+from dataclasses import replace
+
 import pytest
 
-from tests.previews.pages.browser import Page
+from tests.previews.pages.browser import TOO_SLOW, Page
 from tests.previews.pages.judge_messages import MessageJudge
+from tests.previews.pages.judge_severity import SeverityJudge
 from tests.previews.pages.judge_writes import judge_passed, judge_refused
-from tests.previews.pages.machines import IPS, NAMES
-from tests.previews.pages.scene import Message, Reply, Scene, User
+from tests.previews.pages.machines import NAMES
+from tests.previews.pages.network import IPS
+from tests.previews.pages.scene import Message, Reply, Scene, User, Write
 
 OLD = Page(IPS[0], NAMES[0], 443)
 NEW = Page(IPS[1], NAMES[0], 443)
 
 
-def scene_at(page, error=""):
+def scene_at(page, error="", **settings):
     """One user, who gets the only address."""
+    monitor = {"host": page.name, "port": page.port, "path": "/", "status_threshold": 400, "timeout": 5, "headers": {}}
     documents = {
-        "monitors": {"check": {"host": page.name, "port": page.port, "path": "/", "status_threshold": 400}},
+        "monitors": {"check": monitor | settings},
         "addresses": {"web-1": {"endpoint": page.ip, "monitors": [{"monitor": "check", "port": None}]}},
         "pools": {"web": {"addresses": [{"address": "web-1"}]}},
         "access_domains": {page.name: {"pools": [{"pool": "web"}]}},
@@ -23,21 +28,92 @@ def scene_at(page, error=""):
     for section in documents.values():
         for name, document in section.items():
             document.update(name=name, enabled=True)
-    return Scene(documents, page.port, {User(page.name, "mobile"): {page}}, {OLD: "", NEW: ""} | {page: error})
+    return Scene(documents, {User(page.name, "mobile"): {page}}, {OLD: "", NEW: ""} | {page: error})
+
+
+def could_not_try(part, page, cause):
+    note = {"parts": [{"code": part}], "servers": {"names": [page.ip]}, "causes": [{"code": cause}]}
+    return Reply("done", "", reasons=({"code": "trial_incomplete"} | note,))
+
+
+def loading(errors):
+    return lambda pages, seconds: {page: errors.get(page, "") for page in pages}
 
 
 @pytest.mark.parametrize(
-    ("errors", "warning", "kind"),
+    ("errors", "kind"),
     [
-        ([""], "", "passed"),
-        (["status 404"], "trial_fails", "page lost by a new machine"),
-        (["no response", ""], "", "page lost by a new machine"),
-        (["status 404"], "trial_incomplete", "excused: could not try"),
+        ([""], "passed"),
+        (["status 404"], "page lost by a new machine"),
+        (["no response", ""], "page lost by a new machine"),
     ],
 )
-def test_a_write_that_passes_must_keep_the_page(errors, warning, kind):
+def test_a_write_that_passes_must_keep_the_page(errors, kind):
     after = [scene_at(NEW, error) for error in errors]
-    assert judge_passed(Reply("done", "", warnings={warning}), scene_at(OLD), after).kind == kind
+    assert judge_passed(Write(Reply("done", "", {"trial_worse"}), scene_at(OLD), after, loading({}))).kind == kind
+
+
+@pytest.mark.parametrize(
+    ("reply", "tried", "is_excused"),
+    [
+        (could_not_try("trial_names", NEW, "trial_over_limit"), {OLD}, True),
+        (could_not_try("trial_names", NEW, "trial_over_limit"), {NEW}, False),
+        (could_not_try("trial_names", NEW, "trial_over_limit"), {NEW._replace(port=80)}, False),
+        (could_not_try("trial_names", OLD, "trial_over_limit"), set(), False),
+        (could_not_try("trial_checks", NEW, "trial_over_limit"), set(), False),
+        (could_not_try("trial_names", NEW, "trial_credentials"), set(), False),
+        (could_not_try("trial_names", NEW, "trial_no_response_yet"), set(), False),
+    ],
+)
+def test_only_a_page_that_was_said_to_be_left_out_is_excused(reply, tried, is_excused):
+    write = Write(reply, scene_at(OLD), [scene_at(NEW, TOO_SLOW)], loading({NEW: TOO_SLOW}), tried)
+    assert judge_passed(write).kind.startswith("excused") == is_excused
+
+
+@pytest.mark.parametrize(("within_two_seconds", "is_excused"), [(TOO_SLOW, True), ("status 502", False)])
+def test_a_drain_must_hear_what_arrives_in_its_time(within_two_seconds, is_excused):
+    reply = could_not_try("trial_names", NEW, "trial_no_response_yet")
+    load = loading({NEW: within_two_seconds})
+    write = Write(reply, scene_at(OLD), [scene_at(NEW, "status 502")], load, {NEW}, is_drain=True)
+    assert judge_passed(write).kind.startswith("excused") == is_excused
+
+
+@pytest.mark.parametrize(("former_headers", "is_excused"), [({}, True), ({"Token": "1"}, False)])
+def test_headers_are_no_excuse_at_an_endpoint_that_gets_them_already(former_headers, is_excused):
+    reply = could_not_try("trial_checks", OLD, "trial_credentials")
+    after = [scene_at(OLD, path="/helth", headers={"Token": "1"}), scene_at(NEW, "status 502")]
+    load = loading({OLD._replace(path="/helth"): "status 404"})
+    write = Write(reply, scene_at(OLD, headers=former_headers), after, load)
+    assert judge_passed(write).kind.startswith("excused") == is_excused
+
+
+@pytest.mark.parametrize(("warnings", "is_wrong"), [(set(), True), ({"trial_worse"}, False)])
+def test_a_new_name_that_fails_on_some_servers_needs_a_warning(warnings, is_wrong):
+    scene = scene_at(NEW, "status 502")
+    before = replace(scene, visits={user: set() for user in scene.visits})
+    after = replace(scene, visits={user: {OLD, NEW} for user in scene.visits})
+    assert bool(judge_passed(Write(Reply("done", "", warnings), before, [after], loading({}))).complaint) == is_wrong
+
+
+@pytest.mark.parametrize(
+    ("at_first", "error", "listed", "alerted", "kind"),
+    [
+        ("", "status 502", "critical", "critical", "rightly critical"),
+        ("", "status 502", "warning", "critical", "no critical problem"),
+        ("", "refused certificate", "critical", "warning", "no critical alert"),
+        ("status 404", "status 404", "warning", "warning", "excused: the page has never worked"),
+        ("", "status 403", "warning", "warning", "rightly calm"),
+        ("", "status 403", "critical", "critical", "needlessly critical"),
+        ("", "", "critical", "critical", "needlessly critical"),
+    ],
+)
+def test_severity_must_follow_the_users(at_first, error, listed, alerted, kind):
+    judge = SeverityJudge()
+    assert not any(verdict.complaint for verdict in judge.judge(scene_at(OLD, at_first), []))
+    scene = scene_at(OLD, error)
+    judge.note_message(Message("", [{"id": "shared_name_fails", "state": "failing", "severity": alerted}], scene))
+    problem = {"id": "shared_name_fails", "severity": listed, "summary": f"{OLD.name} fails", "because": ""}
+    assert [verdict.kind for verdict in judge.judge(scene, [problem])] == [kind]
 
 
 @pytest.mark.parametrize(
@@ -51,7 +127,7 @@ def test_a_write_that_passes_must_keep_the_page(errors, warning, kind):
 )
 def test_a_refusal_needs_a_cause(error, errors_of_checks, kind):
     reply = Reply("refused", "", harm={"trial_fails"})
-    assert judge_refused(reply, scene_at(OLD), [scene_at(NEW, error)], lambda _: errors_of_checks).kind == kind
+    assert judge_refused(Write(reply, scene_at(OLD), [scene_at(NEW, error)], loading(errors_of_checks))).kind == kind
 
 
 @pytest.mark.parametrize(

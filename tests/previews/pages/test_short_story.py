@@ -6,6 +6,8 @@ import sys
 
 import pytest
 
+from tests.previews.pages.network import NO_NAMESPACE
+
 
 @pytest.mark.slow
 def test_random_changes_take_the_page_from_no_user(pytestconfig):
@@ -14,6 +16,8 @@ def test_random_changes_take_the_page_from_no_user(pytestconfig):
     run = subprocess.run(
         command, cwd=pytestconfig.rootpath, env=environment, capture_output=True, text=True, check=False
     )
+    if NO_NAMESPACE in run.stderr:
+        pytest.skip(NO_NAMESPACE)
     assert run.returncode == 0, run.stdout + run.stderr
     for verdict in ("passed", "refused to save a page", "true end of an alert"):
         assert verdict in run.stdout, f"this seed no longer leads to '{verdict}': choose another"
