@@ -29,15 +29,16 @@ def excuse_for(write: Write, user: User, page: Page | None) -> str:
 def _is_left_out(write: Write, page: Page) -> bool:
     """A request that was sent is not left out, however long its response takes."""
     sent = {request._replace(port=page.port) for request in write.tried if request.port != CLOSED_PORT}
-    return page not in sent and bool(_causes(write, "trial_names", page.ip) & CAUSES_FOR_PAGES)
+    return page not in sent and bool(_causes(write, page.ip, page.name) & CAUSES_FOR_PAGES)
 
 
 def _outlasts_drain(write: Write, user: User, page: Page) -> bool:
     """A drain is promised to end in time, so it can hear neither a slower failure nor a slower page to compare with."""
-    if not write.is_drain:
+    if not (write.is_drain and _causes(write, page.ip, page.name)):
         return False
-    named = [other for other in (page, *write.before.visits[user]) if _causes(write, "trial_names", other.ip)]
-    return TOO_SLOW in write.load(named, DRAIN_SECONDS).values()
+    if write.load([page], DRAIN_SECONDS)[page] == TOO_SLOW:
+        return True
+    return all(write.load(sorted(write.before.visits[user]), DRAIN_SECONDS).values())
 
 
 def _checks_left_out(write: Write) -> Iterator[Check]:
@@ -45,11 +46,11 @@ def _checks_left_out(write: Write) -> Iterator[Check]:
     present = write.before.checks()
     entrusted = {(check.page.ip, check.headers) for check in present}
     for check in write.after[0].checks() - present:
-        causes = _causes(write, "trial_checks", check.page.ip)
+        causes = _causes(write, check.page.ip)
         has_secrets = check.headers or "?" in check.page.path
         is_withheld = has_secrets and (check.page.ip, check.headers) not in entrusted
-        is_over_limit = "trial_over_limit" in causes and check.page not in write.tried
-        if is_over_limit or (is_withheld and "trial_credentials" in causes):
+        has_cause = "trial_over_limit" in causes or (is_withheld and "trial_credentials" in causes)
+        if has_cause and (is_withheld or check.page not in write.tried):
             yield check
 
 
@@ -61,12 +62,11 @@ def _moves(write: Write, check: Check, user: User, page: Page | None) -> bool:
     return check.page.ip in ips and any(write.load([check.page], check.timeout).values())
 
 
-def _causes(write: Write, part: str, ip: str) -> set[str]:
-    """The causes for which the operator was told that checks or names were not tried at this address."""
-    causes = set()
-    for note in write.reply.reasons:
-        if note["code"] == "trial_incomplete" and any(listed["code"] == part for listed in note["parts"]):
-            servers = note["servers"]
-            if ip in servers["names"] or (servers.get("more") and ip > max(servers["names"])):
-                causes |= {cause["code"] for cause in note["causes"]}
-    return causes
+def _causes(write: Write, ip: str, name: str = "") -> set[str]:
+    """The causes in the warning that lists this name at this address; without a name, a check there."""
+    code = "trial_left_out_pages" if name else "trial_left_out_checks"
+    for note in (note for note in write.reply.reasons if note["code"] == "trial_incomplete"):
+        for entry in note.get("requests", ()):
+            if entry["code"] == code and ip in entry["servers"]["names"] and name in ("", *entry["subjects"]["names"]):
+                return {cause["code"] for cause in note["causes"]}
+    return set()

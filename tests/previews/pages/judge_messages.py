@@ -76,9 +76,7 @@ def _subjects(alert: Json, message: Message) -> set[Page]:
     """The failing pages that an alert is about."""
     scene = message.scene
     if alert["kind"] in ("address", "pool"):
-        checked = {(check.page.ip, check.page.name) for check in scene.checks()}
-        pages = {use.page for use in _uses_of(alert, scene)}
-        return {page for page in pages if scene.errors[page] and (page.ip, page.name) in checked}
+        return {use.page for use in _uses_of(alert, scene) if scene.errors[use.page] and _is_checked(use, scene)}
     errors = next((errors for word, errors in ERRORS_OF_PROBLEMS.items() if word in alert["id"]), ())
     names = [name for name in NAMES if name in message.text] or NAMES
     on_named_servers = [use for use in scene.uses() if _is_named(use.address, message.text)]
@@ -94,6 +92,11 @@ def _present_pages(alert: Json, scene: Scene, names: set[str]) -> set[Page]:
 
 def _uses_of(alert: Json, scene: Scene) -> list[Use]:
     return [use for use in scene.uses() if getattr(use, alert["kind"])["name"] == alert["key"]]
+
+
+def _is_checked(use: Use, scene: Scene) -> bool:
+    monitors = scene.documents["monitors"]
+    return any(monitors[entry["monitor"]]["host"] == use.page.name for entry in use.address["monitors"])
 
 
 def _is_named(address: Json, text: str) -> bool:

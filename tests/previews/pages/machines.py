@@ -27,7 +27,7 @@ _INTERMEDIATE = AUTHORITY.create_child_ca()
 CERTIFICATE_FAULTS = ("wrong name", "expired", "no intermediate")
 SLOW_FAULTS = ("502", "502", "503", "404", "404", "403", "closes")
 """These come from an application, which may take its time."""
-FAULTS_OF_ONE_NAME = (*SLOW_FAULTS, "hangs", *CERTIFICATE_FAULTS)
+FAULTS_OF_ONE_NAME = (*SLOW_FAULTS, "hangs", *CERTIFICATE_FAULTS, *CERTIFICATE_FAULTS)
 FAULTS = ("off", "silent", *FAULTS_OF_ONE_NAME)
 
 

@@ -56,7 +56,7 @@ class Story:
         self._random = random.Random(seed)
         within = self._random.choice([*TIMEOUTS])
         self._timeout = TIMEOUTS[within]
-        self._options = f"{self._random.choice(CHECKS)} --within {within}"
+        self._options = f"{CHECKS[seed % len(CHECKS)]} --within {within}"
         self._steps: list[str] = []
         self._revisions: list[int] = []
         self._exports: dict[int, str] = {}
@@ -127,7 +127,7 @@ class Story:
         elif chance > 0.75:
             self._export()
         scene = self._stage.scene()
-        if any(scene.errors[use.page] for use in scene.uses()) and self._random.random() < 0.12:
+        if any(scene.errors[use.page] for use in scene.uses()) and self._random.random() < 0.1:
             self._judge_severity()
 
     def _spread(self, condition: Condition, ips: list[str]) -> None:

@@ -32,7 +32,8 @@ def scene_at(page, error="", **settings):
 
 
 def could_not_try(part, page, cause):
-    note = {"parts": [{"code": part}], "servers": {"names": [page.ip]}, "causes": [{"code": cause}]}
+    entry = {"code": f"trial_left_out_{part}", "subjects": {"names": [page.name]}, "servers": {"names": [page.ip]}}
+    note = {"requests": [entry], "causes": [{"code": cause}]}
     return Reply("done", "", reasons=({"code": "trial_incomplete"} | note,))
 
 
@@ -56,13 +57,14 @@ def test_a_write_that_passes_must_keep_the_page(errors, kind):
 @pytest.mark.parametrize(
     ("reply", "tried", "is_excused"),
     [
-        (could_not_try("trial_names", NEW, "trial_over_limit"), {OLD}, True),
-        (could_not_try("trial_names", NEW, "trial_over_limit"), {NEW}, False),
-        (could_not_try("trial_names", NEW, "trial_over_limit"), {NEW._replace(port=80)}, False),
-        (could_not_try("trial_names", OLD, "trial_over_limit"), set(), False),
-        (could_not_try("trial_checks", NEW, "trial_over_limit"), set(), False),
-        (could_not_try("trial_names", NEW, "trial_credentials"), set(), False),
-        (could_not_try("trial_names", NEW, "trial_no_response_yet"), set(), False),
+        (could_not_try("pages", NEW, "trial_over_limit"), {OLD}, True),
+        (could_not_try("pages", NEW, "trial_over_limit"), {NEW}, False),
+        (could_not_try("pages", NEW, "trial_over_limit"), {NEW._replace(port=80)}, False),
+        (could_not_try("pages", OLD, "trial_over_limit"), set(), False),
+        (could_not_try("pages", NEW._replace(name=NAMES[1]), "trial_over_limit"), set(), False),
+        (could_not_try("checks", NEW, "trial_over_limit"), set(), False),
+        (could_not_try("pages", NEW, "trial_credentials"), set(), False),
+        (could_not_try("pages", NEW, "trial_no_response_yet"), set(), False),
     ],
 )
 def test_only_a_page_that_was_said_to_be_left_out_is_excused(reply, tried, is_excused):
@@ -72,7 +74,7 @@ def test_only_a_page_that_was_said_to_be_left_out_is_excused(reply, tried, is_ex
 
 @pytest.mark.parametrize(("within_two_seconds", "is_excused"), [(TOO_SLOW, True), ("status 502", False)])
 def test_a_drain_must_hear_what_arrives_in_its_time(within_two_seconds, is_excused):
-    reply = could_not_try("trial_names", NEW, "trial_no_response_yet")
+    reply = could_not_try("pages", NEW, "trial_no_response_yet")
     load = loading({NEW: within_two_seconds})
     write = Write(reply, scene_at(OLD), [scene_at(NEW, "status 502")], load, {NEW}, is_drain=True)
     assert judge_passed(write).kind.startswith("excused") == is_excused
@@ -80,7 +82,7 @@ def test_a_drain_must_hear_what_arrives_in_its_time(within_two_seconds, is_excus
 
 @pytest.mark.parametrize(("former_headers", "is_excused"), [({}, True), ({"Token": "1"}, False)])
 def test_headers_are_no_excuse_at_an_endpoint_that_gets_them_already(former_headers, is_excused):
-    reply = could_not_try("trial_checks", OLD, "trial_credentials")
+    reply = could_not_try("checks", OLD, "trial_credentials")
     after = [scene_at(OLD, path="/helth", headers={"Token": "1"}), scene_at(NEW, "status 502")]
     load = loading({OLD._replace(path="/helth"): "status 404"})
     write = Write(reply, scene_at(OLD, headers=former_headers), after, load)
