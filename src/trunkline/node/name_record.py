@@ -25,7 +25,7 @@ from trunkline.snapshot.state import EngineState
 
 
 class NameRecord:
-    """SharedNameWatch and ServerCertificateWatch both add their results to `faults`, whose visits are of `config`."""
+    """SharedNameWatch and PassedCheckWatch both add their results to `faults`, whose visits are of `config`."""
 
     def __init__(
         self, location: str, published: Callable[[], EngineState], file: Path, may_save: Callable[[], bool]

@@ -32,7 +32,7 @@ from trunkline.impact.gaps.installation import Installation
 from trunkline.impact.gaps.rules import examine
 from trunkline.node.cluster import Alone
 from trunkline.node.loops.loop import Now
-from trunkline.node.loops.server_certificates import ServerCertificateWatch
+from trunkline.node.loops.passed_checks import PassedCheckWatch
 from trunkline.node.loops.shared_names import SharedNameWatch
 from trunkline.node.name_queue import NameQueue
 from trunkline.node.name_record import NameRecord
@@ -129,7 +129,7 @@ class Company:
         self.problems = Problems(self._note_alert)
         self.record = NameRecord("here", lambda: self.published, self.file, lambda: True)
         self.names = SharedNameWatch(prober, self.health, self.record, lambda: self.cluster)
-        self.loops = self.names, ServerCertificateWatch(self.health, self.record)
+        self.loops = self.names, PassedCheckWatch(self.health, self.record)
 
     def _note_alert(self, problem: NodeProblem, exists: bool) -> None:
         if not exists:

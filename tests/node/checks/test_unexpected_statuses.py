@@ -12,7 +12,7 @@ from trunkline.health.assignment import expected_of
 from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Report, Task
 from trunkline.node.loops.loop import Now
-from trunkline.node.loops.server_certificates import ServerCertificateWatch
+from trunkline.node.loops.passed_checks import PassedCheckWatch
 from trunkline.node.loops.unexpected_statuses import UnexpectedStatusWatch
 from trunkline.node.name_record import NameRecord
 from trunkline.reasons.durations import DAY
@@ -101,9 +101,9 @@ async def test_the_remedy_for_a_redirect_is_to_follow_it_or_to_ask_for_its_host(
     assert remedy in await watch.warning()
 
 
-def certificate_watch(watch: Watch, folder: Path) -> ServerCertificateWatch:
+def certificate_watch(watch: Watch, folder: Path) -> PassedCheckWatch:
     published = given.state(watch.config)
-    return ServerCertificateWatch(watch.health, NameRecord("here", lambda: published, folder / "saved", lambda: True))
+    return PassedCheckWatch(watch.health, NameRecord("here", lambda: published, folder / "saved", lambda: True))
 
 
 async def test_a_certificate_is_one_problem_before_its_expiry_and_another_after_it(tmp_path: Path) -> None:

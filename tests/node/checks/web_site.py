@@ -9,7 +9,7 @@ from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Observation, Report
 from trunkline.node.cluster import Alone
 from trunkline.node.loops.loop import Now
-from trunkline.node.loops.server_certificates import ServerCertificateWatch
+from trunkline.node.loops.passed_checks import PassedCheckWatch
 from trunkline.node.loops.shared_names import SharedNameWatch
 from trunkline.node.loops.unexpected_statuses import UnexpectedStatusWatch
 from trunkline.node.name_record import NameRecord
@@ -66,7 +66,7 @@ class WebSite:
         self.record = NameRecord("here", lambda: self.published, self.folder / "saved", lambda: True)
         self.names = SharedNameWatch(self, self.health, self.record, Alone)
         statuses = UnexpectedStatusWatch(self.health, lambda: self.config, lambda _: None, self.folder / "statuses")
-        self.loops = self.names, ServerCertificateWatch(self.health, self.record), statuses
+        self.loops = self.names, PassedCheckWatch(self.health, self.record), statuses
 
     def spoil(self, name, symptom, servers, locations=("here",)):
         """Repairs all else."""

@@ -39,7 +39,7 @@ MAX_STARTS = 10
 
 
 class SharedNameWatch(Loop):
-    """Reports failures itself. ServerCertificateWatch reports the certificates, together with those of monitors."""
+    """Reports failures itself. PassedCheckWatch reports the certificates, together with those of monitors."""
 
     name = "shared_names"
     interval = 5.0

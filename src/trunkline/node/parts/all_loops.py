@@ -18,10 +18,10 @@ from trunkline.node.loops.loop import Loop
 from trunkline.node.loops.observer_watch import ObserverWatch
 from trunkline.node.loops.overload import LostQueryWatch, lost_queries
 from trunkline.node.loops.overrides import MaintenanceStarts, OverrideEnds, SilenceEnds
+from trunkline.node.loops.passed_checks import PassedCheckWatch
 from trunkline.node.loops.proxy_drops import ProxyDropWatch
 from trunkline.node.loops.query_readings import QueryReadings
 from trunkline.node.loops.retention import Retention
-from trunkline.node.loops.server_certificates import ServerCertificateWatch
 from trunkline.node.loops.signing_keys import SigningKeys
 from trunkline.node.loops.spill_over import DemandSteps, MissingDemandWatch, SpillPreparation, SpillWatch
 from trunkline.node.loops.team_alerts import TeamAlerts
@@ -72,7 +72,7 @@ def all_loops(
             watches.location_lines.last_addresses,
         ),
         watches.shared_names,
-        ServerCertificateWatch(monitoring.health, watches.name_record),
+        PassedCheckWatch(monitoring.health, watches.name_record),
         watches.status_watch,
         watches.stated_loads,
         QueryReadings(traffic.queries),

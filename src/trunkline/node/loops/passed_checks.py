@@ -44,7 +44,7 @@ class _Reading(NamedTuple):
     silent: dict[Visit, bool]
 
 
-class ServerCertificateWatch(Loop):
+class PassedCheckWatch(Loop):
     """The warning, the expiry and a refusal are three problems, so that each has its own alert. They include the
     certificates of shared names."""
 
