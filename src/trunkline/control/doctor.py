@@ -19,6 +19,7 @@ from trunkline.documents.config import Config
 from trunkline.errors import NotFound, NotReady, Problem
 from trunkline.health.health_state import ReportsByTask
 from trunkline.health.web.site_survey import survey
+from trunkline.health.web.unexpected_status import find_unexpected
 from trunkline.impact.gaps.aliases import find_aliases
 from trunkline.impact.gaps.installation import Installation, TableLayer
 from trunkline.impact.gaps.locations import find_agents_without_ipv6
@@ -64,9 +65,7 @@ async def read_installation(
         reporting={*health.last_contact, *(agent for member in nodes for agent in member.agents or ())},
         agents_with_one_node=_agents_with_one_node(node),
         delegations=delegations.observations(),
-        unexpected_statuses=await asyncio.to_thread(
-            node.watches.status_watch.faults.seen_now, tasks, health, config, now
-        ),
+        unexpected_statuses=await asyncio.to_thread(find_unexpected, tasks, node.watches.name_record.faults, config),
         layers=table_layers(node.table.sources, now),
         aliases=delegations.aliases.last_traces(aliases) if is_searched else None,
         check_costs=node.monitoring.checks.scheduler.costs(),

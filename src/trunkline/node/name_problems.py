@@ -1,4 +1,4 @@
-"""Words the faults of shared names and certificates. Names with the same fault on the same servers share a sentence."""
+"""Words the faults of web sites. Names with the same fault on the same servers share a sentence."""
 
 from __future__ import annotations
 
@@ -12,12 +12,18 @@ from trunkline.health.web.response import Cause
 from trunkline.health.web.shared_names import NO_WEB_SITE
 from trunkline.health.web.site_survey import failing_everywhere
 from trunkline.health.web.symptoms import FLAWS
-from trunkline.health.web.unexpected_status import MAX_NAMED, named_servers
+from trunkline.health.web.unexpected_status import MAX_NAMED, find_unexpected, named_servers, warning_of
 from trunkline.health.web.visits import Visit
 from trunkline.impact.problems.server_problems import first_names
 from trunkline.node.problems import Finding
 from trunkline.reasons.reason import Reason, several
-from trunkline.results.problem_types import SERVER_CERTIFICATE_REFUSED, SHARED_NAME_FAILS, ProblemType
+from trunkline.results.problem_types import (
+    FAILED_SITE_PASSES,
+    SERVER_CERTIFICATE_REFUSED,
+    SHARED_NAME_FAILS,
+    UNEXPECTED_STATUS,
+    ProblemType,
+)
 
 Shown = Mapping[Visit, NameFault]
 """Faults of one type."""
@@ -26,6 +32,8 @@ Shown = Mapping[Visit, NameFault]
 def finding_of(problem_type: ProblemType, faults: NameFaults, config: Config) -> Finding | None:
     """The problem that the reported faults of this type are; None if there are none."""
     reported = _reported(problem_type, faults)
+    if problem_type is UNEXPECTED_STATUS:
+        return _finding_of_statuses(reported, faults, config)
     ending = {visit: fault for (visit, type_), fault in faults.ending.items() if type_ is problem_type}
     listed = {**ending, **reported}
     if not listed:
@@ -38,6 +46,17 @@ def finding_of(problem_type: ProblemType, faults: NameFaults, config: Config) ->
         AccessDomain.kind: {key for key in domains if key in config.access_domains},
     }
     return Finding(problem_type, reason, {fault.alert for fault in listed.values()}, objects=objects)
+
+
+def _finding_of_statuses(reported: Shown, faults: NameFaults, config: Config) -> Finding | None:
+    warning = warning_of(find_unexpected({visit.task for visit in reported}, faults, config))
+    if warning is None:
+        return None
+    problem_type = FAILED_SITE_PASSES if any(fault.costs_page for fault in reported.values()) else UNEXPECTED_STATUS
+    addresses = {visit.task.address for visit in reported}
+    return Finding(
+        problem_type, warning, {fault.alert for fault in reported.values()}, objects={Address.kind: addresses}
+    )
 
 
 def address_warning(address: str, domain: str, faults: NameFaults, config: Config) -> Reason | None:
@@ -53,9 +72,9 @@ def address_warning(address: str, domain: str, faults: NameFaults, config: Confi
 
 
 def _reported(problem_type: ProblemType, faults: NameFaults) -> Shown:
-    covered = faults.covered()
-    own = {key: fault for key, fault in faults.faults.items() if key not in covered}
-    return {visit: fault for (visit, type_), fault in own.items() if type_ is problem_type and fault.alert}
+    of_type = {visit: fault for (visit, type_), fault in faults.faults.items() if type_ is problem_type and fault.alert}
+    covered = faults.covered() if of_type else {}
+    return {visit: fault for visit, fault in of_type.items() if (visit, problem_type) not in covered}
 
 
 def _reason(problem_type: ProblemType, shown: Shown, faults: NameFaults, config: Config) -> Reason:

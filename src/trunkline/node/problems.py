@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Collection, Iterable, Mapping
+from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass, field, replace
 
 from trunkline.reasons.reason import Reason
@@ -122,12 +122,14 @@ class Problems:
         if has_spread:
             self._changed(self._known[code], True)
 
-    def replace(self, source: str, findings: Iterable[Finding]) -> None:
+    def replace(self, source: str, findings: Collection[Finding]) -> None:
         """Reports these findings of a source, and ends the problems that the source reported before but not now."""
-        codes = set()
+        codes = {_code(finding.type, finding.zone) for finding in findings}
+        for code in self._codes_by_source.get(source, set()) - codes:
+            self._end(code)
+        self._codes_by_source[source] = codes
         for finding in findings:
             code = _code(finding.type, finding.zone)
-            codes.add(code)
             if finding.resumed_since is not None and code not in self._known:
                 self._resume(finding, finding.resumed_since)
             elif finding.subjects:
@@ -136,9 +138,6 @@ class Problems:
                 self.report(finding.type, finding.reason, zone=finding.zone)
             if self._known[code].objects != finding.objects:
                 self._known[code] = replace(self._known[code], objects=finding.objects)
-        for code in self._codes_by_source.get(source, set()) - codes:
-            self._end(code)
-        self._codes_by_source[source] = codes
 
     def _resume(self, finding: Finding, since: float) -> None:
         problem = NodeProblem(finding.type, finding.reason, since, is_resumed=True, zone=finding.zone)

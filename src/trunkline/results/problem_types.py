@@ -13,7 +13,7 @@ from trunkline.results import problem_kinds as kinds
 from trunkline.results.problem_kinds import Kind
 
 
-@dataclass(frozen=True)
+@dataclass(frozen=True, eq=False)
 class ProblemType:
     """Something that can be wrong with a part of the node. The `kind` gives its severity and its place in the list."""
 

@@ -1,5 +1,8 @@
 """A 4xx in place of a 2xx is a failure of the server, although its monitor accepts it. Only a good response ends it."""
 
+import json
+from pathlib import Path
+
 import pytest
 
 from tests.support import given
@@ -8,7 +11,8 @@ from trunkline.health.assignment import expected_of
 from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Report, Task
 from trunkline.node.loops.loop import Now
-from trunkline.node.loops.unexpected_statuses import UnexpectedStatusWatch
+from trunkline.node.loops.passed_checks import PassedCheckWatch
+from trunkline.node.name_record import NameRecord
 from trunkline.results.checks import TaskState
 
 pytestmark = pytest.mark.anyio
@@ -25,14 +29,18 @@ class Sites:
         self.configure()
         self.health = HealthState()
         self.health.expect(expected_of(self.config, "here"), self.now)
-        self.loop = UnexpectedStatusWatch(self.health, lambda: self.config, lambda _: None, file)
+        record = NameRecord("here", lambda: self.published, file or Path("absent"), lambda: bool(file))
+        self.loop = PassedCheckWatch(self.health, record)
 
     def configure(self, *more, **fields):
         self.monitor = given.monitor(protocol="http", **fields)
         names = "a", "b", "api"
         pools = [given.pool(name, [name]) for name in names]
         domains = given.domain(pools=["a", "b"]), given.domain("api.example.com", ["api"])
-        self.config = given.config(self.monitor, given.addresses(*names, monitors=["web"]), pools, domains, more)
+        self.config = given.config(
+            given.zone(), self.monitor, given.addresses(*names, monitors=["web"]), pools, domains, more
+        )
+        self.published = given.state(self.config)
 
     async def problem(self, **statuses):
         self.now += 10
@@ -103,7 +111,17 @@ async def test_a_mistyped_path_is_not_compared_with_the_former_one():
     assert DOUBT in await sites.problem(a=404)
 
 
+async def test_a_failure_is_resumed_from_the_older_file(tmp_path):
+    row = {"task": ["a", "web", 80, ""], "status": 404, "locations": [], "is_failure": True}
+    (tmp_path / "unexpected-statuses.json").write_text(json.dumps([row]))
+    for _ in range(2):
+        assert FAILS in await Sites(tmp_path / "faults").problem(a=404)
+    assert await Sites(tmp_path / "faults").problem(a=200) == ""
+    assert await Sites(tmp_path / "faults").problem() == ""
+
+
+@pytest.mark.parametrize("file", ["faults", "unexpected-statuses.json"])
 @pytest.mark.parametrize("content", ["", "7", '[{"task": []}]'])
-async def test_a_damaged_file_is_ignored(tmp_path, content):
-    (tmp_path / "faults").write_text(content)
+async def test_a_damaged_file_is_ignored(tmp_path, content, file):
+    (tmp_path / file).write_text(content)
     assert FAILS in await Sites(tmp_path / "faults").problem(a=404, b=200)

@@ -1,6 +1,5 @@
 """A check that passes with an unexpected status or an expiring certificate is a warning, and changes no verdict."""
 
-from collections.abc import Set
 from pathlib import Path
 from typing import Any
 
@@ -13,7 +12,6 @@ from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Report, Task
 from trunkline.node.loops.loop import Now
 from trunkline.node.loops.passed_checks import PassedCheckWatch
-from trunkline.node.loops.unexpected_statuses import UnexpectedStatusWatch
 from trunkline.node.name_record import NameRecord
 from trunkline.reasons.durations import DAY
 from trunkline.reasons.reason import Reason, text
@@ -35,8 +33,11 @@ class Watch:
         self.config = given.config(self.monitor, given.addresses(*self.names, monitors=["web"], enabled=enabled))
         self.health = HealthState()
         self.health.expect(expected_of(self.config, "here"), NOW)
-        self.changes: list[Set[str]] = []
-        self.loop = UnexpectedStatusWatch(self.health, lambda: self.config, self.changes.append)
+        self.changes = []
+        record = NameRecord(
+            "here", lambda: given.state(self.config), Path("absent"), lambda: False, self.changes.append
+        )
+        self.loop = PassedCheckWatch(self.health, record)
 
     def respond(self, status: int, location: str = "here") -> None:
         head = f"HTTP/1.1 {status} Text\r\n\r\n".encode()
@@ -49,7 +50,7 @@ class Watch:
 
     async def warning(self, now: float = NOW) -> str:
         outcome = await self.loop.step(Now(now, now))
-        return "".join(str(finding.reason) for finding in outcome.findings)
+        return "".join(str(finding.reason) for finding in outcome.findings if finding.type.code == "unexpected_status")
 
 
 @pytest.mark.parametrize(
@@ -213,11 +214,11 @@ async def test_the_warning_outlasts_one_failed_check_and_ends_with_another_statu
     watch.respond(404)
     warning = await watch.warning()
     watch.respond(404)
-    assert (await watch.warning(), watch.changes) == (warning, [{"left"}])
+    assert (await watch.warning(), watch.changes) == (warning, [{("address", "left")}])
     watch.report(Reason("http_status", status=502, threshold=500))
     assert await watch.warning() == warning
     watch.respond(200)
-    assert (await watch.warning(), watch.changes) == ("", [{"left"}, {"left"}])
+    assert (await watch.warning(), watch.changes) == ("", 2 * [{("address", "left")}])
 
 
 async def test_listing_the_status_ends_the_warning_before_the_next_check() -> None:

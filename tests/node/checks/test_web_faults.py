@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.node.checks.web_site import CHECKED, SHARED, WebSite
+from tests.node.checks.web_site import CHECKED, SERVERS, SHARED, WebSite
 from tests.support import given
 
 pytestmark = pytest.mark.anyio
@@ -58,3 +58,28 @@ async def test_what_was_always_so_is_at_most_a_warning(tmp_path, name, symptom, 
     site = WebSite(tmp_path)
     site.spoil(name, symptom, "ab")
     assert await site.settled() == problems
+
+
+@pytest.mark.parametrize("event", ["rename", "stop"])
+async def test_a_404_on_all_servers_is_still_a_failure_after(tmp_path, event):
+    site = WebSite(tmp_path)
+    await site.settled(1)
+    site.spoil(CHECKED, 404, "ab")
+    if event == "rename":
+        await site.settled(1)
+        site.configure(monitor="renamed")
+    else:
+        site.start()
+    await site.settled(2)
+    assert "the site fails on a, b with HTTP 404" in site.message
+
+
+async def test_a_second_check_does_not_take_over_the_status_of_the_first(tmp_path):
+    site = WebSite(tmp_path)
+    await site.settled(1)
+    site.spoil(CHECKED, 404, "a")
+    await site.settled(1)
+    other = given.monitor("other", protocol="https", host=CHECKED, path="/other")
+    site.configure(other, given.address("a", SERVERS["a"], monitors=["web", "other"]), given.address("b", SERVERS["b"]))
+    await site.settled(1)
+    assert "monitor other passes on a only with HTTP 404" in site.message

@@ -11,7 +11,6 @@ from trunkline.node.cluster import Alone
 from trunkline.node.loops.loop import Now
 from trunkline.node.loops.passed_checks import PassedCheckWatch
 from trunkline.node.loops.shared_names import SharedNameWatch
-from trunkline.node.loops.unexpected_statuses import UnexpectedStatusWatch
 from trunkline.node.name_record import NameRecord
 from trunkline.node.problems import Problems
 from trunkline.reasons.durations import DAY
@@ -65,8 +64,7 @@ class WebSite:
         self.problems = Problems()
         self.record = NameRecord("here", lambda: self.published, self.folder / "saved", lambda: True)
         self.names = SharedNameWatch(self, self.health, self.record, Alone)
-        statuses = UnexpectedStatusWatch(self.health, lambda: self.config, lambda _: None, self.folder / "statuses")
-        self.loops = self.names, PassedCheckWatch(self.health, self.record), statuses
+        self.loops = self.names, PassedCheckWatch(self.health, self.record)
 
     def spoil(self, name, symptom, servers, locations=("here",)):
         """Repairs all else."""

@@ -1,4 +1,4 @@
-"""Follows the faults of shared names and of certificates from their start to their end. No answer depends on them.
+"""Follows the faults of web sites from their start to their end. No answer depends on them.
 
     suspected ──► confirmed ──► reported ──► ending: all servers are asked again ─┬─► repaired, after good responses
                                                                                   └─► closed, without them
@@ -9,10 +9,12 @@ is a fault. All times are monotonic.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
+from http import HTTPStatus
 from math import inf
 
+from trunkline.health.observation import Task
 from trunkline.health.web.response import Cause, Grade, Response
 from trunkline.health.web.symptoms import Baselines, Symptom
 from trunkline.health.web.visits import Site, Visit
@@ -22,6 +24,7 @@ from trunkline.results.problem_types import (
     SERVER_CERTIFICATE_EXPIRES,
     SERVER_CERTIFICATE_REFUSED,
     SHARED_NAME_FAILS,
+    UNEXPECTED_STATUS,
     ProblemType,
 )
 
@@ -36,7 +39,7 @@ MAX_ENDING_SECONDS = 600.0
 
 CERTIFICATE_TYPES = (SERVER_CERTIFICATE_EXPIRED, SERVER_CERTIFICATE_EXPIRES, SERVER_CERTIFICATE_REFUSED)
 
-FAULT_TYPES = (SHARED_NAME_FAILS, *CERTIFICATE_TYPES)
+FAULT_TYPES = (SHARED_NAME_FAILS, *CERTIFICATE_TYPES, UNEXPECTED_STATUS)
 
 
 @dataclass
@@ -52,6 +55,18 @@ class NameFault:
     """Identifies the alert that covers it; empty until it is reported."""
     alerted_at: float = -inf
     ended_at: float = inf
+    has_worked: bool = False
+    """Whether the site has been seen without the symptom. It stays so if the check is edited, which repairs nothing."""
+
+    @property
+    def status(self) -> int:
+        """The HTTP status; 0 for other causes."""
+        return self.cause if isinstance(self.cause, int) else 0
+
+    @property
+    def costs_page(self) -> bool:
+        """A check's 4xx does so only in place of a 2xx. Otherwise the check may just miss the site."""
+        return self.symptom.costs_page or (self.has_worked and self.status >= HTTPStatus.BAD_REQUEST)
 
 
 FaultKey = tuple[Visit, ProblemType]
@@ -65,6 +80,8 @@ class NameFaults:
         self.baselines = Baselines()
         self.server_of: Mapping[Visit, str] = {}
         self.visits_of_name: dict[str, list[Visit]] = {}
+        self.visits_of_task: dict[Task, list[Visit]] = {}
+        """Without those for shared names."""
         self.results: dict[Visit, Response] = {}
         self.obstacles: dict[Visit, Reason] = {}
         """Why visits have no result."""
@@ -72,8 +89,8 @@ class NameFaults:
         self.ending: dict[FaultKey, NameFault] = {}
         self.to_repeat: set[Visit] = set()
         """The visits of shared names that should be made out of turn, because a fault has ended."""
-        self.was_repaired: dict[ProblemType, bool] = {}
-        """Whether the faults of this type that ended last were repaired."""
+        self.was_repaired: dict[str, bool] = {}
+        """By the code of a problem: whether its faults that ended last were repaired."""
         self._known_at: dict[Visit, float] = {}
         self._just_ended: set[Visit] = set()
         self._left_with_fault: set[Site] = set()
@@ -82,39 +99,56 @@ class NameFaults:
 
     def expect(self, server_of: Mapping[Visit, str], now: float) -> None:
         """Sets the visits. A new one continues with what is known of the same request."""
-        former = {visit.request: visit for visit in (*self.server_of, *(visit for visit, _ in self.faults))}
-        for visit in server_of.keys() - self.server_of.keys():
-            if predecessor := former.get(visit.request):
-                self._pass_on(predecessor, visit)
+        self._pass_on_to(server_of.keys() - self.server_of.keys())
         self.server_of = server_of
         self.visits_of_name = {}
+        self.visits_of_task = {}
         for visit in server_of:
             self.visits_of_name.setdefault(visit.name, []).append(visit)
+            if not visit.domain:
+                self.visits_of_task.setdefault(visit.task, []).append(visit)
         self._known_at = {visit: self._known_at.get(visit, now) for visit in server_of}
         self.results = {visit: result for visit, result in self.results.items() if visit in server_of}
         self.obstacles = {visit: cause for visit, cause in self.obstacles.items() if visit in server_of}
         for visit, problem_type in [key for key in self.faults if key[0] not in server_of]:
-            self._end(visit, problem_type, now)
-            self._left_with_fault.add(visit.site)  # an undo may bring it back, still broken
-        sites = {visit.site for visit in server_of} | self._left_with_fault
+            self.end(visit, problem_type, now)
+            self._left_with_fault |= {visit.site, visit.checked_page}  # an undo may bring it back, still broken
+        sites = {site for visit in server_of for site in (visit.site, visit.checked_page)} | self._left_with_fault
         for site in self.baselines.seen_without.keys() - sites:
             del self.baselines.seen_without[site]
 
-    def _pass_on(self, former: Visit, present: Visit) -> None:
-        self.baselines.pass_on(former.site, present.site)
-        if former.domain and present.domain and former in self.results:
-            self.results[present] = self.results[former]
-            self._known_at[present] = self._known_at[former]
-        for problem_type in FAULT_TYPES if present.domain else CERTIFICATE_TYPES:
+    def _pass_on_to(self, new: Iterable[Visit]) -> None:
+        known = [*self.server_of, *(visit for visit, _ in self.faults)]
+        by_request = {visit.request: visit for visit in known}
+        by_page = {(visit.request, visit.page): visit for visit in known if visit.page}
+        by_task = {(visit.task, visit.endpoint, visit.location): visit for visit in known if visit.page}
+        for visit in new:
+            if former := by_request.get(visit.request):
+                self.baselines.pass_on(former.site, visit.site)
+                self._copy_faults(
+                    former, visit, [type_ for type_ in _types_of(visit) if type_ is not UNEXPECTED_STATUS]
+                )
+                if former.domain and visit.domain and former in self.results:
+                    self.results[visit] = self.results[former]
+                    self._known_at[visit] = self._known_at[former]
+            if former := by_page.get((visit.request, visit.page)):
+                self.baselines.pass_on(former.checked_page, visit.checked_page)
+            if visit.page and (former := by_task.get((visit.task, visit.endpoint, visit.location), former)):
+                self._copy_faults(former, visit, [UNEXPECTED_STATUS])
+
+    def _copy_faults(self, former: Visit, present: Visit, problem_types: Iterable[ProblemType]) -> None:
+        for problem_type in problem_types:
             if (fault := self.faults.get((former, problem_type))) and fault.alert:
-                self.faults[present, problem_type] = replace(fault)
+                self.faults.setdefault((present, problem_type), replace(fault))
 
     def accept(self, accepted_at: Mapping[str, float], now: float) -> None:
         """Sets the accepted gaps, and ends the faults that they cover."""
+        if accepted_at != self.baselines.accepted_at:  # the last checks are read anew, as a good one ends an acceptance
+            self.results = {visit: result for visit, result in self.results.items() if visit.domain}
         self.baselines.accepted_at = accepted_at
         for (visit, problem_type), fault in list(self.faults.items()):
             if not self.baselines.is_fault(visit, fault.symptom):
-                self._end(visit, problem_type, now)
+                self.end(visit, problem_type, now)
 
     # Results
 
@@ -139,18 +173,19 @@ class NameFaults:
             # The expiry of another site's certificate does not concern this one.
             counted = {type_: symptom for type_, symptom in counted.items() if not symptom.is_expiry}
         is_suspected = False
-        for problem_type in FAULT_TYPES:
+        for problem_type in _types_of(visit):
             if symptom := counted.get(problem_type):
                 is_suspected |= (visit, problem_type) not in self.faults
                 self._note(visit, NameFault(symptom, symptoms[symptom], absent_at, now), now)
             elif _can_show(visit, result, problem_type):
-                self._end(visit, problem_type, now)
+                self.end(visit, problem_type, now)
         return is_suspected
 
     def _note(self, visit: Visit, seen: NameFault, now: float) -> None:
         fault = self.faults.setdefault((visit, seen.symptom.problem_type), seen)
         fault.symptom = seen.symptom
         fault.cause = seen.cause
+        fault.has_worked |= not self.baselines.was_always_so(visit, seen.symptom)
         if not visit.domain:
             fault.alert = fault.alert or visit.task.address
         elif fault.confirmed_at is None and self._known_at[visit] >= fault.since + CONFIRM_SECONDS:
@@ -160,7 +195,10 @@ class NameFaults:
         """Ends the faults of a visit from which no more results can be expected."""
         self.results.pop(visit, None)
         for problem_type in FAULT_TYPES:
-            self._end(visit, problem_type, now)
+            self.end(visit, problem_type, now)
+
+    def has_fault(self, visit: Visit) -> bool:
+        return any((visit, problem_type) in self.faults for problem_type in _types_of(visit))
 
     def peers(self, visit: Visit) -> list[Visit]:
         """All visits of the same site."""
@@ -176,7 +214,7 @@ class NameFaults:
     def covered(self) -> dict[FaultKey, NameFault]:
         """The faults of shared names that a monitor has found too, each with the monitor's fault. One certificate often
         serves all names."""
-        flaws = {key: _identity(key[0], fault) for key, fault in self.faults.items()}
+        flaws = {key: _identity(key[0], fault) for key, fault in self.faults.items() if not fault.status}
         of_monitors = {flaw: self.faults[key] for key, flaw in flaws.items() if not key[0].domain}
         return {key: of_monitors[flaw] for key, flaw in flaws.items() if key[0].domain and flaw in of_monitors}
 
@@ -208,7 +246,8 @@ class NameFaults:
 
     # The end of faults
 
-    def _end(self, visit: Visit, problem_type: ProblemType, now: float) -> None:
+    def end(self, visit: Visit, problem_type: ProblemType, now: float) -> None:
+        """Ends a fault, if it exists. `settle` decides whether that was a repair."""
         fault = self.faults.pop((visit, problem_type), None)
         if fault and fault.alert:
             self.ending[visit, problem_type] = replace(fault, ended_at=now)
@@ -220,6 +259,8 @@ class NameFaults:
             if not (fault.alert or self.is_in_service(key[0].task.address)):
                 del self.faults[key]
                 self.results.pop(key[0], None)
+        if not self.ending:
+            return
         self._find_repeats()
         continued = {(visit.name, problem_type) for (visit, problem_type), fault in self.faults.items() if fault.alert}
         suspected = {visit.name for (visit, _), fault in self.faults.items() if not fault.alert}
@@ -227,15 +268,16 @@ class NameFaults:
         by_name: dict[tuple[str, ProblemType], list[FaultKey]] = {}
         for visit, problem_type in self.ending:
             by_name.setdefault((visit.name, problem_type), []).append((visit, problem_type))
-        repaired: dict[ProblemType, bool] = {}
+        repaired: dict[str, bool] = {}
         for (name, problem_type), keys in by_name.items():
             ended_at = max(self.ending[key].ended_at for key in keys)
             if (name, problem_type) not in continued:
                 may_continue = name in suspected or problem_type in suspected_types
                 is_awaited = may_continue or any(self._not_seen_since(ended_at, name))
-                if is_awaited and now < ended_at + MAX_ENDING_SECONDS:
+                if is_awaited and problem_type is not UNEXPECTED_STATUS and now < ended_at + MAX_ENDING_SECONDS:
                     continue
-                repaired[problem_type] = repaired.get(problem_type, True) and self._is_repaired(name, keys)
+                code = problem_type.code
+                repaired[code] = repaired.get(code, True) and self._is_repaired(name, keys)
             for key in keys:
                 del self.ending[key]
         self.was_repaired |= repaired
@@ -251,14 +293,16 @@ class NameFaults:
         self.to_repeat.update(visit for visit in repeats if visit.domain)
 
     def _not_seen_since(self, time: float, name: str) -> Iterator[Visit]:
+        """The result of a check is always the latest."""
         for visit in filter(self.is_in_view, self.visits_of_name.get(name, ())):
-            if visit not in self.results or self._known_at[visit] < time:
+            if visit not in self.results or (visit.domain and self._known_at[visit] < time):
                 yield visit
 
     def _is_repaired(self, name: str, keys: list[FaultKey]) -> bool:
         """Whether each of these addresses has given a good response, and the name's users meet no other fault."""
-        for (visit, _), fault in self.faults.items():
-            if visit.name == name and fault.symptom is not Symptom.EXPIRES and self.is_in_service(visit.task.address):
+        for visit in self.visits_of_name.get(name, ()):
+            others = (self.faults.get((visit, problem_type)) for problem_type in _types_of(visit))
+            if any(fault and fault.costs_page for fault in others) and self.is_in_service(visit.task.address):
                 return False
         of_address: dict[str, list[Visit]] = {}
         for visit in self.results.keys() & self.visits_of_name.get(name, []):
@@ -271,22 +315,29 @@ class NameFaults:
     def _shows_repair(self, visit: Visit, key: FaultKey) -> bool:
         faulty, problem_type = key
         result = self.results[visit]
-        if not _can_show(visit, result, problem_type):
+        if visit in self.obstacles or not _can_show(visit, result, problem_type):
             return False
         if problem_type is SHARED_NAME_FAILS:
             is_usual = result.grade is Grade.CLIENT_ERROR and self.baselines.was_always_so(visit, Symptom.CLIENT_ERROR)
             return is_usual or result.grade is Grade.WORKS
-        has_seen_certificate = visit == faulty or result.has_certificate
-        return has_seen_certificate and all(symptom.problem_type is not problem_type for symptom in result.symptoms)
+        is_comparable = visit == faulty or result.has_certificate or problem_type is UNEXPECTED_STATUS
+        return is_comparable and all(symptom.problem_type is not problem_type for symptom in result.symptoms)
+
+
+def _types_of(visit: Visit) -> tuple[ProblemType, ...]:
+    """A monitor asks for another page than users do."""
+    return SHARED_NAME_FAILS if visit.domain else UNEXPECTED_STATUS, *CERTIFICATE_TYPES
 
 
 def _can_show(visit: Visit, result: Response, problem_type: ProblemType) -> bool:
-    """A monitor asks for another page than users do, and a request without a response shows no certificate."""
-    return bool(visit.domain) if problem_type is SHARED_NAME_FAILS else not result.failure
+    """A request without a response shows no certificate."""
+    return problem_type in _types_of(visit) and (problem_type is SHARED_NAME_FAILS or not result.failure)
 
 
 def _absent_symptoms(visit: Visit, result: Response) -> Iterator[Symptom]:
-    return (symptom for symptom in result.ruled_out if _can_show(visit, result, symptom.problem_type))
+    """A check without a host sees a certificate that users may never get."""
+    problem_types = _types_of(visit) if visit.domain or visit.host else (UNEXPECTED_STATUS,)
+    return (symptom for symptom in result.ruled_out if symptom.problem_type in problem_types)
 
 
 def _identity(visit: Visit, fault: NameFault) -> tuple[object, ...]:

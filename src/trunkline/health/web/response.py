@@ -21,6 +21,8 @@ Cause = int | Reason
 _PASSES = ("http_ok", "connected", "answered", "grpc_ok")
 """The reason codes of passed checks that can have seen a status or a certificate."""
 
+_SUCCESSES = frozenset(range(200, 300))
+
 _PASSED_AS_TEXT = re.compile(r"HTTP ([0-9]{3}) in ")
 """Agents of early releases report only sentences."""
 
@@ -103,6 +105,8 @@ class Response(NamedTuple):
         cause = self.failure or self.status or 0
         if self.grade:
             symptoms[Symptom.FAILS if self.fails else Symptom.CLIENT_ERROR] = cause
+        if self.is_unasked or self.is_expired_copy:
+            symptoms[Symptom.UNASKED_STATUS if self.is_unasked else Symptom.EXPIRED_COPY] = cause
         return symptoms | {Symptom.of_flaw(flaw): flaw for flaw in self.flaws}
 
     @property
@@ -116,6 +120,8 @@ class Response(NamedTuple):
         possible = set()
         if not self.fails:
             possible |= {Symptom.FAILS, Symptom.CLIENT_ERROR} if self.status else {Symptom.FAILS}
+        if not self.fails and self.status in _SUCCESSES:
+            possible.add(Symptom.UNASKED_STATUS)
         if self.has_certificate and not self.is_refused_by_all:
             possible |= {Symptom.WRONG_NAME, Symptom.UNTRUSTED, Symptom.EXPIRED}
         return possible - symptoms

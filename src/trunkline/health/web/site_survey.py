@@ -2,14 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence, Set
+from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
 from typing import NamedTuple
 
+from trunkline.documents.config import Config
+from trunkline.health.observation import Report
 from trunkline.health.web.name_faults import NameFaults
-from trunkline.health.web.response import Cause, Grade
+from trunkline.health.web.response import Cause, Grade, Response
 from trunkline.health.web.symptoms import Symptom
-from trunkline.health.web.visits import Visit
-from trunkline.reasons.reason import Reason
+from trunkline.health.web.visits import Visit, visit_of
+from trunkline.reasons.reason import Reason, several
 
 
 class SiteFault(NamedTuple):
@@ -59,7 +61,7 @@ def failing_everywhere(faults: NameFaults) -> list[SiteFault]:
     examples = {
         (key[0].site, fault.symptom): key
         for key, fault in faults.faults.items()
-        if fault.alert and not fault.symptom.is_expiry and key not in covered
+        if fault.alert and fault.symptom.may_be_meant and key not in covered
     }
     found = {}
     for (_, symptom), (visit, problem_type) in sorted(examples.items()):
@@ -69,6 +71,19 @@ def failing_everywhere(faults: NameFaults) -> list[SiteFault]:
             has_worked = not faults.baselines.was_always_so(visit, symptom)
             found[visit.name, symptom] = SiteFault(visit.name, symptom, cause, has_worked)
     return list(found.values())
+
+
+def fault_in_passes(reports: Iterable[Report], config: Config, faults: NameFaults) -> Reason | None:
+    """The 4xx status or the refused certificate, if all passed web checks among these reports have one. The alert about
+    a recovery cannot wait until the record has them."""
+    found = []
+    for report in reports:
+        response = Response.of_pass(config.monitors[report.task.monitor], report.reason)
+        if response and response.status:
+            visit = visit_of(report, config)
+            flaws = (flaw for flaw in response.flaws if faults.baselines.is_fault(visit, Symptom.of_flaw(flaw)))
+            found.append(response._replace(flaws=tuple(flaws)).faults)
+    return several(found[0]) if found and all(found) else None
 
 
 def _never_served(visits: Sequence[Visit], faults: NameFaults) -> Iterator[SiteFault]:

@@ -16,6 +16,7 @@ from trunkline.results.problem_types import (
     SERVER_CERTIFICATE_EXPIRES,
     SERVER_CERTIFICATE_REFUSED,
     SHARED_NAME_FAILS,
+    UNEXPECTED_STATUS,
     ProblemType,
 )
 
@@ -37,6 +38,9 @@ class Symptom(StrEnum):
     UNTRUSTED = "untrusted"
     EXPIRED = "expired"
     EXPIRES = "expires"
+    UNASKED_STATUS = "unasked_status"
+    """A check passes with a 3xx or 4xx status that its monitor does not name."""
+    EXPIRED_COPY = "expired_copy"
 
     @classmethod
     def of_flaw(cls, flaw: Reason) -> Symptom:
@@ -52,13 +56,17 @@ class Symptom(StrEnum):
 
     @property
     def is_expiry(self) -> bool:
-        """An expiry is always a fault, and cannot be accepted."""
         return self in (Symptom.EXPIRED, Symptom.EXPIRES)
+
+    @property
+    def may_be_meant(self) -> bool:
+        """The others are always faults, and cannot be accepted."""
+        return not self.is_expiry and self.problem_type is not UNEXPECTED_STATUS
 
     @property
     def costs_page(self) -> bool:
         """Whether users who had a page have none with this symptom."""
-        return self is not Symptom.EXPIRES
+        return self.may_be_meant or self is Symptom.EXPIRED
 
     def gap_of(self, name: str) -> str:
         """The id of the gap that accepts this symptom for a name."""
@@ -72,6 +80,8 @@ _PROBLEM_TYPES = {
     Symptom.UNTRUSTED: SERVER_CERTIFICATE_REFUSED,
     Symptom.EXPIRED: SERVER_CERTIFICATE_EXPIRED,
     Symptom.EXPIRES: SERVER_CERTIFICATE_EXPIRES,
+    Symptom.UNASKED_STATUS: UNEXPECTED_STATUS,
+    Symptom.EXPIRED_COPY: UNEXPECTED_STATUS,
 }
 
 SeenWithout = dict[Site, Mapping[Symptom, float]]
@@ -91,10 +101,15 @@ class Baselines:
 
     def learn(self, visit: Visit, absent: Iterable[Symptom]) -> bool:
         """Notes that a response lacks these symptoms. Returns whether that is news."""
-        before = self.seen_without.get(visit.site, {})
-        after = {**before, **{symptom: self._acceptance(visit, symptom) for symptom in absent}}
-        self.seen_without[visit.site] = after
-        return after != before
+        is_news = False
+        for symptom in absent:
+            site = _site_of(visit, symptom)
+            before = self.seen_without.get(site, {})
+            acceptance = self._acceptance(visit, symptom)
+            if before.get(symptom) != acceptance:
+                self.seen_without[site] = {**before, symptom: acceptance}
+                is_news = True
+        return is_news
 
     def pass_on(self, former: Site, present: Site) -> None:
         """Lets a site continue under another access domain or monitor."""
@@ -102,11 +117,11 @@ class Baselines:
 
     def was_always_so(self, visit: Visit, symptom: Symptom) -> bool:
         """Whether the site has never been seen without the symptom."""
-        return symptom not in self.seen_without.get(visit.site, ())
+        return symptom not in self.seen_without.get(_site_of(visit, symptom), ())
 
     def is_fault(self, visit: Visit, symptom: Symptom) -> bool:
         """No browser accepts a wrong name. But the host that stands for a wildcard is invented, and may not exist."""
-        if symptom.is_expiry:
+        if not symptom.may_be_meant:
             return True
         is_never_meant = symptom is Symptom.WRONG_NAME and not visit.name.startswith("*")
         if self.was_always_so(visit, symptom) and not is_never_meant:
@@ -118,3 +133,7 @@ class Baselines:
         names = (visit.name, visit.host) if symptom is Symptom.UNTRUSTED else (visit.name,)
         gaps = FAILS_EVERYWHERE, *map(symptom.gap_of, names)
         return max(self.accepted_at.get(gap, 0.0) for gap in gaps)
+
+
+def _site_of(visit: Visit, symptom: Symptom) -> Site:
+    return visit.checked_page if symptom is Symptom.UNASKED_STATUS else visit.site

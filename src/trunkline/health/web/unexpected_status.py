@@ -1,22 +1,21 @@
-"""Finds HTTP checks that pass with a 3xx or 4xx status that their monitor does not ask for, or with an expired copy.
+"""Words HTTP checks that pass with a 3xx or 4xx status that their monitor does not ask for, or with an expired copy.
 
 Such a check reaches a redirect, the wrong virtual host, a missing page or a cache, so it stays up while the site fails.
-The status is read from the reports and compared with the present monitor, so agents of any release can provide it.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from http import HTTPStatus
 from typing import NamedTuple
 
 from trunkline.documents.config import Config
 from trunkline.documents.monitors.http import REDIRECTS, REFUSALS, WebMonitor
-from trunkline.health.health_state import HealthState
-from trunkline.health.observation import Report, Task
-from trunkline.health.web.response import Response
+from trunkline.health.observation import Task
+from trunkline.health.web.name_faults import NameFaults
+from trunkline.health.web.symptoms import Symptom
 from trunkline.reasons.reason import Reason
-from trunkline.results.checks import TaskState
+from trunkline.results.problem_types import UNEXPECTED_STATUS
 
 MAX_NAMED = 5
 """The maximum number of monitors in a warning, and of addresses for each of them."""
@@ -33,28 +32,46 @@ class UnexpectedStatus(NamedTuple):
     """Whether the status is a redirect, and the monitor follows none."""
     is_expired_copy: bool = False
     """Whether the status itself is expected, but comes from a cache in which it has expired."""
-    is_failure: bool = False
-    """Whether the same check has got a 2xx, so that the site has failed; see `status_faults`."""
+    has_worked: bool = False
+    """Whether the same check has got a 2xx, from any server of the site."""
     is_stale: bool = False
     """Whether no location finds the server up now, so that the status is the last known one."""
 
+    @property
+    def is_failure(self) -> bool:
+        """Whether the site has failed. Otherwise the check may just miss it."""
+        return self.has_worked and self.status >= HTTPStatus.BAD_REQUEST
 
-def find_unexpected(
-    tasks: Iterable[Task], health: HealthState, config: Config, now: float
-) -> dict[Task, list[UnexpectedStatus]]:
-    """The tasks of enabled addresses whose last check has passed with an unexpected status at some location."""
-    statuses_by_task = {}
+
+StatusesByTask = Mapping[Task, Sequence[UnexpectedStatus]]
+
+
+def find_unexpected(tasks: Iterable[Task], faults: NameFaults, config: Config) -> StatusesByTask:
+    """What the record has for these tasks. Locations with the same response share a row."""
+    found: dict[Task, list[UnexpectedStatus]] = {}
     for task in tasks:
         monitor = config.monitors.get(task.monitor)
-        address = config.addresses.get(task.address)
-        if not (isinstance(monitor, WebMonitor) and address and address.enabled):
+        if not isinstance(monitor, WebMonitor):
             continue
-        if statuses := _unexpected_in(reports_of_up(task, health, now), monitor):
-            statuses_by_task[task] = statuses
-    return statuses_by_task
+        visits = faults.visits_of_task.get(task, ())
+        passing = {visit.location for visit in visits if visit in faults.results and visit not in faults.obstacles}
+        is_stale = all(visit in faults.obstacles for visit in visits)
+        has_worked = False
+        locations_of: dict[tuple[int, bool], list[str]] = {}
+        for visit in sorted(visits):
+            if fault := faults.faults.get((visit, UNEXPECTED_STATUS)):
+                has_worked |= fault.has_worked
+                response = fault.status, fault.symptom is Symptom.EXPIRED_COPY
+                locations_of.setdefault(response, []).append(visit.location)
+        for (status, is_copy), locations in locations_of.items():
+            named = () if passing.issubset(locations) else tuple(locations)
+            can_follow = status in REDIRECTS and not monitor.follow_redirects
+            row = UnexpectedStatus(monitor.name, status, named, can_follow, is_copy, has_worked, is_stale)
+            found.setdefault(task, []).append(row)
+    return found
 
 
-def warning_of(statuses_by_task: Mapping[Task, Iterable[UnexpectedStatus]]) -> Reason | None:
+def warning_of(statuses_by_task: StatusesByTask) -> Reason | None:
     """The warning about the result of `find_unexpected`, with its remedy; None if there is nothing to warn of."""
     addresses_by_status: dict[UnexpectedStatus, set[str]] = {}
     for task, statuses in statuses_by_task.items():
@@ -120,27 +137,3 @@ def failure_of(unexpected: UnexpectedStatus, servers: Reason | str) -> Reason:
         places=locations,
         refusal=refusal,
     )
-
-
-def reports_of_up(task: Task, health: HealthState, now: float) -> list[Report]:
-    """The reports that count and find the task up."""
-    return [report for report, counts in health.reports_on(task, now) if counts and report.state is TaskState.OK]
-
-
-def _unexpected_in(reports: Iterable[Report], monitor: WebMonitor) -> list[UnexpectedStatus]:
-    locations_by_response: dict[tuple[int, bool], list[str]] = {}
-    for report in reports:
-        if (response := Response.of_pass(monitor, report.reason)) and response.status:
-            locations_by_response.setdefault((response.status, response.is_expired_copy), []).append(report.place)
-    unexpected = []
-    for (status, is_expired_copy), locations in locations_by_response.items():
-        named = tuple(locations) if len(locations_by_response) > 1 else ()
-        if monitor.passes_unasked(status):
-            unexpected.append(UnexpectedStatus(monitor.name, status, named, _can_follow(monitor, status)))
-        elif is_expired_copy:
-            unexpected.append(UnexpectedStatus(monitor.name, status, named, is_expired_copy=True))
-    return unexpected
-
-
-def _can_follow(monitor: WebMonitor, status: int) -> bool:
-    return status in REDIRECTS and not monitor.follow_redirects

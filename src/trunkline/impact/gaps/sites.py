@@ -93,6 +93,6 @@ def _names_without(host: str, monitor: WebMonitor, config: Config) -> list[str]:
 
 def possible_gaps(installation: Installation) -> Set[str]:
     """The gaps that can be accepted before this node has found them, because another node may ask sooner."""
-    symptoms = [symptom for symptom in Symptom if not symptom.is_expiry]
+    symptoms = [symptom for symptom in Symptom if symptom.may_be_meant]
     of_symptoms = {symptom.gap_of(name) for name in installation.sites.names for symptom in symptoms}
     return of_symptoms | {f"{NO_WEB_SITE}:{name}" for name in installation.config.domains_of_public_name}

@@ -9,11 +9,11 @@ from trunkline.alerts.compose import Situation
 from trunkline.health.by_line import lines_of_location
 from trunkline.health.observation import Report
 from trunkline.health.web.name_faults import NameFaults
+from trunkline.health.web.site_survey import fault_in_passes
 from trunkline.impact.analyses import object_problems_of, outages_of
 from trunkline.impact.history.partial import fails_where_up
 from trunkline.impact.load.moved_load import MovedLoad, moved_load
 from trunkline.impact.problems.object_problems import find_effects
-from trunkline.impact.problems.passed_faults import fault_in_passes
 from trunkline.impact.problems.server_problems import critical_addresses
 from trunkline.node.health_checks import HealthChecks
 from trunkline.node.loops.overload import OverloadWatch
@@ -68,7 +68,7 @@ def live_situation(
     def site_fault(name: str) -> Reason | None:
         config = publisher.compiled.config
         reports = checks.counted_reports(name, config) if name in config.addresses else ()
-        return fault_in_passes(reports, config, faults.baselines)
+        return fault_in_passes(reports, config, faults)
 
     return Situation(
         site_fault=site_fault,

@@ -1,4 +1,4 @@
-"""Asks servers for the names that share the checks of another name, and reports their faults. That moves no users.
+"""Asks servers for the names that share the checks of another name. That moves no users.
 
 Each node asks for itself, so that it can explain a fault, and knows it when another node is lost. The node that sends
 alerts asks at the full rate, and the others divide the same rate among them.
@@ -20,8 +20,7 @@ from trunkline.health.web.name_faults import CONFIRM_SECONDS
 from trunkline.health.web.response import Response
 from trunkline.health.web.shared_names import ROUND_SECONDS, NameCheck
 from trunkline.health.web.symptoms import Symptom
-from trunkline.health.web.unexpected_status import reports_of_up
-from trunkline.health.web.visits import Visit
+from trunkline.health.web.visits import Visit, reports_of_up
 from trunkline.node.cluster import Cluster
 from trunkline.node.loops.loop import WATCH_CPU_SHARE, Loop, Now, Outcome
 from trunkline.node.name_problems import address_warning
@@ -39,7 +38,7 @@ MAX_STARTS = 10
 
 
 class SharedNameWatch(Loop):
-    """Reports failures itself. PassedCheckWatch reports the certificates, together with those of monitors."""
+    """Adds its results to the record, whose faults PassedCheckWatch reports."""
 
     name = "shared_names"
     interval = 5.0
@@ -74,8 +73,7 @@ class SharedNameWatch(Loop):
             # Only the start of a problem causes an alert. So other nodes wait for the sender, which may be lost.
             delay = 0.0 if is_sender or self._is_listed(problem_type) else ROUND_SECONDS
             self._faults.report(problem_type, now.monotonic, delay)
-        findings = await self._record.findings([SHARED_NAME_FAILS], now)
-        return Outcome(findings=findings, due_in=STEP_SECONDS if self._queues else None)
+        return Outcome(due_in=STEP_SECONDS if self._queues else None)
 
     def warning(self, address: str, domain: str) -> Reason | None:
         """The reported faults that an address has for the access domain with this key."""

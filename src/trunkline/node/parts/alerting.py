@@ -79,12 +79,12 @@ class Alerting:
 
     def problem_changed(self, problem: NodeProblem, exists: bool) -> None:
         """Called when a problem of this node begins or ends."""
-        self.reporter.node_problem(problem if exists else self._watches.as_ended(problem), exists)
+        self.reporter.node_problem(problem if exists else self._watches.name_record.as_ended(problem), exists)
 
     def alert_team(self, problem: NodeProblem, news: TeamNews) -> None:
         """Tells a team about a problem, or about its end."""
         has_ended = news.event is Event.NODE_RECOVERED
-        self.reporter.alert_team(self._watches.as_ended(problem) if has_ended else problem, news)
+        self.reporter.alert_team(self._watches.name_record.as_ended(problem) if has_ended else problem, news)
 
     async def _note_delivered(self, result: DeliveryResult) -> None:
         self.reporter.log.delivered(result, time.time())

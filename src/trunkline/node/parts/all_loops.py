@@ -73,7 +73,6 @@ def all_loops(
         ),
         watches.shared_names,
         PassedCheckWatch(monitoring.health, watches.name_record),
-        watches.status_watch,
         watches.stated_loads,
         QueryReadings(traffic.queries),
         DemandSteps(

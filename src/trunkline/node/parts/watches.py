@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from trunkline.checks.prober import Prober
 from trunkline.node.disk.name_faults_file import NAME_FAULTS
-from trunkline.node.disk.status_faults_file import STATUS_FAULTS
 from trunkline.node.loops.active_members import ActiveMembers
 from trunkline.node.loops.alert_watch import AlertWatch
 from trunkline.node.loops.disabled_names import DisabledNameWatch
@@ -18,14 +17,12 @@ from trunkline.node.loops.sampling import QuerySampling
 from trunkline.node.loops.serials import SerialCorrections
 from trunkline.node.loops.shared_names import SharedNameWatch
 from trunkline.node.loops.stated_loads import StatedLoads
-from trunkline.node.loops.unexpected_statuses import UnexpectedStatusWatch
 from trunkline.node.name_record import NameRecord
 from trunkline.node.parts.answers import Answers
 from trunkline.node.parts.common import Common
 from trunkline.node.parts.monitoring import Monitoring
 from trunkline.node.parts.storage import Storage
 from trunkline.node.parts.traffic import Traffic
-from trunkline.node.problems import NodeProblem
 
 
 class Watches:
@@ -56,19 +53,15 @@ class Watches:
         self.rankings = Rankings(answers.publisher, monitoring.health)
         """Orders the members of lists with the policy `fastest`."""
         self.name_record = NameRecord(
-            common.place, answers.state, common.state_folder / NAME_FAULTS, common.owns_state_folder
+            common.place,
+            answers.state,
+            common.state_folder / NAME_FAULTS,
+            common.owns_state_folder,
+            common.change_feed.notify_soon,
         )
-        """The faults of shared names and certificates."""
+        """The faults of web sites whose checks pass."""
         self.shared_names = SharedNameWatch(prober, monitoring.health, self.name_record, common.cluster)
         """Asks servers for the names that no monitor asks for."""
-        self.status_watch = UnexpectedStatusWatch(
-            monitoring.health,
-            answers.config,
-            common.addresses_changed,
-            common.state_folder / STATUS_FAULTS,
-            common.owns_state_folder,
-        )
-        """Finds checks that pass with an unexpected status."""
         self.disabled_names = DisabledNameWatch(answers.config)
         self.hidden_clients = HiddenClientWatch(common.engine.queries_by_line, answers.state)
         """Finds out whether the node sees the addresses of resolvers."""
@@ -80,8 +73,3 @@ class Watches:
         """Knows the channels that fail."""
         self.disk_watch = DiskWatch(common.state_folder)
         """Knows the free space on the disk."""
-
-    def as_ended(self, problem: NodeProblem) -> NodeProblem:
-        """A problem as the alert about its end describes it."""
-        is_repaired = self.status_watch.is_repaired(problem, self.name_record.faults.baselines)
-        return self.name_record.as_ended(problem, may_be_repaired=is_repaired)
