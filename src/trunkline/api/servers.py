@@ -43,7 +43,8 @@ async def read_servers(
 
     def read() -> tuple[ServerStatus, ...]:
         servers = [find_server(config, name, caller.teams)] if name else [*config.servers.grouped(config.addresses)]
-        return server_statuses(servers, published, present_loads(node.traffic.queries, published, (), ()))
+        loads = present_loads(node.traffic.queries, published, (), ())
+        return server_statuses(servers, published, loads, node.lost_pages)
 
     return await asyncio.to_thread(read)
 

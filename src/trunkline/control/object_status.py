@@ -84,7 +84,8 @@ def address(node: Node, name: str) -> AddressStatus:
     """An address with each of its health checks."""
     published = node.published
     config = published.compiled.config
-    status = dead_ends_of(published).addresses.get(name) or published.availability.addresses[name]
+    checked = dead_ends_of(published).addresses.get(name) or published.availability.addresses[name]
+    status = node.lost_pages.address_status(name, checked)
     document = config.addresses[name]
     held_reason = _held_reason(published, name)
     reason = held_reason or status.reason
@@ -181,7 +182,7 @@ def access_domain(node: Node, key: str) -> DomainStatus:
     published = node.published
     config = published.compiled.config
     domain = config.access_domains[key]
-    status = domain_statuses_of(published)[key]
+    status = node.lost_pages.domain_status(key, domain_statuses_of(published)[key])
     answers: dict[LineStatus, None] = {}  # several views can give the same row
     for view, choice in published.compiled.choices.get(key, {}).items():
         line = view[0] if view else "any"

@@ -15,6 +15,7 @@ from trunkline.documents.pool import Pool
 from trunkline.documents.servers import Server
 from trunkline.health.status import Health
 from trunkline.impact.analyses import dead_ends_of
+from trunkline.impact.problems.lost_pages import NO_LOST_PAGES, LostPages
 from trunkline.impact.typed_names import typed_name
 from trunkline.policies import find_policy
 from trunkline.reasons.reason import Reason
@@ -26,7 +27,9 @@ MAX_NAMES = 100
 MAX_NAMED_PARTS = 3
 
 
-def server_statuses(servers: Iterable[Server], published: EngineState, loads: Loads) -> tuple[ServerStatus, ...]:
+def server_statuses(
+    servers: Iterable[Server], published: EngineState, loads: Loads, lost: LostPages = NO_LOST_PAGES
+) -> tuple[ServerStatus, ...]:
     """The status of these servers of the published configuration, by name. Call it in a thread."""
     config = published.compiled.config
     rates = {load.name: load.summed.now for load in loads.addresses}
@@ -40,7 +43,7 @@ def server_statuses(servers: Iterable[Server], published: EngineState, loads: Lo
         addresses = sorted(address.name for address in server.addresses)
         pools = pools_using(addresses, config)
         names, name_count = names_using(tuple(pool.name for pool in pools))
-        state, reason = _state(server, published)
+        state, reason = _state(server, published, lost)
         endpoints = sorted({(address.type, address.endpoint) for address in server.addresses})
         return ServerStatus(
             name=server.name,
@@ -60,7 +63,7 @@ def server_statuses(servers: Iterable[Server], published: EngineState, loads: Lo
     return tuple(map(status_of, sorted(servers, key=lambda server: server.name)))
 
 
-def _state(server: Server, published: EngineState) -> tuple[str, Reason]:
+def _state(server: Server, published: EngineState, lost: LostPages) -> tuple[str, Reason]:
     """Only addresses in use count. Their health is as checked, also while the brake keeps them in answers."""
     if not any(address.enabled for address in server.addresses):
         return "disabled", published.availability.addresses[server.addresses[0].name].reason
@@ -72,6 +75,7 @@ def _state(server: Server, published: EngineState) -> tuple[str, Reason]:
         name: dead_ends.get(name) or published.current.addresses.get(name) or published.availability.addresses[name]
         for name in sorted(server.types, key=lambda name: (server.types[name], name))
     }
+    statuses = {name: lost.address_status(name, status) for name, status in statuses.items()}
     first = next(iter(statuses.values()))
     if all(name in overrides and overrides[name].state == "drain" for name in statuses):
         return "drained", first.reason

@@ -109,7 +109,7 @@ def _name_count(node: Node) -> StatusCount:
     """The count of access domains, without the less telling one of each name that has A and AAAA."""
     published = node.published
     domains = published.compiled.config.access_domains
-    by_key = domain_statuses_of(published)
+    by_key = node.lost_pages.domain_statuses(published)
     counts = list(by_key.counted())
     for ipv6_key in filter(is_ipv6, domains):
         ipv4_key = ipv6_key.removesuffix("AAAA") + "A"
@@ -124,12 +124,15 @@ def statuses(node: Node, kind: str) -> Mapping[str, Status]:
     published = node.published
     match kind:
         case "address":
-            return {**published.availability.addresses, **dead_ends_of(published).addresses}
+            checked = {**published.availability.addresses, **dead_ends_of(published).addresses}
+            lost = node.lost_pages
+            degraded = checked.keys() & lost.by_address.keys()
+            return checked | {name: lost.address_status(name, checked[name]) for name in degraded}
         case "pool":
             return {**published.availability.pools, **dead_ends_of(published).pools}
         case "monitor":
             return monitor_statuses(node.published, node.monitoring.health.verdicts)
-    return domain_statuses_of(published)
+    return node.lost_pages.domain_statuses(published)
 
 
 def by_severity(status_by_key: Mapping[str, Status]) -> list[str]:

@@ -351,9 +351,10 @@ def node_message(event: Event, node: str, problem_type: ProblemType, problem: Re
         return _delegation_message(event, problem)
     if problem.code == "spilling":
         return _spill_message(event, problem)
-    title = _fault_title(node, problem_type, problem)
     if problem.code == "closed_unrepaired":
+        title = _fault_title(node, problem_type, dict(problem.parameters)["cause"])
         return AlertReasons(Reason("fault_closed", title=title), problem)
+    title = _fault_title(node, problem_type, problem)
     if event is Event.NODE_RECOVERED:
         return AlertReasons(Reason("fault_resolved", title=title), Reason("over", cause=problem))
     return AlertReasons(title, problem)

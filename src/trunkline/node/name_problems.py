@@ -6,24 +6,32 @@ from collections.abc import Mapping, Sequence, Set
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
+from trunkline.documents.monitors.monitor import Monitor
+from trunkline.documents.monitors.tls import TlsMonitor
 from trunkline.documents.pool import Address
 from trunkline.health.web.name_faults import FAULT_TYPES, NameFault, NameFaults
 from trunkline.health.web.response import Cause
 from trunkline.health.web.shared_names import NO_WEB_SITE
 from trunkline.health.web.site_survey import failing_everywhere
-from trunkline.health.web.symptoms import FLAWS
+from trunkline.health.web.symptoms import FLAWS, GATE_STATUSES
 from trunkline.health.web.unexpected_status import MAX_NAMED, find_unexpected, named_servers, warning_of
 from trunkline.health.web.visits import Visit
+from trunkline.impact.problems.lost_pages import LostPage, with_other_server
 from trunkline.impact.problems.server_problems import first_names
 from trunkline.node.problems import Finding
 from trunkline.reasons.reason import Reason, several
+from trunkline.reasons.shell import shell_arguments
 from trunkline.results.problem_types import (
     FAILED_SITE_PASSES,
     SERVER_CERTIFICATE_REFUSED,
     SHARED_NAME_FAILS,
     UNEXPECTED_STATUS,
+    WITHOUT_PAGE,
     ProblemType,
 )
+
+MAX_DRAINED = 10
+"""The most servers in the command that a message advises."""
 
 Shown = Mapping[Visit, NameFault]
 """Faults of one type."""
@@ -52,11 +60,35 @@ def _finding_of_statuses(reported: Shown, faults: NameFaults, config: Config) ->
     warning = warning_of(find_unexpected({visit.task for visit in reported}, faults, config))
     if warning is None:
         return None
-    problem_type = FAILED_SITE_PASSES if any(fault.costs_page for fault in reported.values()) else UNEXPECTED_STATUS
+    problem_type = FAILED_SITE_PASSES if any(fault.takes_page for fault in reported.values()) else UNEXPECTED_STATUS
     addresses = {visit.task.address for visit in reported}
     return Finding(
         problem_type, warning, {fault.alert for fault in reported.values()}, objects={Address.kind: addresses}
     )
+
+
+def as_critical(warning: Finding, pages: Sequence[LostPage], faults: NameFaults, config: Config) -> Finding:
+    """The problem while users meet some of its faults, with the commands that move them if they can go elsewhere."""
+    names = first_names(sorted({page.visit.name for page in pages}))
+    avoidable = with_other_server(pages, faults, config)
+    way_out = _way_out(avoidable, config) if avoidable else None
+    reason = Reason("users_without_page", names=names, cause=warning.reason, way_out=way_out)
+    alerts = {page.alert for page in pages}
+    return Finding(WITHOUT_PAGE[pages[0].problem_type], reason, alerts, objects=warning.objects)
+
+
+def _way_out(pages: Sequence[LostPage], config: Config) -> Reason:
+    servers = {page.address: config.servers.of(page.address) for page in pages}
+    names = sorted({server.name if server.is_named else address for address, server in servers.items()})
+    command = f"drain --reason 'no page' {shell_arguments(*names[:MAX_DRAINED])}"
+    checks = (page.visit for page in pages if page.problem_type is not UNEXPECTED_STATUS and not page.visit.domain)
+    monitors = (config.monitors[visit.task.monitor] for visit in checks)
+    lenient = min((monitor.name for monitor in monitors if _could_verify(monitor)), default=None)
+    return Reason("move_users", command=command, more=len(names[MAX_DRAINED:]) or None, name=lenient)
+
+
+def _could_verify(monitor: Monitor) -> bool:
+    return isinstance(monitor, TlsMonitor) and not monitor.verify
 
 
 def address_warning(address: str, domain: str, faults: NameFaults, config: Config) -> Reason | None:
@@ -150,6 +182,6 @@ def _sentence(problem_type: ProblemType, cause: Cause, names: Sequence[str], ser
         return Reason("certificate_of_names", names=listed, servers=servers, cause=cause)
     if isinstance(cause, int):
         code = "shared_name_answers" if len(names) == 1 else "shared_names_answer"
-        return Reason(code, names=listed, status=cause, servers=servers)
+        return Reason(code, names=listed, status=cause, servers=servers, gate=cause if cause in GATE_STATUSES else None)
     code = "shared_name_fails_on" if len(names) == 1 else "shared_names_fail_on"
     return Reason(code, names=listed, servers=servers, cause=cause)

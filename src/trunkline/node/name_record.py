@@ -3,25 +3,27 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Callable, Set
+from collections.abc import Callable, Iterable, Set
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
 from weakref import ref
 
+from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, Key
 from trunkline.documents.pool import Address
 from trunkline.health.resolution import NOTHING_RESOLVED
 from trunkline.health.web.name_faults import FAULT_TYPES, NameFault, NameFaults
 from trunkline.health.web.shared_names import acceptance_times
 from trunkline.health.web.visits import find_visits
+from trunkline.impact.problems.lost_pages import NO_LOST_PAGES, LostPage, LostPages, find_lost_pages
 from trunkline.node.disk.name_faults_file import SavedFault, SavedFaults, read_name_faults, write_name_faults
 from trunkline.node.events.reporter import PROBLEM_DELAY
 from trunkline.node.loops.loop import Now
-from trunkline.node.name_problems import finding_of
+from trunkline.node.name_problems import as_critical, finding_of
 from trunkline.node.problems import Finding, NodeProblem
 from trunkline.reasons.reason import Reason
-from trunkline.results.problem_types import UNEXPECTED_STATUS, ProblemType
+from trunkline.results.problem_types import UNEXPECTED_STATUS, WITHOUT_PAGE, ProblemType
 from trunkline.runtime.threads import off_loop
 from trunkline.snapshot.state import EngineState
 
@@ -41,6 +43,8 @@ class NameRecord:
         on_change: Callable[[Set[Key]], None] = lambda keys: None,
     ) -> None:
         self.faults = NameFaults(self._is_in_service)
+        self.lost = NO_LOST_PAGES
+        """It is replaced as a whole, so any thread may read it."""
         self.config = Config()
         self.location = location
         self._published = published
@@ -54,7 +58,10 @@ class NameRecord:
         self._on_change = on_change
         self._rows: Set[SavedFault] = frozenset()
         self._worded_from: tuple[object, ...] = ()
-        self._worded: dict[ProblemType, Finding | None] = {}
+        self._warnings: dict[ProblemType, Finding] = {}
+        self._critical: dict[ProblemType, Finding] = {}
+        self._hurt: dict[ProblemType, set[Key]] = {}
+        """The objects of the last lost pages of each type."""
 
     async def follow(self, now: Now) -> None:
         """Derives the visits from a new configuration. With the first one, resumes the saved faults."""
@@ -87,35 +94,67 @@ class NameRecord:
     async def findings(self, now: Now) -> list[Finding]:
         """The problems that the faults are. Saves what has changed."""
         self.faults.settle(now.monotonic)
-        self._word()
+        published = self._published()
+        if published.config is self.config:
+            self._word(published, find_lost_pages(self.faults, published, now.monotonic, now.wall))
+        if not self._worded_from:  # the saved faults have not been resumed yet
+            return []
         findings = []
-        for problem_type, finding in self._worded.items():
-            code = problem_type.code
-            if finding:
-                is_known = all((problem_type, alert) in self._resumed_alerts for alert in finding.subjects)
-                findings.append(replace(finding, resumed_since=self._since.get(code) if is_known else None))
-                self._since.setdefault(code, now.wall)
-            else:
-                self._since.pop(code, None)
+        since = {}
+        for problem_type, finding in (self._warnings | self._critical).items():
+            key = f"{problem_type.code}:critical" if finding.type.is_critical else problem_type.code
+            is_known = all((problem_type, alert) in self._resumed_alerts for alert in finding.subjects)
+            findings.append(replace(finding, resumed_since=self._since.get(key) if is_known else None))
+            since[key] = self._since.get(key, now.wall)
+        self._since = since
         await self._save(now.wall)
         return findings
 
-    def _word(self) -> None:
+    def _word(self, published: EngineState, lost: LostPages) -> None:
         """Words the faults if they may read differently now. Thousands may be tolerated for good."""
         faults = self.faults
         rows = {SavedFault.of(key[0], fault) for key, fault in (faults.ending | faults.faults).items() if fault.alert}
-        if changed := rows ^ self._rows:
-            self._on_change({(Address.kind, row.visit.task.address) for row in changed})
+        changed = {(Address.kind, row.visit.task.address) for row in rows ^ self._rows}
         self._rows = rows
+        if lost != self.lost:
+            changed |= _objects_of([*lost.pages, *self.lost.pages])
+            self.lost = lost
         sizes = map(len, (faults.faults, faults.ending, faults.results, faults.obstacles))
-        inputs = ref(self._published()), *sizes
-        if changed or inputs != self._worded_from:
-            self._worded_from = inputs
-            self._worded = {type_: finding_of(type_, faults, self.config) for type_ in FAULT_TYPES}
+        inputs = ref(published), *sizes
+        if changed:
+            self._on_change(changed)
+        elif inputs == self._worded_from:
+            return
+        self._worded_from = inputs
+        self._warnings = {type_: found for type_ in FAULT_TYPES if (found := finding_of(type_, faults, self.config))}
+        self._critical = {type_: found for type_ in self._warnings if (found := self._critical_finding(type_))}
+
+    def _critical_finding(self, problem_type: ProblemType) -> Finding | None:
+        """It stays critical while the other servers are asked, because the fault may have moved to them."""
+        warning = self._warnings[problem_type]
+        if pages := [page for page in self.lost.pages if page.problem_type is problem_type]:
+            self._hurt[problem_type] = _objects_of(pages)
+            return as_critical(warning, pages, self.faults, self.config)
+        former = self._critical.get(problem_type)
+        ending = {fault.alert for (_, type_), fault in self.faults.ending.items() if type_ is problem_type}
+        if former is None or ending.isdisjoint(former.subjects):
+            return None
+        names = dict(former.reason.parameters)["names"]
+        return replace(former, reason=Reason("page_being_confirmed", names=names, cause=warning.reason))
+
+    def for_team(self, problem: NodeProblem, objects: Set[Key]) -> NodeProblem:
+        """Any problem of the node, as it concerns these objects. The lost page of another team pages nobody."""
+        for problem_type, warning in self._warnings.items():
+            if problem.type is WITHOUT_PAGE.get(problem_type) and objects.isdisjoint(self._hurt[problem_type]):
+                return replace(problem, type=warning.type, reason=warning.reason)
+        return problem
 
     def as_ended(self, problem: NodeProblem) -> NodeProblem:
         """Any problem of the node, as the alert about its end should tell it."""
-        if problem.type is UNEXPECTED_STATUS or self.faults.was_repaired.get(problem.code, True):
+        lasting = {type_.code for (_, type_), fault in self.faults.faults.items() if fault.takes_page}
+        is_only_left = problem.type.is_critical and problem.code in lasting
+        is_repaired = self.faults.was_repaired.get(problem.code, True) and not is_only_left
+        if is_repaired or problem.type is UNEXPECTED_STATUS:
             return problem
         return replace(problem, reason=Reason("closed_unrepaired", cause=problem.reason))
 
@@ -130,3 +169,7 @@ class NameRecord:
         """False for an address that is down, drained or disabled."""
         status = self._published().current.addresses.get(address)
         return status is not None and status.anywhere.available
+
+
+def _objects_of(pages: Iterable[LostPage]) -> set[Key]:
+    return {key for page in pages for key in ((Address.kind, page.address), (AccessDomain.kind, page.key))}

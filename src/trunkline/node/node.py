@@ -33,6 +33,7 @@ from trunkline.documents.config import Config
 from trunkline.documents.staged import applies_later
 from trunkline.engine import Engine
 from trunkline.errors import NotReady
+from trunkline.impact.problems.lost_pages import LostPages
 from trunkline.line_tables.tables import LineTables
 from trunkline.lines.table import LineTable
 from trunkline.node.change_feed import ChangeFeed
@@ -269,7 +270,13 @@ class Node:
             flapping=self.flapping,
             senders=self.watches.overload.main_senders,
             open_incidents=self.alerting.incidents.open,
+            lost_pages=self.lost_pages,
         )
+
+    @property
+    def lost_pages(self) -> LostPages:
+        """The users who have no page, although the checks of their server pass."""
+        return self.watches.name_record.lost
 
     @property
     def flapping(self) -> Mapping[str, Flaps]:

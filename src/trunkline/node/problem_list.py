@@ -14,6 +14,7 @@ from trunkline.health.utilisation import Overload
 from trunkline.impact.analyses import object_problems_of, outages_of, spills_of
 from trunkline.impact.changes.maintenance import outage_while_drained
 from trunkline.impact.history.incident import Incident
+from trunkline.impact.problems.lost_pages import NO_LOST_PAGES, LostPages
 from trunkline.impact.problems.object_problems import MAX_EXAMPLES
 from trunkline.impact.problems.server_problems import OpenIncident, first_names, headline, server_problems
 from trunkline.node.problems import NodeProblem
@@ -48,6 +49,7 @@ class ProblemSources:
     """By address: the sender that makes most of its demand."""
     open_incidents: Mapping[str, Incident] = field(default_factory=dict)
     """The recorded incidents that last, by ID."""
+    lost_pages: LostPages = NO_LOST_PAGES
 
     def node_problem(self, problem_type: ProblemType) -> NodeProblem | None:
         """The node's problem of this type, if it exists."""
@@ -77,7 +79,7 @@ class ProblemLister:
 
     def list(self, sources: ProblemSources) -> ProblemList:
         """All problems, the worst first. Blocks, so call it in a thread."""
-        inputs = sources.published, sources.flapping, sources.open_incidents
+        inputs = sources.published, sources.flapping, sources.open_incidents, sources.lost_pages
         with self._lock:
             servers = self._latest.of(inputs, lambda: _examine(sources))
         problems = [
@@ -110,7 +112,7 @@ def _examine(sources: ProblemSources) -> _ServerProblems:
     problems = server_problems(
         outages, object_problems_of(published), sources.flapping, published.compiled.config, recorded
     )
-    names_down, title = headline(outages, published.compiled.config)
+    names_down, title = headline(outages, published.compiled.config, sources.lost_pages.everywhere)
     outage_without = cache(partial(outage_while_drained, published))
     return _ServerProblems(problems, names_down, title, outage_without)
 

@@ -123,13 +123,18 @@ class Problems:
             self._changed(self._known[code], True)
 
     def replace(self, source: str, findings: Collection[Finding]) -> None:
-        """Reports these findings of a source, and ends the problems that the source reported before but not now."""
+        """Reports these findings of a source, and ends the problems that the source reported before but not now.
+
+        A critical problem that becomes a warning ends and begins anew, so that those who were paged learn of it.
+        """
         codes = {_code(finding.type, finding.zone) for finding in findings}
         for code in self._codes_by_source.get(source, set()) - codes:
             self._end(code)
         self._codes_by_source[source] = codes
         for finding in findings:
             code = _code(finding.type, finding.zone)
+            if code in self._known and self._known[code].type.is_critical and not finding.type.is_critical:
+                self._end(code)
             if finding.resumed_since is not None and code not in self._known:
                 self._resume(finding, finding.resumed_since)
             elif finding.subjects:
@@ -158,7 +163,7 @@ class Problems:
 
 
 def _log_problem(problem_type: ProblemType, message: str) -> None:
-    write = log.error if problem_type.kind.severity == "critical" else log.warning
+    write = log.error if problem_type.is_critical else log.warning
     write(message)
 
 

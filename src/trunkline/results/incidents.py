@@ -45,7 +45,7 @@ class Period:
     """A time in which users had no service. `ended` is null while it lasts. `level` says why:
 
     down      the name had no working server for them
-    failing   answers kept a failing server, because of the brake or an operator
+    failing   answers kept a failing server, because of the brake, an operator, or a check that passes
     failover  they got a failing server until the answer had changed, and had expired from caches
 
     `is_partial` says that it concerned only some of the users on the line, or some of the servers in their answers.

@@ -30,6 +30,10 @@ class ProblemType:
     title: str = ""
     """The reason code for the title of its alerts, unless that is `fault_` and `code`."""
 
+    @property
+    def is_critical(self) -> bool:
+        return self.kind.severity == "critical"
+
 
 # Answers
 
@@ -98,6 +102,12 @@ SERVER_CERTIFICATE_REFUSED = ProblemType("server_certificate_refused", kinds.NOT
 
 SHARED_NAME_FAILS = ProblemType("shared_name_fails", kinds.NOTICE, shared=True)
 """Names without checks of their own fail on servers that pass the shared check."""
+
+WITHOUT_PAGE = {
+    warning: ProblemType(warning.code, kinds.FAILING_SERVER, shared=True, title="fault_users_without_page")
+    for warning in (UNEXPECTED_STATUS, SERVER_CERTIFICATE_EXPIRED, SERVER_CERTIFICATE_REFUSED, SHARED_NAME_FAILS)
+}
+"""What these warnings become while users get a server on which a page has stopped working."""
 
 CHECKS_LATE = ProblemType("checks_late", kinds.UNCHECKED, shared=True)
 """The checks of some locations begin late, so a failover may take longer than its printed time."""
@@ -279,5 +289,5 @@ DNSTAP = ProblemType("dnstap", kinds.DNSTAP)
 SIGN_IN = ProblemType("sign_in", kinds.SIGN_IN, shared=True)
 """The identity provider is down, or does not fit the settings."""
 
-TYPES = tuple(value for value in globals().values() if isinstance(value, ProblemType))
+TYPES = (*(value for value in globals().values() if isinstance(value, ProblemType)), *WITHOUT_PAGE.values())
 """All of the above."""

@@ -58,7 +58,7 @@ class Sites:
     [
         ({"a": 404, "b": 200}, FAILS, "status_codes"),
         ({"a": 404, "b": 200, "api": 401}, "`trunkline set monitor web status_threshold=400`", DOUBT),
-        ({"a": 403, "b": 200}, "403 probably comes from a firewall", DOUBT),
+        ({"a": 403, "b": 200}, "a firewall responds, and the check no longer reaches", "get no page"),
         ({"a": 404, "b": 404}, DOUBT, "status_threshold"),
         ({"a": 200, "api": 404}, DOUBT, "status_threshold"),
         ({"a": 401, "b": 401}, "(give the monitor credentials", "if that is expected"),

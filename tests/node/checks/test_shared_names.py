@@ -77,6 +77,7 @@ class Company:
         self.certificates: dict[tuple[str, str], ssl.SSLContext] = {}
         self.requests: list[tuple[str, str]] = []
         self.alerts: list[str] = []
+        self.critical: list[bool] = []
         self.head_status: int | None = None
         self.reasons: dict[str, Reason] = {}
         self.endpoints = dict(ENDPOINTS)
@@ -119,6 +120,7 @@ class Company:
             given.pool("A", [f"primary{suffix}", f"standby{suffix}"]),
             given.pool("AAAA", [f"standby v6{suffix}"], type="IPv6"),
             [given.domain(pools=[type_], type=type_, public_names=names) for type_ in ("A", "AAAA")],
+            given.domain("www.example.com", ["A"]),
             more,
         )
         self.published = given.state(config, down)
@@ -137,6 +139,7 @@ class Company:
             self.alerts.append(str(message.title).partition(":")[0])
         elif not problem.is_resumed:
             self.alerts.append(problem.message)
+            self.critical.append(problem.type.is_critical)
 
     def spoil(self, fault: str, *servers: str) -> None:
         """Gives these servers one of the FAULTS, and repairs the others."""
@@ -197,7 +200,7 @@ async def test_among_a_hundred_names_each_fault_is_one_alert_within_ten_minutes(
     company.statuses = {("standby", name): 502 for name in names[1::5]}
     problems = await company.after(10)
     assert "and 15 more answer 502 on standby-1." in problems[FAILS]
-    assert problems["server_certificate_refused"].startswith("standby-1, for n99.example.com: browsers refuse")
+    assert "standby-1, for n99.example.com: browsers refuse" in problems["server_certificate_refused"]
     assert len(company.alerts) == 2
 
 
@@ -231,7 +234,7 @@ async def test_a_failure_counts_only_beside_a_better_response(
     await company.after(3)
     assert len(company.alerts) == bool(message)
     for alert in company.alerts:
-        assert alert.startswith(f"{PAY} {message}")
+        assert alert.startswith(f"users of {PAY} get no page: {PAY} {message}")
         assert f"`trunkline unshare {PAY}`" in alert
 
 
@@ -325,7 +328,8 @@ async def test_only_a_good_response_resolves_a_fault(company: Company, fault: st
     assert "now down or drained" in (await company.after(0.2))[code]
     company.configure([PAY], suffix=" renamed")
     await company.after(0.2)
-    assert len(company.alerts) == 1
+    # The drain ends the critical alert, and the server's return begins it again.
+    assert company.critical == [True, False, True]
     company.spoil(fault, "primary", "standby")
     company.start()
     assert "doctor --accept" in (await company.after(2.5))[code]
@@ -335,7 +339,8 @@ async def test_only_a_good_response_resolves_a_fault(company: Company, fault: st
     assert "doctor --accept" in (await company.after(0.5))[code]
     company.spoil(fault)
     assert await company.after(5.5) == {}
-    assert company.alerts[2:] == ["resolved"]
+    assert company.alerts[1::4] == [CLOSED, "resolved"]
+    assert len(company.alerts) == 6
 
 
 @pytest.mark.slow_cases
@@ -383,7 +388,7 @@ async def test_a_repair_is_seen_while_the_server_is_drained(company: Company) ->
     company.configure([PAY], given.override("primary", "drain"))
     company.spoil("502")
     await company.after(3)
-    assert company.alerts[1:] == ["resolved"]
+    assert company.alerts[1::2] == [CLOSED, "resolved"]
 
 
 @pytest.mark.slow
@@ -408,7 +413,7 @@ async def test_a_new_machine_is_asked_at_once_and_answers_only_for_itself(compan
     await company.after(3)
     company.endpoints["primary"] = SPARE
     company.configure(names)
-    assert (await company.after(0.03))[FAILS] == f"last seen: {PAY} answers 502 on 127.0.0.1"
+    assert (await company.after(0.03))[FAILS].endswith(f"got no page; last seen: {PAY} answers 502 on 127.0.0.1")
     await company.after(0.2)
     asked = [head.partition("Host: ")[2].split()[0] for server, head in company.requests if server == "spare"]
     assert asked[:3] == names[::-1]
@@ -422,7 +427,7 @@ async def test_the_last_report_on_a_former_machine_does_not_blame_the_new_one(co
     company.endpoints["primary"] = SPARE
     company.configure([PAY])
     (message,) = (await company.after(0.2)).values()
-    assert message.startswith("last seen: 127.0.0.1: ")
+    assert "got no page; last seen: 127.0.0.1: " in message
 
 
 @pytest.mark.slow_cases
@@ -482,7 +487,7 @@ async def test_faults_are_resumed_from_the_older_format(company: Company) -> Non
     company.file.write_text(json.dumps({"results": rows, "since": {FAILS: 1}}))
     company.spoil("502", "primary")
     assert FAILS in await company.after(0.2)
-    assert company.alerts == []
+    assert company.critical == [True], "the earlier release has sent only a warning"
 
 
 @pytest.mark.slow

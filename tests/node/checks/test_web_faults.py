@@ -1,25 +1,31 @@
 """Each symptom of a web site, for a check and for a shared name, on one server and on all."""
 
+import re
+
 import pytest
 
-from tests.node.checks.web_site import CHECKED, SERVERS, SHARED, WebSite
+from tests.node.checks.web_site import CHECKED, SERVERS, SHARED, STEP, WebSite
 from tests.support import given
+from trunkline.documents.contact_group import Event
+from trunkline.documents.team import Team
+from trunkline.health.events import node_message
+from trunkline.node.loops.team_alerts import TeamAlerts
 
 pytestmark = pytest.mark.anyio
 
 OF_CERTIFICATES = [
-    ("wrong name", "server_certificate_refused", "warning"),
-    ("untrusted", "server_certificate_refused", "warning"),
-    ("expired", "server_certificate_expired", "warning"),
+    ("wrong name", "server_certificate_refused", "critical"),
+    ("untrusted", "server_certificate_refused", "critical"),
+    ("expired", "server_certificate_expired", "critical"),
     ("expires", "server_certificate_expires", "warning"),
 ]
 FAULTS = [
-    (CHECKED, 404, "unexpected_status", "warning"),
+    (CHECKED, 404, "unexpected_status", "critical"),
     (CHECKED, 401, "unexpected_status", "warning"),
     (CHECKED, 302, "unexpected_status", "warning"),
     (CHECKED, "old copy", "unexpected_status", "warning"),
-    (SHARED, 502, "shared_name_fails", "warning"),
-    (SHARED, 404, "shared_name_fails", "warning"),
+    (SHARED, 502, "shared_name_fails", "critical"),
+    (SHARED, 404, "shared_name_fails", "critical"),
     (SHARED, 403, "shared_name_fails", "warning"),
     *((name, *row) for name in (CHECKED, SHARED) for row in OF_CERTIFICATES),
 ]
@@ -83,3 +89,109 @@ async def test_a_second_check_does_not_take_over_the_status_of_the_first(tmp_pat
     site.configure(other, given.address("a", SERVERS["a"], monitors=["web", "other"]), given.address("b", SERVERS["b"]))
     await site.settled(1)
     assert "monitor other passes on a only with HTTP 404" in site.message
+
+
+@pytest.mark.parametrize(
+    ("name", "symptom", "servers", "commands"),
+    [
+        (CHECKED, "untrusted", "a", ["drain --reason 'no page' a", "set monitor web verify=true"]),
+        (CHECKED, 404, "a", ["set monitor web status_threshold=400", "drain --reason 'no page' a"]),
+        (SHARED, 502, "b", [f"unshare {SHARED}", "drain --reason 'no page' b"]),
+        (SHARED, 502, "ab", [f"doctor --accept fails_everywhere:{SHARED}:5xx --reason TEXT"]),
+    ],
+)
+async def test_the_alert_names_the_web_site_and_what_moves_its_users(tmp_path, name, symptom, servers, commands):
+    site = WebSite(tmp_path)
+    await site.settled(2)
+    site.spoil(name, symptom, servers)
+    await site.settled()
+    (problem,) = site.problems.present
+    title = node_message(Event.NODE_PROBLEM, "here", problem.type, problem.reason).title
+    assert str(title) == f"users of {name} get no page"
+    assert re.findall("`trunkline (.*?)`", site.message) == commands
+    statuses = site.record.lost.domain_statuses(site.published)
+    unavailable = {key: status.health for key, status in statuses.items() if not status.available}
+    assert unavailable == {f"{name}/A": "exceptional" if servers == "ab" else "ok_alert"}
+
+
+@pytest.mark.parametrize(("locations", "severity"), [("x", "warning"), ("xy", "critical")])
+async def test_one_location_with_a_wrong_clock_pages_nobody(tmp_path, locations, severity):
+    site = WebSite(tmp_path, places=["here", "x", "y"])
+    await site.settled(1)
+    site.spoil(CHECKED, "expired", "ab", locations)
+    assert await site.settled(1) == {"server_certificate_expired": severity}
+
+
+@pytest.mark.parametrize("name", [CHECKED, SHARED])
+@pytest.mark.parametrize("is_repaired", [False, True])
+async def test_a_standby_is_critical_only_if_it_still_fails_when_it_gets_users(tmp_path, name, is_repaired):
+    in_order = given.pool("all", list(SERVERS), policy="sequence")
+    site = WebSite(tmp_path)
+    site.configure(in_order)
+    site.spoil(name, 404, "b")
+    assert list((await site.settled()).values()) == ["warning"]
+    site.spoil(name, None if is_repaired else 404, "b")
+    site.configure(in_order, given.override("a", "drain"))
+    severities = [severity for _ in range(3) for severity in (await site.settled(1)).values()]
+    assert ("critical" in severities) != is_repaired
+
+
+@pytest.mark.parametrize("status", [401, 302])
+async def test_a_sign_in_gateway_is_named_as_the_cause(tmp_path, status):
+    site = WebSite(tmp_path, follow_redirects=True, same_host_only=True)
+    await site.settled(1)
+    site.spoil(CHECKED, status, "ab")
+    await site.settled(1)
+    assert "the check no longer reaches the application" in site.message
+    assert "the path of a page without" in site.message
+
+
+async def test_a_team_is_paged_only_for_its_own_page_and_learns_of_the_end(tmp_path):
+    teams = [Team(name=name.partition(".")[0], names=(name,), contact_groups=("ops",)) for name in (CHECKED, SHARED)]
+    site = WebSite(tmp_path)
+    site.configure(*teams)
+    told = []
+
+    def alert(problem, news):
+        told.append((news.team, news.event is Event.NODE_PROBLEM, problem.type.kind.severity))
+
+    site.loops += (TeamAlerts(lambda: site.problems.present, lambda: site.config, alert, site.record.for_team),)
+    await site.settled(2)
+    for status in (403, 502, 403):
+        site.spoil(SHARED, status, "a")
+        await site.settled()
+    expected = [(True, "warning"), (True, "critical"), (False, "critical"), (True, "warning")]
+    assert told == [("pay", *message) for message in expected]
+
+
+@pytest.mark.parametrize(("servers", "level"), [("a", "failing"), ("ab", "down")])
+@pytest.mark.parametrize("name", [CHECKED, SHARED])
+async def test_a_lost_page_is_an_incident_whose_bounds_hold(tmp_path, name, servers, level):
+    site = WebSite(tmp_path)
+    await site.settled(2)
+    broken_at = site.now + 1
+    site.spoil(name, 404, servers)
+    await site.settled()
+    repaired_at = site.now + STEP - 1
+    site.spoil(name, None, servers)
+    await site.settled()
+    (incident,) = site.tracker.incidents.all()
+    (period,) = incident.interruptions
+    assert (incident.names, incident.level) == ({name}, level)
+    assert incident.ended
+    assert period.began.low <= broken_at <= period.began.high
+    assert period.ended.low <= repaired_at <= period.ended.high
+
+
+async def test_a_stricter_check_continues_the_failure_and_is_not_its_cause(tmp_path):
+    site = WebSite(tmp_path)
+    await site.settled(1)
+    site.spoil(CHECKED, 404, "a")
+    await site.settled(1)
+    first_seen = site.now
+    await site.settled(3)
+    site.configure(status_threshold=400, down=["a"])
+    assert await site.settled(1) == {}
+    (incident,) = site.tracker.incidents.all()
+    (failure,) = incident.failures
+    assert (failure.began.high, failure.ended, incident.level) == (first_seen, None, "failover")

@@ -7,6 +7,8 @@ from trunkline.documents.monitors.requests import HttpReply, SeenCertificate
 from trunkline.health.assignment import expected_of
 from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Observation, Report
+from trunkline.impact.history.failures import Onset
+from trunkline.impact.history.tracker import IncidentTracker
 from trunkline.node.cluster import Alone
 from trunkline.node.loops.loop import Now
 from trunkline.node.loops.passed_checks import PassedCheckWatch
@@ -16,6 +18,7 @@ from trunkline.node.problems import Problems
 from trunkline.reasons.durations import DAY
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
+from trunkline.results.incidents import Bounds
 
 CHECKED = "www.example.com"
 SHARED = "pay.example.com"
@@ -48,7 +51,7 @@ class WebSite:
         self.configure(**fields)
         self.start()
 
-    def configure(self, *more, monitor="web", **fields):
+    def configure(self, *more, monitor="web", down=(), **fields):
         self.config = given.config(
             given.zone(),
             given.monitor(monitor, **{"protocol": "https", "host": CHECKED} | fields),
@@ -57,11 +60,12 @@ class WebSite:
             [given.domain(name, ["all"], public_names=[name]) for name in (CHECKED, SHARED)],
             more,
         )
-        self.published = given.state(self.config)
+        self.published = given.state(self.config, down)
         self.health.expect(expected_of(self.config, "here"), self.now)
 
     def start(self):
         self.problems = Problems()
+        self.tracker = IncidentTracker()
         self.record = NameRecord("here", lambda: self.published, self.folder / "saved", lambda: True)
         self.names = SharedNameWatch(self, self.health, self.record, Alone)
         self.loops = self.names, PassedCheckWatch(self.health, self.record)
@@ -86,6 +90,8 @@ class WebSite:
         for loop in self.loops:
             outcome = await loop.step(Now(self.now, self.now))
             self.problems.replace(loop.name, outcome.findings)
+        onset = Onset(Bounds(self.now, self.now))
+        self.tracker.take(self.published, self.now, lambda _: onset, self.record.lost)
         await asyncio.gather(*self.names.running.values(), return_exceptions=True)
 
     async def settled(self, steps=10):

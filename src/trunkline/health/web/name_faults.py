@@ -16,7 +16,7 @@ from math import inf
 
 from trunkline.health.observation import Task
 from trunkline.health.web.response import Cause, Grade, Response
-from trunkline.health.web.symptoms import Baselines, Symptom
+from trunkline.health.web.symptoms import GATE_STATUSES, Baselines, Symptom
 from trunkline.health.web.visits import Site, Visit
 from trunkline.reasons.reason import Reason
 from trunkline.results.problem_types import (
@@ -57,6 +57,8 @@ class NameFault:
     ended_at: float = inf
     has_worked: bool = False
     """Whether the site has been seen without the symptom. It stays so if the check is edited, which repairs nothing."""
+    unused_at: float = -inf
+    """The last time at which no user got the server."""
 
     @property
     def status(self) -> int:
@@ -67,6 +69,11 @@ class NameFault:
     def costs_page(self) -> bool:
         """A check's 4xx does so only in place of a 2xx. Otherwise the check may just miss the site."""
         return self.symptom.costs_page or (self.has_worked and self.status >= HTTPStatus.BAD_REQUEST)
+
+    @property
+    def takes_page(self) -> bool:
+        """Whether users of the server had a page, and have none now."""
+        return self.has_worked and self.costs_page and self.status not in GATE_STATUSES
 
 
 FaultKey = tuple[Visit, ProblemType]
@@ -88,11 +95,13 @@ class NameFaults:
         self.faults: dict[FaultKey, NameFault] = {}
         self.ending: dict[FaultKey, NameFault] = {}
         self.to_repeat: set[Visit] = set()
-        """The visits of shared names that should be made out of turn, because a fault has ended."""
+        """The visits of shared names that should be made out of turn, because a fault may have ended."""
         self.was_repaired: dict[str, bool] = {}
         """By the code of a problem: whether its faults that ended last were repaired."""
         self._known_at: dict[Visit, float] = {}
         self._just_ended: set[Visit] = set()
+        self._just_refused: set[str] = set()
+        """The endpoints at which a check has just found a bad certificate."""
         self._left_with_fault: set[Site] = set()
 
     # The configuration
@@ -152,9 +161,10 @@ class NameFaults:
 
     # Results
 
-    def record(self, visit: Visit, result: Response, now: float) -> bool:
-        """Adds a result. Returns whether a new fault of its site is suspected."""
-        absent_at = self._known_at[visit]
+    def record(self, visit: Visit, result: Response, now: float, unchanged_at: float = -inf) -> bool:
+        """Adds a result. The former one held at least until `unchanged_at`. Returns whether a new fault of the site is
+        suspected."""
+        absent_at = max(self._known_at[visit], unchanged_at)
         self._known_at[visit] = now
         self.results[visit] = result
         self.obstacles.pop(visit, None)
@@ -188,6 +198,8 @@ class NameFaults:
         fault.has_worked |= not self.baselines.was_always_so(visit, seen.symptom)
         if not visit.domain:
             fault.alert = fault.alert or visit.task.address
+            if fault is seen and fault.takes_page and not fault.status:
+                self._just_refused.add(visit.endpoint)
         elif fault.confirmed_at is None and self._known_at[visit] >= fault.since + CONFIRM_SECONDS:
             fault.confirmed_at = now
 
@@ -208,6 +220,21 @@ class NameFaults:
     def is_in_view(self, visit: Visit) -> bool:
         """Whether users get the server, and results can be expected."""
         return visit not in self.obstacles and self.is_in_service(visit.task.address)
+
+    def confirm(self, visit: Visit, problem_type: ProblemType) -> bool:
+        """Whether a fault is certain enough to page somebody. Otherwise it has a shared name asked for again.
+
+        One location may have a wrong clock. And a server that has just got users may have been repaired for them.
+        """
+        if visit.domain:
+            is_fresh = self._known_at[visit] > self.faults[visit, problem_type].unused_at
+            if not is_fresh:
+                self.to_repeat.add(visit)
+            return is_fresh
+        passing = [other for other in self.visits_of_task[visit.task] if other not in self.obstacles]
+        faulty = {other for other in passing if (other, problem_type) in self.faults}
+        sound = [other for other in passing if other in self.results and other not in faulty]
+        return len(faulty) > len(sound)
 
     # Reporting
 
@@ -259,7 +286,7 @@ class NameFaults:
             if not (fault.alert or self.is_in_service(key[0].task.address)):
                 del self.faults[key]
                 self.results.pop(key[0], None)
-        if not self.ending:
+        if not (self.ending or self._just_refused):
             return
         self._find_repeats()
         continued = {(visit.name, problem_type) for (visit, problem_type), fault in self.faults.items() if fault.alert}
@@ -290,6 +317,9 @@ class NameFaults:
         ended_at = {visit.name: fault.ended_at for (visit, _), fault in self.ending.items()}
         repeats = [visit for name in names for visit in self._not_seen_since(ended_at[name], name)]
         repeats += [visit for visit, _ in self.faults if visit.endpoint in renewed]
+        if self._just_refused:
+            repeats += [visit for visit in self.server_of if visit.endpoint in self._just_refused]
+            self._just_refused.clear()
         self.to_repeat.update(visit for visit in repeats if visit.domain)
 
     def _not_seen_since(self, time: float, name: str) -> Iterator[Visit]:

@@ -26,6 +26,9 @@ FAILS_EVERYWHERE = "fails_everywhere"
 FLAWS = ("certificate_expired", "certificate_expires_today", "certificate_expires", "browsers_refuse")
 """The reason codes with which a check reports a certificate, the worst first."""
 
+GATE_STATUSES = (401, 403, 429)
+"""A sign-in gateway, a firewall or a rate limit may give these statuses only to checks."""
+
 _OF_OTHER_NAME = ("certificate_of_other_name", "certificate_for_another_name")
 
 

@@ -13,7 +13,7 @@ from trunkline.documents.config import Config
 from trunkline.documents.monitors.http import REDIRECTS, REFUSALS, WebMonitor
 from trunkline.health.observation import Task
 from trunkline.health.web.name_faults import NameFaults
-from trunkline.health.web.symptoms import Symptom
+from trunkline.health.web.symptoms import GATE_STATUSES, Symptom
 from trunkline.reasons.reason import Reason
 from trunkline.results.problem_types import UNEXPECTED_STATUS
 
@@ -40,7 +40,7 @@ class UnexpectedStatus(NamedTuple):
     @property
     def is_failure(self) -> bool:
         """Whether the site has failed. Otherwise the check may just miss it."""
-        return self.has_worked and self.status >= HTTPStatus.BAD_REQUEST
+        return self.has_worked and self.status >= HTTPStatus.BAD_REQUEST and self.status not in GATE_STATUSES
 
 
 StatusesByTask = Mapping[Task, Sequence[UnexpectedStatus]]
@@ -79,7 +79,7 @@ def warning_of(statuses_by_task: StatusesByTask) -> Reason | None:
             addresses_by_status.setdefault(status, set()).add(task.address)
     if not addresses_by_status:
         return None
-    statuses = sorted(addresses_by_status, key=lambda status: (not status.is_failure, status))
+    statuses = sorted(addresses_by_status, key=lambda status: (not status.is_failure, not status.has_worked, status))
     causes = tuple(_cause(status, addresses_by_status[status]) for status in statuses[:MAX_NAMED])
     first = statuses[0]
     more = len(statuses[MAX_NAMED:]) or None
@@ -91,6 +91,8 @@ def warning_of(statuses_by_task: StatusesByTask) -> Reason | None:
     if first.can_follow:
         return warning.with_remedy(Reason("follow_redirect", name=first.monitor, status=first.status))
     remedy = remedy_for_obstacle(first)
+    if first.has_worked and first.status in GATE_STATUSES:
+        remedy = Reason("unless_users_refused", advice=remedy, name=first.monitor)
     return warning.with_remedy(remedy) if remedy else warning
 
 
@@ -121,19 +123,14 @@ def _cause(unexpected: UnexpectedStatus, addresses: Iterable[str]) -> Reason:
     status = unexpected.status
     if unexpected.is_failure:
         return failure_of(unexpected, servers)
-    return Reason("passes_with_status", monitor=unexpected.monitor, status=status, servers=servers, places=locations)
+    code = "check_turned_away" if unexpected.has_worked and not unexpected.can_follow else "passes_with_status"
+    return Reason(code, monitor=unexpected.monitor, status=status, servers=servers, places=locations)
 
 
 def failure_of(unexpected: UnexpectedStatus, servers: Reason | str) -> Reason:
     """Says that the site has failed on these servers."""
     status = unexpected.status
-    refusal = status if status in REFUSALS else None
     locations = unexpected.locations or None
     return Reason(
-        "site_fails_with_status",
-        monitor=unexpected.monitor,
-        status=status,
-        servers=servers,
-        places=locations,
-        refusal=refusal,
+        "site_fails_with_status", monitor=unexpected.monitor, status=status, servers=servers, places=locations
     )

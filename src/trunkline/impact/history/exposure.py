@@ -26,6 +26,7 @@ from trunkline.health.by_line import category_of, main_lines
 from trunkline.health.status import Health, Rank, Status
 from trunkline.impact.changes.dead_ends import DeadEnds
 from trunkline.impact.name_counts import names_of
+from trunkline.impact.problems.lost_pages import NO_LOST_PAGES, LostPages
 from trunkline.impact.problems.object_problems import ANY, keys_by_choices, widest_lines
 from trunkline.impact.problems.outages import Outage, outages_among
 from trunkline.lines.catalogue import DEFAULT, Category, ancestors, chain
@@ -169,14 +170,36 @@ def has_relapsed(before: Status | None, now: Status) -> bool:
     return _fails(passing) and is_worse(before.tolerating(Rank.PASSING), passing)
 
 
-def unserved_users(state: EngineState, keys: Iterable[str], answered: Statuses, dead_ends: DeadEnds) -> list[Exposure]:
+def unserved_users(
+    state: EngineState, keys: Iterable[str], answered: Statuses, dead_ends: DeadEnds, lost: LostPages = NO_LOST_PAGES
+) -> list[Exposure]:
     """The users of these access domains who have no service although the node knows of the failures. `answered` has the
     failing addresses that are still in answers."""
     groups = list(_by_choices(keys, state))
     outages = outages_among(groups, state.compiled, state.availability, dead_ends)
     without_server = [effect for outage in outages for effect in _without_server(outage, state)]
     given = _given_failing(groups, state, "failing", answered, known={}) if answered else []
-    return _exposures([*without_server, *given], state)
+    without_page = _without_page((key for group in groups for key in group if key in lost.by_domain), lost, state)
+    return _exposures([*without_server, *given, *without_page], state)
+
+
+def _without_page(keys: Iterable[str], lost: LostPages, state: EngineState) -> Iterator[_Effect]:
+    """The users who get a server that passes its checks, but does not serve their page."""
+    keys_by_loss: defaultdict[tuple[str, bool], list[str]] = defaultdict(list)
+    keys_by_causes: defaultdict[frozenset[Key], list[str]] = defaultdict(list)
+    for key in keys:
+        addresses = {page.address for page in lost.by_domain[key]}
+        if key in lost.everywhere:
+            keys_by_causes[frozenset(("address", name) for name in addresses)].append(key)
+            continue
+        useless = lost.useless_addresses(key, state.config)
+        for name in sorted(addresses):
+            keys_by_loss[name, name in useless].append(key)
+    yield from (_Effect(Audience("down", ANY), down, causes) for causes, down in keys_by_causes.items())
+    for (name, is_useless), hurt in keys_by_loss.items():
+        failing = Status(Health.EXCEPTIONAL, available=False, reason=lost.by_address[name].reason)
+        for effect in _given_failing(_by_choices(hurt, state), state, "failing", {name: failing}, known={}):
+            yield effect if is_useless else effect._replace(audience=effect.audience._replace(is_partial=True))
 
 
 def _fails(status: Status) -> bool:

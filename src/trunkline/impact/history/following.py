@@ -21,6 +21,7 @@ from trunkline.impact.analyses import dead_ends_of
 from trunkline.impact.changes.dead_ends import DeadEnds
 from trunkline.impact.history.exposure import Exposure, is_failing, is_in_use, is_kept, unserved_users
 from trunkline.impact.name_counts import names_of
+from trunkline.impact.problems.lost_pages import NO_LOST_PAGES, LostPages
 from trunkline.snapshot.state import EngineState
 
 V = TypeVar("V")
@@ -48,6 +49,7 @@ class Follower:
         self.state: EngineState | None = None
         self.failing: dict[str, Status] = {}
         self.dead = DeadEndpoints(is_in_use)
+        self.lost = NO_LOST_PAGES
         self._kept: dict[str, Status] = {}
         """The failing addresses that may still be in answers."""
         self._dead_ends = DeadEnds()
@@ -58,7 +60,7 @@ class Follower:
         """The users who have no service now because of this object."""
         return [unserved.exposure for unserved in self._of_cause.get(cause, ())]
 
-    def take(self, state: EngineState, at: float) -> Difference:
+    def take(self, state: EngineState, at: float, lost: LostPages = NO_LOST_PAGES) -> Difference:
         """Compares the next state with the last one."""
         before = self.state or EngineState.empty(state.table)
         self.state = state
@@ -74,10 +76,13 @@ class Follower:
         keys.update(self._dead_ends.access_domains)
         self._dead_ends = dead_ends_of(state) if config.cname_addresses else DeadEnds()
         keys.update(self._dead_ends.access_domains)
+        lost_before = self.lost
+        self.lost = lost.within(state)
+        keys.update(page.key for page in {*lost_before.pages} ^ {*self.lost.pages})
         names = frozenset(names_of(keys))
         with_all_types = (f"{name}/{type_}" for name in sorted(names) for type_ in ACCESS_DOMAIN_TYPES)
         enabled = list(filter(state.compiled.choices.__contains__, with_all_types))
-        unserved = unserved_users(state, enabled, self._kept, self._dead_ends)
+        unserved = unserved_users(state, enabled, self._kept, self._dead_ends, self.lost)
         self._forget(names)
         self._remember(unserved)
         return Difference(addresses, names, unserved, new_suspects)

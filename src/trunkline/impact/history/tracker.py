@@ -17,6 +17,7 @@ from trunkline.documents.config import Config, Key
 from trunkline.documents.kind_names import ACCESS_DOMAIN_TYPES
 from trunkline.health.availability import NO_ENABLED_ADDRESS
 from trunkline.health.counting import DELIVERY_TIME
+from trunkline.health.web.shared_names import ROUND_SECONDS
 from trunkline.impact.history.exposure import (
     Audience,
     Exposure,
@@ -32,6 +33,7 @@ from trunkline.impact.history.exposure import (
 from trunkline.impact.history.failures import Failure, FailureId, Interruption, Onset, recovery_time, relapse_onset
 from trunkline.impact.history.following import Difference, Follower
 from trunkline.impact.history.grouping import Incidents
+from trunkline.impact.problems.lost_pages import NO_LOST_PAGES, LostPages
 from trunkline.impact.problems.object_problems import ANY, MAX_IN_SENTENCE
 from trunkline.results.incidents import Bounds
 from trunkline.snapshot.state import EngineState
@@ -63,12 +65,19 @@ class _Step:
     """A new state. `known` has the statuses of addresses before it, and `began` the addresses that have got worse."""
 
     def __init__(
-        self, state: EngineState, known: Statuses, difference: Difference, at: float, began: dict[Key, Onset]
+        self,
+        state: EngineState,
+        known: Statuses,
+        difference: Difference,
+        at: float,
+        began: dict[Key, Onset],
+        lost_before: LostPages,
     ) -> None:
         self.state = state
         self.at = at
         self.began = began
         self.known = known
+        self.lost_before = lost_before
         self.addresses, self.names, self.unserved, _ = difference
         self.returned: defaultdict[tuple[Key, str], set[frozenset[str]]] = defaultdict(set)
         """For a server that has recovered and an incident: the names whose outage has ended."""
@@ -79,6 +88,14 @@ class _Step:
     def names_down(self) -> frozenset[str]:
         """The names of the step that have no working server for some users."""
         return frozenset().union(*(exposure.names for exposure in self.unserved if exposure.audience.level == "down"))
+
+    def unseen_repair_time(self, names: Iterable[str]) -> float:
+        """For how many seconds the lost pages of these names may have worked again before a request has shown it."""
+        keys = (f"{name}/{type_}" for name in names for type_ in ACCESS_DOMAIN_TYPES) if self.lost_before.pages else ()
+        pages = [page for key in keys for page in self.lost_before.by_domain.get(key, ())]
+        if any(page.visit.domain for page in pages):
+            return ROUND_SECONDS
+        return max((recovery_time(("address", page.address), self.state.config, {}) for page in pages), default=0.0)
 
     def changed_servers_of(self, names: Iterable[str]) -> set[Key]:
         """The addresses of these names whose status has changed."""
@@ -115,10 +132,13 @@ class IncidentTracker:
         self._stop = Bounds(0.0, 0.0)
         """The last time in which the node did not run."""
 
-    def take(self, state: EngineState, at: float, onset_of: Callable[[str], Onset]) -> None:
+    def take(
+        self, state: EngineState, at: float, onset_of: Callable[[str], Onset], lost: LostPages = NO_LOST_PAGES
+    ) -> None:
         """Records what has changed since the last state. `onset_of` tells when the failure of an address began."""
         before = self._follower.state
-        difference = self._follower.take(state, at)
+        lost_before = self._follower.lost
+        difference = self._follower.take(state, at, lost)
         known = before.current.addresses if before else {}
         failing = self._follower.failing
         changed = {name: failing[name] for name in difference.addresses if name in failing}
@@ -129,7 +149,11 @@ class IncidentTracker:
         elif before.config.revision != state.config.revision:
             self._changes.append(_Change(at, before.config.revision + 1, state.config.revision))
         began = {("address", name): self._since_edit(name, onset_of(name)) for name in worse}
-        step = _Step(state, known, difference, at, began)
+        known_pages = {(page.key, page.address) for page in lost_before.pages}
+        for page in self._follower.lost.pages:
+            if (page.key, page.address) not in known_pages:
+                began.setdefault(("address", page.address), Onset(page.began))
+        step = _Step(state, known, difference, at, began, lost_before)
         if before is None:
             step.reviewed = dict.fromkeys(failure.id for failure in self.incidents.lasting())
         step.reviewed |= dict.fromkeys(sorted({id for name in step.names for id in self._suffering.pop(name, ())}))
@@ -149,7 +173,7 @@ class IncidentTracker:
         self._note_returns(step)
         self._note_lines_up_again(step)
         self._note_moves(state.config)
-        addresses = [*step.addresses, *self._follow_awaited(state)]
+        addresses = [*step.addresses, *self._follow_awaited(state), *lost_before.by_address]
         causes = [*(("address", name) for name in addresses), *(cause for cause, _ in step.reviewed)]
         self._end_failures(dict.fromkeys(causes), state.config, at, known)
         self.incidents.publish()
@@ -325,6 +349,7 @@ class IncidentTracker:
         """The interruption as it has ended for the `served` names. Their servers may have been up for a while."""
         recovered = step.changed_servers_of(served)
         delay = max((recovery_time(cause, step.state.config, step.known) for cause in recovered), default=0.0)
+        delay = max(delay, step.unseen_repair_time(served))
         if interruption.audience.level == "down" and (back := served - step.names_down):
             shared = self._shared(back)
             for cause in recovered:
@@ -418,7 +443,7 @@ class IncidentTracker:
         kind, name = failure.cause
         status = self._follower.failing.get(name) if kind == "address" else None
         if status is None:
-            return kind == "address" and name in self._awaited
+            return kind == "address" and (name in self._awaited or name in self._follower.lost.by_address)
         if failure.parts:
             return any(fails_in(status, part) for part in failure.parts)
         last = self.incidents.last_failure(failure.cause) or failure
@@ -433,10 +458,12 @@ class IncidentTracker:
         is_checked = cause in step.began
         parts = further_parts(step.known.get(name), status) if status and is_checked else frozenset()
         reason = status.reason if status else NO_ENABLED_ADDRESS
+        if status and name not in self._follower.failing and (page := self._follower.lost.by_address.get(name)):
+            reason = page.reason
         lines = cut_lines(status) if status and not onset.is_widespread else ()
         last = self.incidents.last_failure(cause)
         is_continued = is_checked and name in self._follower.dead.suspects
-        if last and not last.ended and (is_continued or began.low <= last.detected):
+        if last and not last.ended and (is_continued or began.low <= last.detected or self._had_lost_page(name, step)):
             parts = last.parts and last.parts | parts
             last = last.as_partial(onset) if onset.failed_percent else last
             return self.incidents.store(replace(last, reason=reason, parts=parts, lines=lines))
@@ -459,6 +486,11 @@ class IncidentTracker:
             is_continued=is_continued,
         )
         return self.incidents.add(failure, config.settings.alerts.flapping_seconds)
+
+    def _had_lost_page(self, address: str, step: _Step) -> bool:
+        """Whether the failure of a page merely continues: in further names, or in a check that has become stricter."""
+        page = step.lost_before.by_address.get(address)
+        return page is not None and not (page.visit.domain and address in self._follower.failing)
 
     def _note_share(self, cause: Key, onset: Onset) -> None:
         """A server that was found down has turned out to be unsteady."""

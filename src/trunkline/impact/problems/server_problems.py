@@ -93,15 +93,18 @@ def _is_failed_leftover(problem: ObjectProblem, config: Config) -> bool:
     return is_failure and config.servers.is_leftover(problem.name)
 
 
-def headline(outages: Sequence[Outage], config: Config) -> tuple[int, Reason | None]:
-    """The number of names that are down for all or some clients, and the sentence that says so."""
-    down = names_of(key for outage in outages for key in outage.keys)
+def headline(outages: Sequence[Outage], config: Config, without_page: Iterable[str] = ()) -> tuple[int, Reason | None]:
+    """The number of names that are down for all or some clients, and the sentence that says so. `without_page` has the
+    access domains that are down although their checks pass."""
+    keys = [key for outage in outages for key in outage.keys]
+    keys += [key for key in without_page if key in config.access_domains]
+    down = names_of(keys)
     partly_down = names_of(key for outage in outages for key in outage.partial_keys) - down
     names = down | partly_down
     if not names:
         return 0, None
     lines = None if down else _first_lines(line for outage in outages for line in outage.lines)
-    version = only_version([key for outage in outages for key in (*outage.keys, *outage.partial_keys)], config)
+    version = only_version([*keys, *(key for outage in outages for key in outage.partial_keys)], config)
     if len(names) == 1:
         return 1, Reason("name_is_down", name=typed_name(min(names), config), version=version, lines=lines)
     partly = len(partly_down) if down else 0

@@ -18,6 +18,7 @@ from trunkline.impact.history.failures import Onset, onset_of
 from trunkline.impact.history.incident import Incident
 from trunkline.impact.history.summary import described
 from trunkline.impact.history.tracker import IncidentTracker
+from trunkline.impact.problems.lost_pages import NO_LOST_PAGES, LostPages
 from trunkline.impact.problems.object_problems import ANY
 from trunkline.impact.typed_names import Naming, ShownNames
 from trunkline.node.events import incident_entries as entries
@@ -62,12 +63,15 @@ class IncidentRecord:
         queries: Callable[[], Counts] = dict,
         *,
         takes_over: bool = False,
+        lost_pages: Callable[[], LostPages] = lambda: NO_LOST_PAGES,
     ) -> None:
         self.tracker = IncidentTracker()
         self.is_restored = False
         """Whether the log was read. Until then no failure is logged, because it may continue one in the log."""
         self._reports_on = reports_on
         self._queries = queries
+        self._lost_pages = lost_pages
+        self._recorded_pages = NO_LOST_PAGES
         self._config = Config()
         self._started = time.time()
         self._last_ran = self._started if takes_over else last_ran
@@ -149,14 +153,20 @@ class IncidentRecord:
         """The time from which the age of logs and history is counted; None until the log was read."""
         return min(now, self._expiry_clock.read(now)) if self.is_restored else None
 
-    def is_renewal_due(self, now: float) -> bool:
+    def is_due(self, now: float) -> bool:
         """Whether `advance` must be called even without a new state."""
+        return self.is_renewal_due(now) or self._lost_pages() is not self._recorded_pages
+
+    def is_renewal_due(self, now: float) -> bool:
+        """Whether what lasts must be logged again."""
         return self.is_restored and abs(now - self._renewed) >= DAY
 
     def advance(self, state: EngineState | None, config: Config, at: float) -> list[LogEntry]:
         """Takes a new state of the engine, if there is one."""
         if state:
             self._take(state, at)
+        elif self._state and self._lost_pages() is not self._recorded_pages:
+            self._take(self._state, at)
         if not self.is_restored:
             return []
         renewed = self._renew(config, at) if self.is_renewal_due(at) else []
@@ -279,7 +289,8 @@ class IncidentRecord:
         if self._pause and self._pause.high <= at:
             self.tracker.note_stop(self._pause)
             self._pause = None
-        self.tracker.take(state, at, onset)
+        self._recorded_pages = self._lost_pages()
+        self.tracker.take(state, at, onset, self._recorded_pages)
 
     def _renew(self, config: Config, now: float) -> list[LogEntry]:
         """Forgets what the log no longer keeps, and logs again what still lasts, so that the log keeps it."""

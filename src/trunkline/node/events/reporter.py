@@ -147,7 +147,7 @@ class Reporter:
         often_failing = (problem for problem in self._problems.present if problem.type is CHECKS_OFTEN_FAIL)
         half_dead = [name for problem in often_failing for name in problem.objects.get(Address.kind, ())]
         self.log.add_incidents(self._incidents.note_half_dead(half_dead, now))
-        if self._incidents.is_renewal_due(now) and not self._without_alerts:
+        if self._incidents.is_due(now) and not self._without_alerts:
             self._queue(PendingEvents(now))
 
     def cover_absence(self, calm_since: float, seen_at: float) -> None:

@@ -42,10 +42,10 @@ class _LastRead(NamedTuple):
 
 
 class _Reading(NamedTuple):
-    """`results` has the responses that are news. `silent` has the visits whose location does not find the server up,
-    each with the responses at those that do."""
+    """`results` has the responses that are news, each with the age of the check before it. `silent` has the
+    visits whose location does not find the server up, each with the responses at those that do."""
 
-    results: dict[Visit, Response]
+    results: dict[Visit, tuple[Response, float]]
     silent: dict[Visit, list[Response | None]]
 
 
@@ -70,11 +70,11 @@ class PassedCheckWatch(Loop):
         self.slowdown = watch_slowdown(len(self._health.reports))
         read = partial(self._read, faults.visits_of_task, self._record.config, now.wall)
         reading = await off_loop(read, len(faults.server_of))
-        for count, (visit, result) in enumerate(reading.results.items(), start=1):
+        for count, (visit, (result, age)) in enumerate(reading.results.items(), start=1):
             if count % MAX_OBJECTS_IN_LOOP == 0:
                 await asyncio.sleep(0)  # lets health checks run
             if visit in faults.server_of:
-                faults.record(visit, result, now.monotonic)
+                faults.record(visit, result, now.monotonic, unchanged_at=now.monotonic - age)
         for visit in reading.silent.keys() & faults.server_of.keys():
             self._note_silence(visit, reading.silent[visit], now.monotonic)
         return Outcome(findings=await self._record.findings(now))
@@ -108,7 +108,8 @@ class PassedCheckWatch(Loop):
                 report = reports.get(visit.location)
                 if report and (response := _response_in(report, monitor, last)):
                     if visit in faults.obstacles or faults.results.get(visit) != response:
-                        reading.results[visit] = response
+                        age = now - last.report.checked + (last.report.latency or 0.0) if last.report else inf
+                        reading.results[visit] = response, age
                     last = _LastRead(visit, monitor, report, response)
                 elif is_checked and not report and (visit not in faults.obstacles or faults.has_fault(visit)):
                     reading.silent[visit] = [Response.of_pass(monitor, other.reason) for other in reports.values()]

@@ -179,5 +179,5 @@ class SharedNameWatch(Loop):
 
     def _is_listed(self, problem_type: ProblemType) -> bool:
         """Whether some node has a problem of this type."""
-        listed = {problem.id for node in self._cluster().problem_reports() for problem in node.problems or ()}
-        return f"{problem_type.kind.name}:{problem_type.code}" in listed
+        listed = (problem.id for node in self._cluster().problem_reports() for problem in node.problems or ())
+        return any(id.endswith(f":{problem_type.code}") for id in listed)

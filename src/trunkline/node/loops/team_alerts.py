@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Callable, Collection, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 from trunkline.alerts.compose import TeamNews
 from trunkline.alerts.recipients import Concern, concerns_of
@@ -34,7 +34,10 @@ class _Told:
 
 
 class TeamAlerts(Loop):
-    """Calls `alert` when a problem has reached objects of a team and lasted, and when it has left them all."""
+    """Calls `alert` when a problem has reached objects of a team and lasted, and when it has left them all.
+
+    `for_team` returns a problem as it concerns some of its objects.
+    """
 
     name = "team_alerts"
     interval = 1.0
@@ -45,11 +48,13 @@ class TeamAlerts(Loop):
         problems: Callable[[], Sequence[NodeProblem]],
         config: Callable[[], Config],
         alert: Callable[[NodeProblem, TeamNews], None],
+        for_team: Callable[[NodeProblem, set[Key]], NodeProblem] = lambda problem, objects: problem,
     ) -> None:
         super().__init__()
         self._problems = problems
         self._config = config
         self._alert = alert
+        self._for_team = for_team
         self._told: dict[TeamProblem, _Told] = {}
 
     async def step(self, now: Now) -> Outcome:
@@ -59,18 +64,23 @@ class TeamAlerts(Loop):
         problems = {problem.code: problem for problem in present if problem.objects and problem.type.has_alert}
         concerns = await asyncio.to_thread(_concerns, problems.values(), config) if problems else {}
         for (code, team), concern in concerns.items():
-            self._note(problems[code], team, concern, now.monotonic)
+            self._note(self._for_team(problems[code], concern.objects), team, concern, now.monotonic)
         for code, team in sorted(self._told.keys() - concerns.keys()):
             told = self._told.pop((code, team))
             if told.objects:
                 news = TeamNews(Event.NODE_RECOVERED, team, told.objects, told.groups, continues=code in problems)
-                self._alert(problems.get(code, told.problem), news)
+                self._alert(replace(problems.get(code, told.problem), type=told.problem.type), news)
         return Outcome()
 
     def _note(self, problem: NodeProblem, team: str, concern: Concern, now: float) -> None:
         told = self._told.get((problem.code, team))
         if told is None:
             told = _Told(problem, concern.objects, concern.groups) if problem.is_resumed else _Told(problem)
+            self._told[problem.code, team] = told
+        if told.problem.type.is_critical != problem.type.is_critical:  # see Problems.replace
+            if told.objects and told.problem.type.is_critical:
+                self._alert(told.problem, TeamNews(Event.NODE_RECOVERED, team, told.objects, told.groups))
+            told = _Told(problem)
             self._told[problem.code, team] = told
         told.problem = problem
         if concern.objects <= told.objects and concern.groups <= told.groups:

@@ -55,7 +55,11 @@ class Alerting:
         saved_files = common.snapshot_file, common.state_folder / STATE, common.state_folder / SERIES
         last_ran = None if is_restored else last_written(*saved_files)
         self.incidents = IncidentRecord(
-            monitoring.checks.counted_reports, last_ran, lambda: traffic.queries.read().counts, takes_over=takes_over
+            monitoring.checks.counted_reports,
+            last_ran,
+            lambda: traffic.queries.read().counts,
+            takes_over=takes_over,
+            lost_pages=lambda: watches.name_record.lost,
         )
         """Who had no service because of failures, and for how long."""
         situation = live_situation(

@@ -80,11 +80,15 @@ TEXTS = {
     ),
     "site_fails_with_status": Text(
         "the site fails on {servers} with HTTP {status}[ (from {places:, })], but monitor {monitor} accepts that and "
-        "moves no users[; {refusal} probably comes from a firewall or a rate limit]",
+        "moves no users",
         "{servers} 上的网站故障，返回 HTTP {status}[（探测点：{places:、}）]，但监控 {monitor} 仍判为正常，"
-        "不会切换用户[；{refusal} 很可能来自防火墙或限流]",
+        "不会切换用户",
     ),
     "last_known_status": Text("when last seen up: {cause}", "最后一次判为正常时：{cause}"),
+    "unless_users_refused": Text(
+        "{advice}. If users are refused too, `trunkline set monitor {name} status_threshold=400` moves them",
+        "{advice}。如果用户同样被拒绝，可运行 `trunkline set monitor {name} status_threshold=400` 切走用户",
+    ),
     "pass_login": Text(
         "give the monitor credentials in its headers, or the path of a page without a login; "
         "with {status} in its status_codes, it may check only the proxy",
@@ -112,6 +116,12 @@ TEXTS = {
     "passes_with_status": Text(
         "monitor {monitor} passes on {servers} only with HTTP {status}[ (from {places:, })]",
         "监控 {monitor} 检查 {servers} 时收到 HTTP {status}[（探测点：{places:、}）]，但仍判为正常",
+    ),
+    "check_turned_away": Text(
+        "monitor {monitor} got its page, and now gets HTTP {status} on {servers}[ (from {places:, })]: probably a "
+        "sign-in gateway or a firewall responds, and the check no longer reaches the application",
+        "监控 {monitor} 此前能获取页面，现在检查 {servers} 时收到 HTTP {status}[（探测点：{places:、}）]："
+        "很可能是登录网关或防火墙在响应，检查已无法到达应用",
     ),
     "passes_with_copy": Text(
         "monitor {monitor} passes on {servers} only with an expired copy from a cache[ (from {places:, })]",

@@ -6,6 +6,21 @@ TEXTS = {
     "fault_shared_name_fails": Text(
         "a name fails on a server that stays in answers", "域名在仍参与解析的服务器上出现故障"
     ),
+    "fault_users_without_page": Text("users[ of {names}] get no page", "用户无法打开[ {names} 的]页面"),
+    "users_without_page": Text(
+        "users of {names} get no page: {cause}[. {way_out}]", "用户无法打开 {names} 的页面：{cause}[。{way_out}]"
+    ),
+    "move_users": Text(
+        "To move the users now, run `trunkline {command}`[, and drain {more} more]"
+        "[. With `trunkline set monitor {name} verify=true`, they leave such a server by themselves]",
+        "如需立即切走用户，请运行 `trunkline {command}`[，并将其余 {more} 台摘流]"
+        "[。运行 `trunkline set monitor {name} verify=true` 后，用户会自动避开此类服务器]",
+    ),
+    "page_being_confirmed": Text("users of {names} got no page; {cause}", "用户此前无法打开 {names} 的页面；{cause}"),
+    "page_fails": Text(
+        "{name} fails on {address}, which passes its checks: {cause}",
+        "{name} 在 {address} 上无法访问，但该地址的健康检查仍然通过：{cause}",
+    ),
     "shared_name_fails": Text(
         "{causes:; }[; and {more} more]. Other addresses do not have this fault, but no users move, because "
         "the shared check passes | repair the site on that server. To let a name fail over alone, give it its own "
@@ -13,8 +28,14 @@ TEXTS = {
         "{causes:；}[；另有 {more} 项]。其他地址没有此故障，但共用的健康检查仍然通过，因此用户不会被切走 | "
         "请修复该服务器上的站点。如需让域名单独切换，请为其创建独立的健康检查：`trunkline unshare {name}`",
     ),
-    "shared_name_answers": Text("{names} answers {status} on {servers}", "{names} 在 {servers} 上返回 {status}"),
-    "shared_names_answer": Text("{names} answer {status} on {servers}", "{names} 在 {servers} 上均返回 {status}"),
+    "shared_name_answers": Text(
+        "{names} answers {status} on {servers}[; {gate} may come from a sign-in gateway or a firewall]",
+        "{names} 在 {servers} 上返回 {status}[；{gate} 可能来自登录网关或防火墙，未必影响用户]",
+    ),
+    "shared_names_answer": Text(
+        "{names} answer {status} on {servers}[; {gate} may come from a sign-in gateway or a firewall]",
+        "{names} 在 {servers} 上均返回 {status}[；{gate} 可能来自登录网关或防火墙，未必影响用户]",
+    ),
     "shared_name_fails_on": Text("{names} fails on {servers}: {cause}", "{names} 在 {servers} 上访问失败：{cause}"),
     "shared_names_fail_on": Text("{names} fail on {servers}: {cause}", "{names} 在 {servers} 上均访问失败：{cause}"),
     "only_page_checked": Text(
@@ -54,9 +75,10 @@ TEXTS = {
     ),
     "fault_closed": Text("closed without a repair: {title}", "已关闭，未确认修复：{title}"),
     "closed_unrepaired": Text(
-        "No response has shown that the site works. The fault was accepted, another has replaced it, or the server is "
-        "no longer asked for the name. The problem was: {cause}",
-        "没有响应表明站点已恢复正常。该故障已被接受、已变为另一种故障，或节点不再向该服务器请求此域名。原问题：{cause}",
+        "No response has shown that the site works. Users no longer get the server, it is down or no longer asked for "
+        "the name, or the fault was accepted or replaced with another. The problem was: {cause}",
+        "没有响应表明站点已恢复正常。用户已不再解析到该服务器、该服务器已故障、节点不再向其请求此域名，"
+        "或该故障已被接受或变为另一种故障。原问题：{cause}",
     ),
     "site_status": Text("the status is {status}", "状态码为 {status}"),
     "no_passed_check": Text("the monitor does not pass at this location", "监控在本探测点未通过"),

@@ -1,0 +1,165 @@
+"""Finds the users who had a page, and now get a server that passes its checks but does not serve it.
+
+That makes a fault of `health.web` critical, and corrects the statuses that operators see. No answer depends on it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Mapping, Sequence, Set
+from dataclasses import dataclass, field, replace
+from functools import cache, cached_property
+from math import inf
+
+from trunkline.documents.config import Config
+from trunkline.health.availability import DomainStatuses
+from trunkline.health.status import Health, Status
+from trunkline.health.web.name_faults import NameFault, NameFaults
+from trunkline.health.web.response import as_reason
+from trunkline.health.web.visits import Visit
+from trunkline.impact.analyses import dead_ends_of, domain_statuses_of
+from trunkline.reasons.reason import Reason
+from trunkline.results.incidents import Bounds
+from trunkline.results.problem_types import ProblemType
+from trunkline.snapshot.state import EngineState
+
+
+@dataclass(frozen=True, slots=True)
+class LostPage:
+    """Users of the access domain with this `key` get the server of `visit`, which has the fault."""
+
+    key: str
+    visit: Visit
+    problem_type: ProblemType
+    cause: Reason
+    alert: str
+    began: Bounds = field(compare=False)
+
+    @property
+    def address(self) -> str:
+        return self.visit.task.address
+
+    @property
+    def reason(self) -> Reason:
+        return Reason("page_fails", name=self.visit.name, address=self.address, cause=self.cause)
+
+
+@dataclass(frozen=True)
+class LostPages:
+    """`everywhere` has the keys of the access domains that give no user a page."""
+
+    pages: Sequence[LostPage] = ()
+    everywhere: Set[str] = frozenset()
+
+    @cached_property
+    def by_address(self) -> Mapping[str, LostPage]:
+        """One page for each address: that of its own check, if that is lost."""
+        return {page.address: page for page in sorted(self.pages, key=lambda page: not page.visit.domain)}
+
+    @cached_property
+    def by_domain(self) -> Mapping[str, Sequence[LostPage]]:
+        pages: dict[str, list[LostPage]] = {}
+        for page in self.pages:
+            pages.setdefault(page.key, []).append(page)
+        return pages
+
+    def within(self, state: EngineState) -> LostPages:
+        """Without the pages that no user gets in a state which may be newer or older."""
+        answered = {key: _answered_addresses(key, state) for key in self.by_domain}
+        met = LostPages([page for page in self.pages if page.address in answered[page.key]])
+        everywhere = {key for key in met.by_domain if answered[key] <= met.useless_addresses(key, state.config)}
+        return LostPages(met.pages, everywhere)
+
+    def useless_addresses(self, key: str, config: Config) -> set[str]:
+        """The addresses that serve none of the names of an access domain."""
+        names: dict[str, set[str]] = {}
+        for page in self.by_domain[key]:
+            if not page.visit.task.ip:  # a flattened host may have other IP addresses
+                names.setdefault(page.address, set()).add(page.visit.name)
+        return {address for address, lost in names.items() if lost.issuperset(config.access_domains[key].public_names)}
+
+    def address_status(self, name: str, status: Status) -> Status:
+        """An address with a lost page is degraded. It stays available, because it is in answers."""
+        page = self.by_address.get(name)
+        if page is None or not status.available:
+            return status
+        return replace(status, health=Health.OK_ALERT, reason=page.reason)
+
+    def domain_status(self, key: str, status: Status) -> Status:
+        """A name is not available while some of its users have no page."""
+        if key not in self.by_domain or not status.available:
+            return status
+        health = Health.EXCEPTIONAL if key in self.everywhere else Health.OK_ALERT
+        return Status(health, available=False, reason=self.by_domain[key][0].reason)
+
+    def domain_statuses(self, state: EngineState) -> DomainStatuses:
+        """`domain_status` for all access domains."""
+        checked = domain_statuses_of(state)
+        lost = {key: self.domain_status(key, checked[key]) for key in self.by_domain if key in checked}
+        if not lost:
+            return checked
+        return DomainStatuses(state.config, state.availability.pools, dead_ends_of(state).access_domains | lost)
+
+
+NO_LOST_PAGES = LostPages()
+
+
+def find_lost_pages(faults: NameFaults, state: EngineState, now: float, wall: float) -> LostPages:
+    """Also tells the record which faults no user meets. `now` is on its clock, and `wall` is the same moment in seconds
+    since the epoch."""
+    config = state.config
+    answered = cache(lambda key: _answered_addresses(key, state))
+    keys_of_check = cache(lambda name, address: _keys_with_name(name, address, config))
+    pages = []
+    for (visit, problem_type), fault in faults.faults.items():
+        if not fault.takes_page:
+            continue
+        address = visit.task.address
+        of_name = [visit.domain] if visit.domain else keys_of_check(visit.name, address)
+        keys = [key for key in of_name if address in answered(key)]
+        if not keys:
+            fault.unused_at = now
+        elif fault.alert and faults.confirm(visit, problem_type):
+            began = _onset(fault, now, wall)
+            pages += [LostPage(key, visit, problem_type, as_reason(fault.cause), fault.alert, began) for key in keys]
+    return LostPages(pages).within(state)
+
+
+def with_other_server(pages: Iterable[LostPage], faults: NameFaults, config: Config) -> list[LostPage]:
+    """The pages whose name has another server in service, on which it is not known to fail."""
+    faulty = {(visit.name, visit.task.address) for (visit, _), fault in faults.faults.items() if fault.takes_page}
+
+    @cache
+    def has_other_server(key: str, name: str) -> bool:
+        domains = config.domains_named(config.access_domains[key].name)
+        addresses = [address.name for address in config.addresses_of(domains)]
+        failing = config.servers.names([address for address in addresses if (name, address) in faulty])
+        in_service = config.servers.names(list(filter(faults.is_in_service, addresses)))
+        return not set(in_service).issubset(failing)
+
+    return [page for page in pages if has_other_server(page.key, page.visit.name)]
+
+
+def _answered_addresses(key: str, state: EngineState) -> set[str]:
+    """Without those that are down, whose failure is a problem of its own."""
+    choices = state.compiled.choices.get(key, {}).values()
+    names = {address.name for choice in choices for pool in choice.pools for address in pool.addresses}
+    return {name for name in names if state.current.addresses[name].anywhere.health is not Health.EXCEPTIONAL}
+
+
+def _keys_with_name(name: str, address: str, config: Config) -> Collection[str]:
+    """The access domains of an address whose users type this name, or else those whose names are unknown."""
+    pools = config.pools_of_address.get(address, ())
+    stating = [config.access_domains[key] for key in config.domains_of_public_name.get(name, ())]
+    named = (domain for domain in (*stating, *config.domains_named(name)) if set(pools) & {*domain.settings.pool_names})
+    keys = (key for pool in pools for key in config.domains_of_pool.get(pool, ()))
+    unnamed = (key for key in keys if not config.access_domains[key].public_names)
+    return sorted({domain.key for domain in named} or set(unnamed))
+
+
+def _onset(fault: NameFault, now: float, wall: float) -> Bounds:
+    """When users began to meet the fault. What an earlier process has seen of it, that process has recorded."""
+    if fault.since == -inf:
+        return Bounds(wall, wall)
+    high = fault.since if fault.unused_at < fault.since else now
+    low = min(high, max(fault.absent_at, fault.unused_at))
+    return Bounds(wall + low - now, wall + high - now)
