@@ -354,12 +354,12 @@ async def test_a_change_on_all_servers_is_a_fault_until_it_is_accepted(company: 
     await company.after(0.5)
     company.start()
     assert await company.after(2.5) == {}
-    assert company.alerts == [message, CLOSED]
+    assert (company.critical, company.alerts[1:]) == ([True], [CLOSED])
     for servers in ((), ("primary", "standby")):  # an acceptance ends with the repair
         company.spoil(fault, *servers)
         company.start()
         await company.after(2.5)
-    assert company.alerts[2:] == [message]
+    assert company.alerts[2:] == company.alerts[:1]
     assert len(company.gaps()) == 1
 
 

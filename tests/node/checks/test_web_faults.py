@@ -147,7 +147,7 @@ async def test_a_sign_in_gateway_is_named_as_the_cause(tmp_path, status):
 
 
 async def test_a_team_is_paged_only_for_its_own_page_and_learns_of_the_end(tmp_path):
-    teams = [Team(name=name.partition(".")[0], names=(name,), contact_groups=("ops",)) for name in (CHECKED, SHARED)]
+    teams = [Team(name=name.partition(".")[0], names=(name,)) for name in (CHECKED, SHARED)]
     site = WebSite(tmp_path)
     site.configure(*teams)
     told = []

@@ -171,7 +171,8 @@ async def test_every_type_has_the_severity_of_the_manual_everywhere(shown: Mappi
         counted = re.findall(r'trunkline_problems{kind="(\w+)",severity="(\w+)"} 1', views.metrics)
         described = re.findall(r'trunkline_problem_info{code=".+",kind="(\w+)",severity="(\w+)"', views.metrics)
         assert (views.row.kind, views.row.severity) == expected, problem_type
-        assert (views.row_of_client.kind, views.row_of_client.severity) == expected, problem_type
+        if problem_type not in problem_types.WITHOUT_PAGE.values():  # no node without a list has these
+            assert (views.row_of_client.kind, views.row_of_client.severity) == expected, problem_type
         assert (kind, views.alert.severity) == expected, problem_type
         assert counted == described == [expected], problem_type
 

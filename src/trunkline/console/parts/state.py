@@ -119,6 +119,8 @@ def state_of(row: ObjectStatus | LoggedStatus) -> State:
     if isinstance(row, LoggedStatus) and next(step_codes(row.reason), "") == "up_for":
         return DOWN_FOR_SOME
     is_address = isinstance(row, AddressStatus) or (isinstance(row, LoggedStatus) and row.kind == "address")
+    if row.reason.code == "page_fails":
+        return _BY_HEALTH[row.health]
     if isinstance(row, DomainStatus) and changed_within_pools(row):
         return _reduced_state(row)
     if row.health == "ok_alert" and not is_address:

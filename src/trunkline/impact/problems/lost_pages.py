@@ -31,7 +31,6 @@ class LostPage:
     visit: Visit
     problem_type: ProblemType
     cause: Reason
-    alert: str
     began: Bounds = field(compare=False)
 
     @property
@@ -120,7 +119,7 @@ def find_lost_pages(faults: NameFaults, state: EngineState, now: float, wall: fl
             fault.unused_at = now
         elif fault.alert and faults.confirm(visit, problem_type):
             began = _onset(fault, now, wall)
-            pages += [LostPage(key, visit, problem_type, as_reason(fault.cause), fault.alert, began) for key in keys]
+            pages += [LostPage(key, visit, problem_type, as_reason(fault.cause), began) for key in keys]
     return LostPages(pages).within(state)
 
 
