@@ -145,7 +145,7 @@ STORIES = {
     "one of two monitors": ("a/http,a/http +60,", ["a is degraded", "a is up again"]),
     "two within the wait": ("a briefly,a b", [f"a is down{NONE} (+1 more)"]),
     "locations notice one after the other": ("a@mobile briefly,a", ["a is down"]),
-    "a failure that ends within the wait": ("a briefly,", ["a is up again"]),
+    "a failure that ends within the wait": ("a briefly,", ["a failure came and went: a is up again"]),
     "monitors notice one after the other": ("a/http,a,a/http,,+60", ["a is down", "a is up again"]),
     "one monitor fails briefly": ("a/http,,+60", []),
     "only one monitor recovers": (
@@ -261,12 +261,16 @@ ONLY_UNICOM = "a is now down only for China Unicom"
 @pytest.mark.parametrize(
     ("states", "titles"),
     [
-        ("a@mobile briefly, , " * 6 + "+200, +200", ["a is up again", FLAPPING, STABLE]),
+        ("a@mobile briefly, , " * 6 + "+200, +200", ["a failure came and went: a is up again", FLAPPING, STABLE]),
         ("a@unicom, a@unicom a@mobile briefly, a@unicom", ["a is down for China Unicom", ONLY_UNICOM]),
     ],
 )
 def test_short_failures_on_one_line(states: str, titles: list[str]) -> None:
     assert Site().titles(states) == titles
+
+
+def test_a_restart_just_after_a_drain_does_not_lose_the_failure() -> None:
+    assert Site().titles("~a,~a a,a briefly,restart a,") == ["a is down", "a is up again"]
 
 
 def test_a_short_failure_is_logged_with_its_end() -> None:

@@ -35,6 +35,8 @@ def was_delayed(problem: StatusChange, logged_alerts: Sequence[Alert], since: fl
     last = logged_alerts[-1]
     if last.event not in BAD:
         return last.at <= status.at
+    if last.not_sent and not status.planned:  # the failure has outlasted maintenance
+        return last.at < status.at
     was_partial = last.reasons is not None and not last.reasons.title.codes.isdisjoint(_PARTIAL_TITLES)
     return was_partial and is_failure(problem) and last.at < status.at
 
@@ -49,6 +51,11 @@ def is_failure(change: StatusChange) -> bool:
     """Whether the subject has gone down, at least for further lines."""
     kind, _ = change.subject
     return change.event in BAD and not is_degraded(kind, change.status)
+
+
+def outlasts_maintenance(change: StatusChange) -> bool:
+    """Whether the subject was out for maintenance, and is still down after it."""
+    return is_failure(change) and change.before is not None and change.before.planned and not change.status.planned
 
 
 def remains_degraded(change: StatusChange, recovered_at: float) -> bool:

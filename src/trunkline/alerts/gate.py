@@ -20,6 +20,7 @@ from trunkline.alerts.changes import (
     calm_since,
     is_failure,
     monitors_of,
+    outlasts_maintenance,
     remains_degraded,
     was_delayed,
     with_maintenance,
@@ -126,7 +127,7 @@ class Gate:
         self._delayed: dict[SubjectKey, Delayed] = {}
         """The changes that wait until other checks have had time to notice them."""
         self._waits: dict[str, Wait] = {}
-        """The latest wait of each recent incident."""
+        """The latest wait of each recent incident, and of each recent end of maintenance."""
         self._flapping: dict[SubjectKey, Delayed] = {}
         """The last change of each flapping subject. It is sent when the subject has become stable."""
         self._deaths = Deaths()
@@ -254,12 +255,17 @@ class Gate:
             before = delayed.change.before
             event = alert_event(kind, before, change.status)
             has_ended = change.event not in BAD and not (event and change.status.lines)
-            if has_ended and is_failure(delayed.change):
+            if has_ended and outlasts_maintenance(delayed.change):  # the checks have only lagged behind the work
+                change = replace(change, before=before)
+            elif has_ended and is_failure(delayed.change):
                 short_failure = [delayed.change]
             elif event:
                 change = replace(change, event=event, before=before)
             else:  # the subject is back in that status
                 return []
+        if kind == "address" and outlasts_maintenance(change):
+            self._await_next_checks(change, delayed, now)
+            return []
         if is_failure(change) and self._is_known_as_half_dead(change):
             wait = delayed.wait if delayed else Wait(now, now + MAX_LATER_WAIT, is_first=False)
             self._delayed[change.subject] = Delayed(wait, change)
@@ -273,6 +279,14 @@ class Gate:
             healthy_status = replace(change.status, health=Health.OK)
             self._delay(replace(change, event=Event.ADDR_ALERT, before=healthy_status), now, config)
         return [] if change.event in BAD else [*short_failure, change]
+
+    def _await_next_checks(self, change: StatusChange, earlier: Delayed | None, now: float) -> None:
+        """Gives a failure a whole wait of its own after maintenance, because the server may work already."""
+        if earlier and outlasts_maintenance(earlier.change):
+            wait = earlier.wait
+        else:
+            wait = self._waits.setdefault(f"maintenance until {now}", Wait(now, now + MAX_WAIT))
+        self._delayed[change.subject] = Delayed(wait, change)
 
     def _is_known_as_half_dead(self, change: StatusChange) -> bool:
         """Whether a reported address is only unsteady for further lines. Each location finds that at its own time."""

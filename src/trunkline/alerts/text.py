@@ -275,6 +275,7 @@ def still_true(alerts: Sequence[Alert]) -> list[Alert]:
 
 
 def _text_of_all(alerts: Sequence[Alert], limit: TextLimit, language_code: LanguageCode) -> Message:
+    first_by_id = {alert.id: alert for alert in reversed(alerts)}
     alerts = _by_server(_by_importance(_without_consequences(still_true(alerts))))
     language = alert_language(language_code, alerts[0].time_zone)
     servers = _servers_of_first_incident(alerts)
@@ -286,6 +287,8 @@ def _text_of_all(alerts: Sequence[Alert], limit: TextLimit, language_code: Langu
         server_ids = {alert.id for alert in servers}
         others = [alert for alert in alerts if alert.id not in server_ids]
         alerts = [*_as_details(_by_site(servers), common_title), *others]
+    if alerts[0].is_end and not alerts[0].is_unchecked and _begins_failure(first_by_id[alerts[0].id]):
+        title = language(Reason("failure_came_and_went", title=title))
     alerts = [alert.written_in(language) for alert in alerts]
     footer = _footer(alerts, language)
     if len(alerts) == 1:
@@ -299,6 +302,14 @@ def _text_of_all(alerts: Sequence[Alert], limit: TextLimit, language_code: Langu
     if others:
         title = language(Reason("title_of_several", title=title, count=len(others)))
     return fit_message(title, limit, partial(_fit_alerts, alerts, language), footer)
+
+
+def _begins_failure(alert: Alert) -> bool:
+    """Whether an address or a pool was well before this alert, so that no earlier message has told of its failure."""
+    before = alert.change.before if alert.change else None
+    if before is None or alert.event not in BAD or alert.is_death:
+        return False
+    return before.available and not before.lines
 
 
 def _without_consequences(alerts: Sequence[Alert]) -> list[Alert]:

@@ -5,6 +5,7 @@ from trunkline.reasons.texts import Text
 TEXTS = {
     "address_fails": Text("{address}[ ({endpoint})] is down", "{address}[（{endpoint}）] 异常"),
     "address_passes": Text("{address}[ ({endpoint})] is up again", "{address}[（{endpoint}）] 已恢复"),
+    "failure_came_and_went": Text("a failure came and went: {title}", "曾发生故障：{title}"),
     "servers_fail": Text("{names:, }[ and {more:,} more] fail", "{names:、} [及另外 {more:,} 台服务器]异常"),
     "servers_pass": Text("{names:, }[ and {more:,} more] are up again", "{names:、} [及另外 {more:,} 台服务器]已恢复"),
     "users_lost_server": Text(
