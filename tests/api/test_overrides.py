@@ -14,7 +14,7 @@ from tests.support.node_process import NodeProcess
 from tests.support.waiting import eventually
 from trunkline.client import Client
 from trunkline.documents.document import Document
-from trunkline.errors import DocumentError, StillReferenced
+from trunkline.errors import StillReferenced
 from trunkline.results.status import AddressStatus
 
 
@@ -159,13 +159,3 @@ def test_an_address_is_restored_without_an_override_that_would_have_ended(gtm: C
 
     deletion = until_expired(drain_and_delete)
     assert [change.kind for change in gtm.undo(deletion.revision).documents] == ["address"]
-
-
-def test_no_other_change_leaves_an_override_without_its_address(gtm: Client) -> None:
-    other = address("b", "127.9.0.2")
-    without = gtm.put(other).revision
-    creation = gtm.put(address("a")).revision
-    gtm.put(override("a", "drain"))
-    for change in (lambda: gtm.apply([other], prune=True), lambda: gtm.rollback(without), lambda: gtm.undo(creation)):
-        with pytest.raises(DocumentError, match="trunkline undrain a"):
-            change()

@@ -248,7 +248,7 @@ async def plan_rollback(node: ThisNode, caller: Caller, revision: Restored) -> R
     response_model=ApplyResult,
 )
 async def roll_back(request: Writing, revision: Restored, expected: Expected = None) -> Response:
-    """Makes a new write; objects created since are deleted. Overrides and tokens stay as they are."""
+    """Makes a new write; objects created since are deleted. Tokens and the overrides of other addresses stay."""
     change = await rollback(request.node, revision)
     return _respond(await request.submit(change, Precondition(store_revision=expected)))
 

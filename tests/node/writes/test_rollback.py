@@ -94,13 +94,15 @@ async def test_rollback_without_differences_creates_no_revision(tmp_path: Path) 
     assert (done.revision, done.documents) == (now, ())
 
 
-async def test_rollback_with_broken_references_is_refused_and_writes_nothing(tmp_path: Path) -> None:
+async def test_rollback_that_would_end_a_drain_by_a_former_name_is_refused_and_writes_nothing(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
+        await harness.put(given.address("old", "192.0.2.9"))
         before = harness.node.stored.revision
+        await harness.delete(given.address("old"))
         await harness.put(given.address("spare", "192.0.2.9"), given.override("spare", "down"))
-        with pytest.raises(DocumentError, match=r"override spare.*trunkline undrain spare"):
+        with pytest.raises(DocumentError, match=r"override spare.*trunkline rename address spare old"):
             await rollback(harness.node, before, **ACCOUNT)
-        assert harness.node.stored.revision == await harness.store.revision() == before + 1
+        assert harness.node.stored.revision == await harness.store.revision() == before + 2
 
 
 async def test_rollback_checked_against_an_older_revision_is_a_conflict(tmp_path: Path) -> None:

@@ -21,10 +21,9 @@ from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
 from trunkline.documents.editing.unused import left_unused
 from trunkline.documents.monitors.monitor import Location
-from trunkline.documents.pool import Address, Override
+from trunkline.documents.pool import Override
 from trunkline.documents.role import MemberRole
 from trunkline.documents.secrets import with_stored_secrets
-from trunkline.documents.silence import Silence
 from trunkline.documents.values.dns_name import normalize_name, parse_name
 from trunkline.documents.zones.secondary_zone import unused_records, with_records, with_stored_records
 from trunkline.documents.zones.zone import RecordSet, Zone
@@ -77,8 +76,6 @@ def delete(kind: str, name: str, *, with_unused: bool = False) -> ConfigChange:
         require_document(present, deleted[0])
         if with_unused:
             deleted += left_unused(present, deleted=deleted)
-        if kind == Address.kind:  # its override or silence would otherwise apply to a future address of that name
-            deleted += [key for key in ((Override.kind, name), (Silence.kind, name)) if key in present.documents]
         if kind == Location.kind:
             deleted += keys_of_member(present, name, MemberRole.AGENT)
 

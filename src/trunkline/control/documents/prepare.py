@@ -22,7 +22,7 @@ from trunkline.documents.config import Config, Key
 from trunkline.documents.contact_group import ContactGroup
 from trunkline.documents.document import Document
 from trunkline.documents.drains.overlapping_drains import with_room_for
-from trunkline.documents.drains.server_orders import inherited_orders
+from trunkline.documents.drains.server_orders import inherited_orders, orders_of_deleted
 from trunkline.documents.kind_names import OPERATIONS
 from trunkline.documents.line_references import with_line_codes
 from trunkline.documents.pool import Address, Override
@@ -66,6 +66,7 @@ def prepare(
     draft = replace(draft, put=with_line_codes(draft.put, present.lines))
     draft = _without_unreadable_marks(draft, cluster)
     draft = _with_orders_of_servers(_with_apprise_urls(draft), present)
+    draft = replace(draft, deleted=[*draft.deleted, *orders_of_deleted(present, draft.written, draft.deleted)])
     if principal.role is Role.VIEWER:
         draft = _without_guesses(draft, present)
     changed = []

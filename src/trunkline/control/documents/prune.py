@@ -12,6 +12,7 @@ from trunkline.control.teams.scope import Scope, owners_of, teams_named_by
 from trunkline.documents.config import Config, Key
 from trunkline.documents.containers.index import in_order
 from trunkline.documents.kind_names import OPERATIONS, SECTION_OF
+from trunkline.documents.pool import Address
 from trunkline.errors import DocumentError, Problem
 from trunkline.reasons.reason import Reason
 
@@ -39,17 +40,19 @@ def pruned(draft: Draft, present: Config, own_teams: Sequence[str], scope: Scope
     deleted = [key for key in missing if scope.covers(present.documents[key])] if scope else missing
     if deleted and not draft.put:
         raise DocumentError([Problem("documents", "", Reason("prune_deletes_all", count=len(deleted)))])
+    draft = replace(draft, deleted=deleted)
     left_teams = [team for team in teams if scope and team not in scope.owners]
     warnings = (*_warn_of_left(missing, left_teams, present), *_warn_of_operations(draft, present, scope))
-    return replace(draft, deleted=deleted, warnings=(*draft.warnings, *warnings))
+    return replace(draft, warnings=(*draft.warnings, *warnings))
 
 
 def _warn_of_operations(draft: Draft, present: Config, scope: Scope | None) -> Iterator[Problem]:
     """Names the operations that stay although the files lack them. An earlier file may have declared them."""
     sent_keys = {key_of(document) for document in draft.as_sent if document.kind in OPERATIONS}
+    ending_keys = {(order, name) for kind, name in draft.deleted if kind == Address.kind for order in OPERATIONS}
     for kind in OPERATIONS:
         keys = {key_of(stored) for stored in present.of_kind(kind).values() if not scope or scope.covers(stored)}
-        if left := sorted(keys - sent_keys):
+        if left := sorted(keys - sent_keys - ending_keys):
             command = f"trunkline delete {kind} NAME"
             yield Problem("", "", Reason("prune_keeps_operations", names=name_documents(left), command=command))
 

@@ -22,9 +22,9 @@ from trunkline.store.document_codec import config_of
 async def rollback(node: Node, revision: Revision) -> ConfigChange:
     """The change that restores every object of that revision, and deletes objects created since. Raises NotFound.
 
-    Overrides, tokens and internal objects stay as they are: they are not configuration. Records from transfers and
-    dynamic updates stay too, because their older versions are of no use. The change is refused with DocumentError if
-    the restored objects do not fit the objects that stay.
+    Tokens, internal objects and the overrides of remaining addresses stay: they are not configuration. Records from
+    transfers and dynamic updates stay too, because their older versions are of no use. The change is refused with
+    DocumentError if the restored objects do not fit the objects that stay.
     """
     await wait_for_unknown_revision(node, revision)
     past = await config_at(node.storage.documents, revision)

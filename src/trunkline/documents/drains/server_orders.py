@@ -3,14 +3,15 @@ holds for the addresses that it gets later too."""
 
 from __future__ import annotations
 
-from collections.abc import Container, Iterable, Iterator, Sequence
+from collections.abc import Collection, Container, Iterable, Iterator, Sequence
 
-from trunkline.documents.config import Config
+from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
 from trunkline.documents.drains.overlapping_drains import drains_of, with_only
+from trunkline.documents.kind_names import OPERATIONS
 from trunkline.documents.pool import Address, Override
 from trunkline.documents.servers import Server
-from trunkline.errors import Problem
+from trunkline.errors import DocumentError, Problem
 from trunkline.reasons.reason import Reason
 
 _STATES = {
@@ -72,6 +73,27 @@ def inherited_orders(before: Config, after: Config, written: Iterable[Address]) 
                 elif lacking:
                     warnings[Reason("order_of_other_team", name=server.name, state=_STATES[kind])] = None
     return orders, [Problem("", "", reason) for reason in warnings]
+
+
+def orders_of_deleted(before: Config, written: Sequence[Document], deleted: Collection[Key]) -> list[Key]:
+    """The orders that end with the deleted addresses, apart from those that the change writes or deletes itself.
+
+    Raises DocumentError if an endpoint would lose its order only by getting another name.
+    """
+    names = [name for kind, name in deleted if kind == Address.kind]
+    orders = [(kind, name) for name in names for kind in OPERATIONS if name in before.of_kind(kind)]
+    if not orders:
+        return []
+    changed_keys = {*deleted, *((document.kind, document.key) for document in written)}
+    orders = [key for key in orders if key not in changed_keys]
+    joined = [document for document in written if type(document) is Address and _may_have_joined(document, before)]
+    successors = {address.endpoint: address.name for address in joined}
+    for kind, name in orders:
+        successor = successors.get(before.addresses[name].endpoint)
+        if successor and (kind, successor) not in changed_keys and successor not in before.of_kind(kind):
+            reason = Reason("order_lost_by_new_name", address=successor, name=name)
+            raise DocumentError([Problem(f"{kind} {name}", "", reason)])
+    return orders
 
 
 def _earlier_members(server: Server, changed: Container[str], before: Config) -> dict[str, Address]:

@@ -4,6 +4,12 @@ from trunkline.reasons.texts import Text
 
 TEXTS = {
     "drain_unconfirmed": Text("not yet confirmed by {nodes:, }", "{nodes:、} 尚未确认"),
+    "order_lost_by_new_name": Text(
+        "it would end with its address, although the same endpoint returns as {address} | to keep it, first run "
+        "`trunkline rename address {name} {address}`",
+        "该对象会随地址一起删除，但同一台服务器将以 {address} 的名称重新加入 | 如需保留，请先执行 "
+        "`trunkline rename address {name} {address}`",
+    ),
     "drain_needed_at_node": Text(
         "node {node} still answers with it, because nothing else is available | see `trunkline status` at that node",
         "节点 {node} 没有其他可用地址，仍解析到该地址 | 请在该节点上查看 `trunkline status`",
