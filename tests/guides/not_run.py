@@ -25,6 +25,12 @@ def commands_of_blocks(page: str, *texts: str) -> tuple[str, ...]:
 
 NOT_RUN = (
     NotRun(
+        commands_of_blocks("drains", "--when-up"),
+        needs="servers to deploy to, and minutes for the caches",
+        checked_by="tests/guides/test_deployment_loop.py",
+        instead="the loop restarts nginx on five servers while users load pages, without the wait for browsers",
+    ),
+    NotRun(
         ("trunkline listen --location ns1", "sudo trunkline join tl1.…"),
         needs="systemd, and the text of an invitation",
         checked_by="tests/guides/test_pasted_commands.py",

@@ -8,7 +8,7 @@ from threading import Thread
 
 
 @contextmanager
-def virtual_hosts(statuses: Mapping[str, int]) -> Iterator[int]:
+def virtual_hosts(statuses: Mapping[str, int], host: str = "127.0.0.1", port: int = 0) -> Iterator[int]:
     """Responds with the status of the name in the Host header, and with 404 to other names. Returns its port."""
 
     class Response(BaseHTTPRequestHandler):
@@ -17,7 +17,7 @@ def virtual_hosts(statuses: Mapping[str, int]) -> Iterator[int]:
             self.send_response_only(statuses.get(name, HTTPStatus.NOT_FOUND))
             self.end_headers()
 
-    with ThreadingHTTPServer(("127.0.0.1", 0), Response) as server:
+    with ThreadingHTTPServer((host, port), Response) as server:
         Thread(target=server.serve_forever, args=(0.05,), daemon=True).start()
         try:
             yield server.server_port

@@ -90,7 +90,7 @@ EXIT_CODES: Mapping[int, str] = {
     8: "the address or port is in use, or may not be used",
     9: "the store cannot be read or written, as while the primary is down; or a line table on disk cannot be read",
     10: "plan --detailed-exitcode: there are changes",
-    11: "a test, a drill or --check found something wrong; compare, import --strict: answers differ",
+    11: "a test, a drill, --check or --when-up found something wrong; compare, import --strict: answers differ",
     12: "the token's role does not permit this",
     13: "compare: the other name server left queries unanswered",
     14: "a harmful change was not confirmed on a terminal, or was refused by --refuse-harm",

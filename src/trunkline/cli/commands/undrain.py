@@ -23,11 +23,12 @@ from trunkline.cli.addresses import (
 from trunkline.cli.change_output import brief_warnings, effect_of, print_change, render_moves
 from trunkline.cli.harm import RefuseHarm, Yes, confirm_harm, previewing, print_harm
 from trunkline.cli.node_client import NodeTooOld
-from trunkline.cli.options import AllNodes, DryRun
+from trunkline.cli.options import AllNodes, DryRun, read_duration
 from trunkline.cli.options import Reason as ReasonOption
 from trunkline.cli.output import Output
 from trunkline.cli.schedule import describe_schedule
 from trunkline.cli.session import Session
+from trunkline.cli.when_up import plan_when_up
 from trunkline.client import Client
 from trunkline.client.drains import planned_maintenance
 from trunkline.errors import NotFound
@@ -36,6 +37,9 @@ from trunkline.results.documents import ApplyResult, ChangeKind, DocumentChange,
 
 if TYPE_CHECKING:
     from trunkline.documents.maintenance import Maintenance
+
+DEFAULT_TIMEOUT = "5m"
+"""Leaves room for the two minutes for which an unsteady server stays out."""
 
 
 def undrain(
@@ -51,6 +55,12 @@ def undrain(
         str | None, typer.Option("--tag", metavar="NAME", parser=read_tag, help="End only the drain with this tag.")
     ] = None,
     untagged: Annotated[bool, typer.Option("--untagged", help="End only the drain without a tag.")] = False,
+    when_up: Annotated[
+        bool, typer.Option("--when-up", help="First wait until new checks find the addresses up; else exit code 11.")
+    ] = False,
+    timeout: Annotated[
+        str | None, typer.Option(metavar="DURATION", help=f"How long --when-up waits; default: {DEFAULT_TIMEOUT}.")
+    ] = None,
     dry_run: DryRun = False,
     reason: ReasonOption = "",
     wait: AllNodes = False,
@@ -63,6 +73,11 @@ def undrain(
 
     For example: trunkline undrain server-mobile
     """
+    if when_up and (planned or series):
+        raise typer.BadParameter("--when-up ends a present drain: leave out --planned and --series")
+    if timeout is not None and not when_up:
+        raise typer.BadParameter("--timeout is the time limit of --when-up: add that option")
+    seconds = read_duration(DEFAULT_TIMEOUT if timeout is None else timeout)
     client = session.client
     selection = select_addresses(client, addresses, pools)
     names = selection.names
@@ -70,10 +85,16 @@ def undrain(
         require_address(client, name)
     make_plan = partial(client.plan_undrain, names, planned=planned, series=series, tag=tag, untagged=untagged)
     try:
+        if when_up:
+            with previewing(yes=True, refuse=False):
+                make_plan()  # fails before the wait if there is nothing to end
         with previewing(yes=yes, refuse=refuse_harm, dry_run=dry_run):
-            plan = make_plan()
+            if when_up:
+                plan = plan_when_up(client, selection, make_plan, seconds, refuse_harm=refuse_harm)
+            else:
+                plan = make_plan()
     except NodeTooOld:
-        if refuse_harm or tag or untagged:
+        if refuse_harm or tag or untagged or when_up:
             raise
         kind = "maintenance" if planned or series else "override"
         _undrain_on_older_node(session, names, kind, reason, dry_run=dry_run, wait=wait)
