@@ -205,3 +205,17 @@ def test_rows_may_be_split_over_lines_in_any_way(body: str) -> None:
 def test_rows_that_are_not_json_are_refused() -> None:
     with pytest.raises(TrunklineError, match="does not return JSON"):
         Rows(dict).of([httpx.Response(200, text="<html>", request=httpx.Request("GET", "http://127.0.0.1:1/"))])
+
+
+@pytest.mark.parametrize(("options", "expected"), [({}, [60, 300]), ({"timeout": 3}, [3, 3])])
+def test_only_the_default_timeout_is_extended_for_a_trial(options, expected) -> None:
+    timeouts = []
+
+    def respond(request: httpx.Request) -> httpx.Response:
+        timeouts.append(request.extensions["timeout"]["read"])
+        return httpx.Response(200)
+
+    with Client(transport=httpx.MockTransport(respond), **options) as client:
+        client.request("GET", "/v1/status")
+        client.request("POST", "/v1/plan")
+    assert timeouts == expected

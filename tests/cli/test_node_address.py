@@ -242,7 +242,10 @@ def test_plain_http_beyond_loopback(url: str, warned: bool) -> None:
     assert bool(plain_http_warning([url])) == warned
 
 
-def test_a_slow_node_is_reported_once(cli: Typer, monkeypatch: pytest.MonkeyPatch) -> None:
+@pytest.mark.parametrize(
+    ("command", "activity"), [("show", ""), ("undo 1 --refuse-harm", " to try the change at the servers")]
+)
+def test_a_slow_node_is_reported_once(cli: Typer, monkeypatch: pytest.MonkeyPatch, command: str, activity: str) -> None:
     monkeypatch.setattr(node_client, "NOTICE_AFTER", 0.05)
     with listening() as slow:
         print_error = node_client.print_error
@@ -252,8 +255,8 @@ def test_a_slow_node_is_reported_once(cli: Typer, monkeypatch: pytest.MonkeyPatc
             slow.respond.set()
 
         monkeypatch.setattr(node_client, "print_error", print_and_respond)
-        ended = run(cli, "show", "--url", slow.url, "--token", "x")
-    assert ended.stderr.startswith(f"waiting for {slow.url} ...\n")
+        ended = run(cli, *command.split(), "--url", slow.url, "--token", "x")
+    assert ended.stderr.startswith(f"waiting for {slow.url}{activity} ...\n")
     assert ended.stderr.count("waiting") == 1
     assert ended.stdout == ""
 

@@ -37,7 +37,7 @@ which follow from measured queries."""
 IPV6 = re.compile(r"[, ]2001:db8::\w+|^trunkline set pool '\w+ AAAA .*\n", re.MULTILINE)
 """An IPv6 address in a command, or a command for a pool with such addresses."""
 
-SLOW_RESPONSE = re.compile(r"^waiting for http\S+ \.\.\.\n", re.MULTILINE)
+SLOW_RESPONSE = re.compile(r"^waiting for http.+ \.\.\.\n", re.MULTILINE)
 """What a command prints if the node takes long to respond, as on a busy machine. Pages do not show it."""
 
 

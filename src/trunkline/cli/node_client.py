@@ -15,6 +15,7 @@ import httpx
 from trunkline.cli.errors import print_error
 from trunkline.cli.node_address import POLL_INTERVAL, START_TIMEOUT, NodeAddress
 from trunkline.client import ONCE, Client, Json
+from trunkline.client.harm import waits_for_trial
 from trunkline.client.json_results import join
 from trunkline.errors import NotFound, NotTrunkline, Problem, StoreUnreadable, Unreachable
 from trunkline.reasons.reason import Reason, reason_of
@@ -91,7 +92,9 @@ class NodeClient(Client):
     def _request_with_notice(self, method: str, path: str, **options: Any) -> httpx.Response:
         if self._has_printed_notice or path == LONG_POLL_PATH:
             return super().request(method, path, **options)
-        timer = threading.Timer(NOTICE_AFTER, self._print_notice)
+        is_tried = waits_for_trial(path, is_write=ONCE in options.get("headers", {}))
+        activity = " to try the change at the servers" if is_tried else ""
+        timer = threading.Timer(NOTICE_AFTER, self._print_notice, [activity])
         timer.daemon = True
         timer.start()
         try:
@@ -106,10 +109,10 @@ class NodeClient(Client):
         code = "write_too_slow" if is_write else "read_too_slow"
         return NodeTooSlow(Reason(code, url=self.url, seconds=self._timeout))
 
-    def _print_notice(self) -> None:
+    def _print_notice(self, activity: str) -> None:
         """Prints what the command waits for. On a terminal, an empty line separates the notice from the output."""
         self._has_printed_notice = True
-        print_error(f"waiting for {self.url} ...")
+        print_error(f"waiting for {self.url}{activity} ...")
         if sys.stdout.isatty() and sys.stderr.isatty():
             print(file=sys.stderr)
 

@@ -25,6 +25,11 @@ _guard: ContextVar[_Guard | None] = ContextVar("harm_guard", default=None)
 
 skips_trial: ContextVar[bool] = ContextVar("skips_trial", default=False)
 
+on_trial: ContextVar[Callable[[], object]] = ContextVar("on_trial", default=lambda: None)
+"""Is called before each request that waits for a trial."""
+
+_TRIED_PATHS = "/v1/plan", "/v1/scenarios/", "/v1/undo", "/v1/rollback", "/v1/deletion"
+
 
 @contextmanager
 def refusing_harm(confirmed: Harm | None = None, *, is_previewed: bool = False) -> Iterator[None]:
@@ -51,6 +56,13 @@ def without_trial() -> Iterator[None]:
         yield
     finally:
         skips_trial.reset(token)
+
+
+def waits_for_trial(path: str, *, is_write: bool) -> bool:
+    """Whether the node may wait for slow servers before it responds to this request."""
+    if is_write and _guard.get():
+        return True
+    return path.startswith(_TRIED_PATHS) and path != "/v1/plan/price" and not skips_trial.get()
 
 
 def send_guarded(send: Callable[[Mapping[str, str]], T]) -> T:

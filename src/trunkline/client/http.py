@@ -17,7 +17,7 @@ import httpx
 from pydantic_core import from_json
 
 from trunkline.client.decode import decode, read_problems, rows_of
-from trunkline.client.harm import send_guarded, skips_trial
+from trunkline.client.harm import on_trial, send_guarded, skips_trial, waits_for_trial
 from trunkline.client.json_results import register_with_yaml, with_json
 from trunkline.client.keywords import also_named
 from trunkline.client.node_trust import NodeTrust
@@ -59,6 +59,11 @@ CLOCK_TOLERANCE = 3.0
 """A node's clock counts as equal to this machine's if they differ by at most this many seconds. The tolerance is needed
 because the header Date has only whole seconds."""
 
+USUAL_TIMEOUT = 60.0
+
+TRIAL_TIMEOUT = 300.0
+"""Replaces the usual timeout for a request that waits for a trial, in which a single check may take 60 s."""
+
 RETRY_DELAYS = (0.1, 1.0)
 """Seconds before each retry of a request whose connection broke."""
 
@@ -71,7 +76,7 @@ class HttpConnection:
         url: str = "http://127.0.0.1:8300",
         token: str | None = None,
         *,
-        timeout: float = 60.0,
+        timeout: float = USUAL_TIMEOUT,
         transport: httpx.BaseTransport | None = None,
         direct: bool = False,
         keeps_json: bool = True,
@@ -81,7 +86,7 @@ class HttpConnection:
         """Prepares the connection.
 
         url         the node's API; it can name a Unix socket, as in unix:/run/trunkline/api.sock
-        timeout     the seconds that each request may take
+        timeout     the seconds that each request may take; the default is extended while a change is tried
         transport   replaces the network, for tests
         direct      ignore HTTP proxies; they are always ignored for a node on this machine
         keeps_json  make results usable as JSON too; without it they have only attributes, which is faster
@@ -197,7 +202,12 @@ class HttpConnection:
         """Sends a request, and returns the response or raises the node's error. `options` are passed to httpx."""
         if skips_trial.get():
             options["headers"] = {"Prefer": "no-trial", **options.get("headers", {})}
-        if ONCE not in options.get("headers", {}):
+        is_write = ONCE in options.get("headers", {})
+        if waits_for_trial(path, is_write=is_write):
+            on_trial.get()()
+            if self._http.timeout.read == USUAL_TIMEOUT:
+                options.setdefault("timeout", httpx.Timeout(TRIAL_TIMEOUT, connect=self._http.timeout.connect))
+        if not is_write:
             return self._request(method, path, **options)
         query = httpx.QueryParams(options.pop("params", None))
         return send_guarded(lambda guard: self._request(method, path, params=query.merge(guard) or None, **options))

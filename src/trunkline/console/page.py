@@ -20,6 +20,7 @@ from trunkline.client import Client, Fetched, Json, StatusPage
 from trunkline.console.console_state import ConsoleState, D, DocumentId, stored_document
 from trunkline.console.feed import Feed, Listener
 from trunkline.console.i18n import Translator, preferred_language, zone_of
+from trunkline.console.trial_notice import trial_notice
 from trunkline.documents.document import Document
 from trunkline.documents.team import team_of
 from trunkline.errors import TrunklineError
@@ -147,7 +148,8 @@ class PageContext:
 
     async def call(self, work: Callable[P, T], *args: P.args, **kwargs: P.kwargs) -> T:
         """Runs a method of the client in a thread and returns its result. Raises TrunklineError."""
-        return await asyncio.to_thread(work, *args, **kwargs)
+        with trial_notice(self.t):
+            return await asyncio.to_thread(work, *args, **kwargs)
 
     async def statuses(self, row_type: type[T], limit: int, **filters: Json) -> StatusPage[T]:
         """Up to `limit` status rows of `row_type`. Pages that ask for the same rows share one request to the node.

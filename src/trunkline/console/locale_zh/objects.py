@@ -317,6 +317,7 @@ WORDS = {
     "Apply": "应用",
     "Apply in spite of failed checks": "忽略未通过的检查并应用",
     "Waiting …": "等待中…",
+    "Trying the change at the servers, and waiting for their responses …": "正在服务器上预检变更，等待服务器响应…",
     "Uploading the file …": "正在上传文件…",
     "Reading the file …": "正在读取文件…",
     "Building the table …": "正在生成线路表…",
