@@ -1,6 +1,7 @@
 """Every change is tried at the servers, and compared with what users get now. `tests/previews` has real machines."""
 
 import asyncio
+import time
 from contextlib import asynccontextmanager
 from dataclasses import replace
 
@@ -9,15 +10,18 @@ import pytest
 from tests.support import given
 from tests.support.changes import apply, plan, request
 from tests.support.in_process_node import NodeHarness, NodeWithoutLoops
+from tests.support.virtual_loop import VirtualLoop
 from tests.support.waiting import TIMEOUT, wait_until
 from trunkline.control.documents import apply as applying
 from trunkline.control.documents import plan as planning
 from trunkline.control.documents import trial
+from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.pool import Override
 from trunkline.documents.role import Role
 from trunkline.errors import CannotProbe, Forbidden, HarmRefused
-from trunkline.health.observation import Observation
+from trunkline.health.observation import Observation, Report, Task
 from trunkline.reasons.reason import Reason, several, text
+from trunkline.results.checks import TaskState
 
 pytestmark = pytest.mark.anyio
 
@@ -31,7 +35,8 @@ CERTIFICATES = {
 
 
 class Servers(dict):
-    """What is not 200: by endpoint, host, path or port, or by an endpoint with one of these. A list is used up."""
+    """What is not 200: by endpoint, host, path or port, or by an endpoint with one of these. A list is used up.
+    A tuple has a response, and the seconds that it takes."""
 
     def __init__(self, responses):
         super().__init__(responses)
@@ -47,10 +52,17 @@ class Servers(dict):
         if isinstance(response, asyncio.Event):
             await response.wait()
             response = 200
+        if isinstance(response, tuple):
+            response, seconds = response
+            await asyncio.sleep(min(seconds, monitor.timeout))
+            if seconds > monitor.timeout:
+                return Observation(False, Reason("no_answer", seconds=monitor.timeout))
         if response == "no route":
             raise CannotProbe(Reason("no_route", address=endpoint))
         if response == "off" or monitor.protocol == "tcp":
             return Observation(response != "off", text("refused" if response == "off" else "connected"))
+        if response in CERTIFICATES and monitor.verify:
+            return Observation(False, Reason("certificate_untrusted", error=Reason("certificate_self_signed")))
         if response in CERTIFICATES:
             return Observation(True, several([Reason("http_ok", status=200, milliseconds=1), CERTIFICATES[response]]))
         if response >= monitor.status_threshold and not monitor.status_codes:
@@ -84,6 +96,7 @@ def company(tmp_path, monkeypatch):
     """Users get `first`, and `second` is its standby. `servers.asked` has only the requests of trials."""
     monkeypatch.setattr(trial, "MAX_SECONDS", TIMEOUT)
     monkeypatch.setattr(trial, "URGENT_SECONDS", TIMEOUT)
+    monkeypatch.setattr(trial, "SLOW_SECONDS", TIMEOUT)
     monkeypatch.setattr(trial, "RATE_LIMIT_PAUSE", 0)
 
     @asynccontextmanager
@@ -120,6 +133,12 @@ def outcome(result):
 
 MOVED = [address("first", NEW)]
 DRAINED = [Override(name="first", state="drain", reason="disks")]
+SHOP = "shop.example.com"
+WITH_IPV6 = [
+    address("six", "::1"),
+    given.pool("Six", ["six"], type="IPv6"),
+    given.domain(PAY, ["Six"], type="AAAA", public_names=[PAY]),
+]
 CASES = {
     "a working machine": ({}, MOVED, ""),
     "a dead machine": ({NEW: "off"}, MOVED, "worse dead_server:2"),
@@ -145,6 +164,22 @@ CASES = {
     "a check that hides a failure": ({FIRST: 502}, [given.monitor("web", port=443)], "worse dead_server:2"),
     "a drain onto a failing name": ({(SECOND, PAY): 502}, DRAINED, "worse dead_server:1"),
     "a drain onto a 404": ({SECOND: 404}, DRAINED, "worse dead_server:2"),
+    "a threshold notices a 404": ({FIRST: 404}, [web(status_threshold=400)], "noticed"),
+    "a threshold fails an API": ({"/": 404}, [web(status_threshold=400)], "worse no_server:2"),
+    "verification notices a certificate": ({FIRST: "expired"}, [web(verify=True)], "noticed"),
+    "verification fails a private CA": ({"/": "private"}, [web(verify=True)], "worse no_server:2"),
+    "a mistyped path with a query": ({"/helth?a": 404}, [web(path="/helth?a")], "worse no_server:2"),
+    "a redirect to another host": ({NEW: 302}, MOVED, "worse dead_server:2"),
+    "a redirect everywhere": ({"/": 302}, MOVED, ""),
+    "IPv6 is added": ({}, WITH_IPV6, ""),
+    "IPv6 lacks a site": ({("::1", PAY): 404}, WITH_IPV6, "worse dead_server:1"),
+    "IPv6 is added to an API": ({PAY: 404}, WITH_IPV6, ""),
+    "a new name": ({}, [domain(SHOP)], ""),
+    "a new name fails": ({SHOP: 502}, [domain(SHOP)], "failed"),
+    "a new name is missing at a standby": ({(SECOND, SHOP): 404}, [domain(SHOP)], "failed"),
+    "a new name has no valid certificate": ({SHOP: "expired"}, [domain(SHOP)], "failed"),
+    "a new API": ({SHOP: 404}, [domain(SHOP)], ""),
+    "a further public name": ({SHOP: 502}, [given.domain(PAY, ["Web"], public_names=[PAY, SHOP])], "failed"),
     "an unused address": ({NEW: "off"}, [address("new", NEW)], "failed"),
 }
 
@@ -156,7 +191,7 @@ async def test_a_plan_and_both_kinds_of_write_agree(company, responses, change, 
         planned = await plan(node, change)
         assert outcome(planned) == expected
         if planned.harm:
-            with pytest.raises(HarmRefused, match=r" at 127\.0\.2\."):
+            with pytest.raises(HarmRefused, match=r" at (127\.0\.2\.|::1)"):
                 await request(node, guarded(change))
             written = await apply(node, change)
             assert written.harm.digest == planned.harm.digest
@@ -176,7 +211,29 @@ OWN_HOSTS = [
 ]
 WITH_KEY = {"headers": {"X-Api-Key": "secret"}}
 STEERED_API = [address("new", NEW), given.pool("API", ["new"]), given.domain("api.example.com", ["API"])]
+PLAIN_SHOP = [given.zone("example.com", given.records("shop", "A", NEW))]
 OTHER_SETUPS = {
+    "a record gets existing pools": ({(FIRST, SHOP): 502}, PLAIN_SHOP, [domain(SHOP)], "worse dead_server:1"),
+    "a record, without public names": (
+        {(FIRST, SHOP): 404},
+        PLAIN_SHOP,
+        [given.domain(SHOP, ["Web"])],
+        "worse dead_server:1",
+    ),
+    "the record had no page either": ({SHOP: 502}, PLAIN_SHOP, [domain(SHOP)], "failed"),
+    "IPv6 beside a record": (
+        {("::1", SHOP): 404},
+        PLAIN_SHOP,
+        [*WITH_IPV6[:2], given.domain(SHOP, ["Six"], type="AAAA")],
+        "worse dead_server:1",
+    ),
+    "a known address becomes a standby": ({(NEW, PAY): 502}, [address("new", NEW)], [pool("first", "new")], "worse"),
+    "a monitor has a header": (
+        {"/helth": 404},
+        [web(**WITH_KEY)],
+        [web(path="/helth", **WITH_KEY)],
+        "worse no_server:2",
+    ),
     "a port is repaired": ({444: "off"}, [checked_by("first", FIRST, port=444)], [address("first", FIRST)], ""),
     "a port is repaired, with a faulty machine": (
         {444: "off", NEW: "expired"},
@@ -268,10 +325,105 @@ async def test_a_trial_holds_up_neither_a_drain_nor_a_plain_write(company):
         assert [outcome(await write) for write in (waiting, plain)] == ["", ""]
 
 
-async def test_running_out_of_time_is_no_failure(company, monkeypatch):
-    monkeypatch.setattr(trial, "MAX_SECONDS", 0.01)
-    async with company({NEW: asyncio.Event()}) as (node, _):
-        assert outcome(await request(node, guarded(MOVED))) == "incomplete"
+def redis(**fields):
+    return given.monitor("web", **{"protocol": "tcp", "port": 6379, "send": "PING", "expect": "+PONG"} | fields)
+
+
+@pytest.mark.slow_cases
+@pytest.mark.parametrize(
+    ("running", "changed", "is_sent"),
+    [
+        (redis(), redis(expect="PONG"), True),
+        (redis(), redis(send="FLUSHALL"), False),
+        (redis(), redis(quit="SHUTDOWN"), False),
+        (redis(), redis(port=25), False),
+        (redis(tls=True), redis(), False),
+        (web(), web(**WITH_KEY), True),
+        (web(**WITH_KEY), web(port=8443, **WITH_KEY), True),
+        (web(**WITH_KEY), web(protocol="http", **WITH_KEY), False),
+        (web(), web(header_env={"X-Key": "TRUNKLINE_HEADER_KEY"}), False),
+        (web(method="POST"), web(method="POST", path="/restart"), False),
+    ],
+)
+async def test_a_known_endpoint_gets_the_whole_check_if_that_is_safe(company, running, changed, is_sent):
+    async with company({}, running) as (node, servers):
+        assert outcome(await plan(node, [changed])) == ("" if is_sent else "incomplete")
+        assert ((FIRST, changed) in servers.asked) == is_sent
+
+
+@pytest.mark.slow_cases
+@pytest.mark.parametrize("threshold", [400, 500])
+@pytest.mark.parametrize("response", [403, "off"])
+async def test_a_firewall_that_refuses_only_the_node_stops_no_drain(company, response, threshold):
+    agents = [Location(name=name) for name in "ab"]
+    async with company({SECOND: response}, web(status_threshold=threshold), *agents) as (node, _):
+        now = time.time()
+        passed = Reason("http_ok", status=200, milliseconds=1)
+        task = Task("second", "web", 443)
+        reports = [Report(task, place, TaskState.OK, passed, now, now + 600, checked=now) for place in "ab"]
+        node.monitoring.checks.take(reports)
+        await wait_until(lambda: node.published.current.addresses["second"].is_available_everywhere)
+        assert outcome(await request(node, guarded(DRAINED))) == "incomplete"
+
+
+def use_real_limits(monkeypatch):
+    """Trials then run on a simulated clock. The list gets the seconds of each."""
+    monkeypatch.undo()
+    durations = []
+    run = trial.Trial.run
+
+    def simulate(*arguments):
+        with asyncio.Runner(loop_factory=VirtualLoop) as runner:
+            findings = runner.run(run(*arguments))
+            durations.append(runner.get_loop().time())
+        return findings
+
+    monkeypatch.setattr(trial.Trial, "run", lambda *arguments: asyncio.to_thread(simulate, *arguments))
+    return durations
+
+
+SILENT = 200, 3600
+MOVE = applying.apply(MOVED)
+DRAIN = applying.apply(DRAINED)
+UNDRAIN = applying.delete(Override.kind, "first")
+MANY_NAMES = [domain(f"n{number}.example.com") for number in range(20)]
+LONG_TIMEOUT = [web(timeout=60, interval=60)]
+SLOW_SERVERS = {
+    "a slow 502": ({(NEW, PAY): (502, 2)}, [], MOVE, "worse dead_server:1", 3),
+    "a slow 503": ({(NEW, PAY): (503, 7)}, [], MOVE, "worse dead_server:1", 16),
+    "a page hangs": ({(NEW, PAY): SILENT}, [], MOVE, "worse dead_server:1", 11),
+    "a slow page": ({(NEW, PAY): (200, 9)}, [], MOVE, "", 9),
+    "a slow present server": ({(NEW, PAY): (502, 8), PAY: (200, 9)}, [], MOVE, "worse dead_server:1", 10),
+    "a silent address": ({NEW: SILENT}, LONG_TIMEOUT, MOVE, "worse dead_server:2", 61),
+    "pages after a slow check": ({NEW: (200, 8), (NEW, PAY): 502}, LONG_TIMEOUT, MOVE, "worse dead_server:1", 16),
+    "nothing is begun late": ({NEW: (200, 4)}, [*LONG_TIMEOUT, *MANY_NAMES], MOVE, "incomplete", 12),
+    "an undrain": ({(FIRST, PAY): SILENT}, DRAINED, UNDRAIN, "worse dead_server:1", 11),
+    "a drain counts one 502": ({(SECOND, PAY): (502, 1.8), PAY: (200, 1)}, [], DRAIN, "worse dead_server:1", 2),
+    "a drain awaits no timeout": ({(SECOND, PAY): SILENT}, [], DRAIN, "incomplete", 2),
+}
+
+
+@pytest.mark.slow_cases
+@pytest.mark.parametrize(("slow", "setup", "change", "expected", "seconds"), SLOW_SERVERS.values(), ids=SLOW_SERVERS)
+async def test_the_real_limits_let_a_trial_hear_slow_servers(
+    company, monkeypatch, slow, setup, change, expected, seconds
+):
+    async with company({}, *setup) as (node, servers):
+        durations = use_real_limits(monkeypatch)
+        servers.update(slow)
+        assert outcome(await planning.plan(node, change, given.ANN)) == expected
+        if "worse" in expected:
+            with pytest.raises(HarmRefused):
+                await request(node, replace(change, refuses_harm=True))
+        assert max(durations) <= seconds
+
+
+async def test_a_plain_write_awaits_no_timeout(company, monkeypatch):
+    async with company({}) as (node, servers):
+        durations = use_real_limits(monkeypatch)
+        servers[NEW, PAY] = SILENT
+        assert outcome(await apply(node, MOVED)) == "incomplete"
+        assert durations == [6]
 
 
 @pytest.mark.slow

@@ -78,6 +78,7 @@ _HANDSHAKE_ERRORS = {
     "PACKET_LENGTH_TOO_LONG": "port_without_tls",
     "HTTP_REQUEST": "port_without_tls",
     "TLSV1_UNRECOGNIZED_NAME": "tls_name_refused",
+    "TLSV1_ALERT_INTERNAL_ERROR": "tls_internal_error",
     "TLSV1_ALERT_PROTOCOL_VERSION": "tls_version_refused",
     "UNSUPPORTED_PROTOCOL": "tls_version_refused",
     "SSLV3_ALERT_HANDSHAKE_FAILURE": "tls_handshake_refused",

@@ -7,11 +7,12 @@ from typing import NamedTuple
 
 from trunkline.checks.prober import Prober
 from trunkline.documents.monitors.host import host_for
+from trunkline.documents.monitors.http import REDIRECTS
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.monitors.requests import CheckCost
 from trunkline.errors import CannotProbe
 from trunkline.health.observation import Observation
-from trunkline.health.web.response import Response
+from trunkline.health.web.response import EMPTY_PAGE, Response
 from trunkline.health.web.shared_names import NameCheck
 from trunkline.reasons.reason import Reason
 
@@ -38,11 +39,7 @@ async def ask_for_name(
     """
 
     async def ask(method: str) -> tuple[Response, CheckCost]:
-        monitor = _monitor_for(check.name, shared, method)
-        observation = await prober.check(monitor, endpoint, check.task.port)
-        response = Response.of_page(monitor, observation.reason)
-        if response.status == HTTPStatus.TOO_MANY_REQUESTS:
-            raise CannotProbe(Reason("http_rate_limited"))
+        response, observation = await _ask(prober, check, _monitor_for(check.name, shared, method), endpoint)
         return response, observation.cost or _cost_of_failure(observation)
 
     first, first_cost = await ask("GET" if needs_get else "HEAD")
@@ -52,6 +49,24 @@ async def ask_for_name(
     second, second_cost = await ask("GET")
     is_outage = second == first and second.fails
     return NameReply(second, first_cost.plus(second_cost), needs_get=not is_outage)
+
+
+async def fetch_page(prober: Prober, check: NameCheck, shared: Monitor, endpoint: str) -> Response:
+    """Sends GET at once, which alone shows an empty page. Raises CannotProbe if there is no result."""
+    response, observation = await _ask(prober, check, _monitor_for(check.name, shared, "GET"), endpoint)
+    if response.status == HTTPStatus.OK and observation.is_empty:
+        return response._replace(substitute=EMPTY_PAGE)
+    if response.status in REDIRECTS:
+        return response._replace(substitute=Reason("trial_other_host", status=response.status))
+    return response
+
+
+async def _ask(prober: Prober, check: NameCheck, monitor: Monitor, endpoint: str) -> tuple[Response, Observation]:
+    observation = await prober.check(monitor, endpoint, check.task.port)
+    response = Response.of_page(monitor, observation.reason)
+    if response.status == HTTPStatus.TOO_MANY_REQUESTS:
+        raise CannotProbe(Reason("http_rate_limited"))
+    return response, observation
 
 
 def _monitor_for(name: str, shared: Monitor, method: str) -> Monitor:

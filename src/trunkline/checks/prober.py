@@ -197,6 +197,7 @@ async def _check(monitor: Monitor, target: Target, limit: TimeLimit, seconds: fl
     """
     request = monitor.request(secrets.randbits(16))
     cost = None
+    is_empty = False
     match request:
         case PingRequest():
             echoed = await echo(request.packets, target, seconds)
@@ -216,13 +217,14 @@ async def _check(monitor: Monitor, target: Target, limit: TimeLimit, seconds: fl
             finding = await run_search(request.judge, reply, request.pattern_size * size, monitor.name)
             latency = reply.latency
             cost = reply.cost if reply.cost.requests else None
+            is_empty = reply.headers.get("content-length") == "0"
         case _:
             raise CannotProbe(Reason("no_transport", protocol=monitor.protocol, kind=type(request).__name__))
     if finding.says_nothing:
         raise CannotProbe(finding.reason)
     if latency is None and not finding.ok:
         raise NoAnswer(finding.reason)
-    return Observation(finding.ok, finding.reason, latency, finding.load, cost=cost)
+    return Observation(finding.ok, finding.reason, latency, finding.load, cost=cost, is_empty=is_empty)
 
 
 async def _response(request: HttpRequest, target: Target, limit: TimeLimit) -> HttpReply:

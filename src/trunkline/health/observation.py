@@ -65,6 +65,8 @@ class Observation:
     """Whether reference addresses would have shown if the network of this location were the cause of a failure."""
     cost: CheckCost | None = field(default=None, compare=False)
     """None without a response over HTTP/1.1."""
+    is_empty: bool = field(default=False, compare=False)
+    """Whether an HTTP response has the Content-Length 0."""
 
     @property
     def detail(self) -> str:

@@ -1,29 +1,23 @@
 """Sends the requests of a change's trial, within its bounds. `impact/trial` says which they are, and judges them.
 
-An endpoint may be mistyped, so it gets no credentials, and no request that changes something.
+The bounds limit what is begun. A trial that can stop a write then hears each request out, except that of a drain.
 """
 
 from __future__ import annotations
 
 import asyncio
 from collections import defaultdict
-from collections.abc import Awaitable, Callable, Mapping, Sequence
-from contextlib import suppress
+from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Mapping, Sequence
+from contextlib import asynccontextmanager, suppress
 from dataclasses import replace
 from http import HTTPStatus
 
-from trunkline.checks.name_request import ask_for_name
+from trunkline.checks.name_request import fetch_page
 from trunkline.control.documents.change import ConfigChange
-from trunkline.control.price import is_plain_request
+from trunkline.control.documents.safe_checks import only_connecting, whole_check
 from trunkline.control.roles import Principal
 from trunkline.documents.host import Host
-from trunkline.documents.monitors.dns import DnsMonitor
-from trunkline.documents.monitors.grpc import GrpcMonitor
-from trunkline.documents.monitors.http import REDIRECTS, WebMonitor
-from trunkline.documents.monitors.monitor import Monitor
-from trunkline.documents.monitors.ping import PingMonitor
-from trunkline.documents.monitors.requests import UdpRequest
-from trunkline.documents.monitors.tcp import TcpMonitor
+from trunkline.documents.monitors.http import REDIRECTS
 from trunkline.documents.role import Role
 from trunkline.errors import CannotProbe
 from trunkline.health.assignment import runs_at
@@ -38,16 +32,16 @@ from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason, reason_of
 
 MAX_REQUESTS = 64
-"""The most distinct requests of one trial. One that fails is sent a second time."""
+"""The most distinct requests of one trial, besides those for comparison. One that fails is sent a second time."""
 
 MAX_SECONDS = 6.0
-"""How long a trial may take. That is enough for two overlapping checks with the default timeout of 5 s."""
+"""For how long a trial begins requests. After a write it ends then, which suffices for the default timeout of 5 s."""
 
 URGENT_SECONDS = 2.0
-"""How long the trial of a drain or another override may take."""
+"""How long the trial of a drain may take, or that of another override after its write."""
 
-SECOND_CHECK_DELAY = 0.5
-"""Seconds after which the second check of a silent server begins, beside the first."""
+SLOW_SECONDS = 0.5
+"""After this time without a response, the second attempt and the comparison begin, beside the first attempt."""
 
 PAGES_AT_ONCE = 8
 """For how many names an endpoint is asked at the same time."""
@@ -62,13 +56,18 @@ class Trial:
     def __init__(self, node: Node, change: ConfigChange, principal: Principal, *, can_stop: bool = True) -> None:
         self._node = node
         # The results of the watch can be minutes old. That is enough only for a warning after the write.
-        self._watched: Watched = (lambda check: None) if can_stop else node.watches.shared_names.last_result
-        self._seconds = min(URGENT_SECONDS, MAX_SECONDS) if change.is_urgent else MAX_SECONDS
+        self._watched: Watched | None = None if can_stop else node.watches.shared_names.last_result
+        self._is_urgent = change.is_urgent
+        self._is_patient = can_stop
+        self._seconds_used = 0.0
+        self._deadline = 0.0
+        self._requests_left = MAX_REQUESTS
         self._may_connect = principal.role is not Role.VIEWER
         self._new_hosts: Mapping[Host, Resolution] = {}
         """The flattened hosts that the change adds, as they were tried: the next lookup may give other addresses."""
         self._results: dict[Request, Result] = {}
         self._sent: dict[Request, asyncio.Task[None]] = {}
+        self._only_connected: dict[Request, Reason] = {}
         self._pauses: defaultdict[str, asyncio.Lock] = defaultdict(asyncio.Lock)
 
     def with_tried_hosts(self, present: Present) -> Present:
@@ -82,11 +81,16 @@ class Trial:
         A second call sends only the requests that the first did not need, within what is left of the bounds.
         """
         comparisons = await asyncio.to_thread(self._compare, transitions)
+        if self._is_urgent and any(map(_begins_drain, transitions)):
+            self._is_patient = False
         try:
             checks = [request for comparison in comparisons for request in comparison.new_checks()]
-            await self._wait_for([sending for sending in map(self._start, checks) if sending])
-            pages_by_endpoint = await asyncio.to_thread(_pages_by_endpoint, comparisons)
-            await self._wait_for([self._ask_for_pages(pages) for pages in pages_by_endpoint])
+            async with self._bounded(is_charged=not self._is_patient):  # a slow check must not displace the pages
+                await asyncio.gather(*filter(None, map(self._start, checks)))
+            pages = await asyncio.to_thread(_find_pages, comparisons)
+            async with self._bounded():
+                await self._ask_for_pages(page for page in pages if page.move.loss)
+                await self._ask_for_pages(page for page in pages if not page.move.loss)
         finally:
             for sending in self._sent.values():
                 sending.cancel()
@@ -106,79 +110,127 @@ class Trial:
         findings = Findings(self._node.place)
         for comparison in comparisons:
             comparison.add_findings(findings)
+        for request, cause in self._only_connected.items():
+            findings.add_result(request, cause)
         return findings
 
-    async def _wait_for(self, work: Sequence[Awaitable[None]]) -> None:
+    @asynccontextmanager
+    async def _bounded(self, *, is_charged: bool = True) -> AsyncIterator[None]:
+        """Sets the deadline for beginning requests. It also ends the block, unless the trial is patient."""
         loop = asyncio.get_running_loop()
-        deadline = loop.time() + self._seconds
+        began = loop.time()
+        seconds = URGENT_SECONDS if self._is_urgent and not self._is_patient else MAX_SECONDS
+        self._deadline = began + seconds - (self._seconds_used if is_charged else 0)
         with suppress(TimeoutError):
-            async with asyncio.timeout_at(deadline):
-                await asyncio.gather(*work)
-        self._seconds = deadline - loop.time()
+            async with asyncio.timeout_at(None if self._is_patient else self._deadline):
+                yield
+        if is_charged:
+            self._seconds_used += loop.time() - began
 
-    async def _ask_for_pages(self, pages: Sequence[Page]) -> None:
-        """Asks one endpoint. The present servers are asked only for a name that has a fault there."""
-        remaining = iter(pages)
+    def _has_time(self) -> bool:
+        return asyncio.get_running_loop().time() < self._deadline
 
-        async def ask_in_turn() -> None:
+    async def _ask_for_pages(self, pages: Iterable[Page]) -> None:
+        by_endpoint: dict[str, list[Page]] = {}
+        for page in pages:
+            by_endpoint.setdefault(page.request.endpoint, []).append(page)
+
+        async def ask_in_turn(remaining: Iterable[Page]) -> None:
             for page in remaining:
-                response = await self._response_to(page.request)
-                for request in page.at_origins if response and response.faults else ():
-                    present = await self._response_to(request)
-                    if response and present and response.takes_page_from(present):
-                        break
+                await self._ask_for_page(page)
 
-        await asyncio.gather(*(ask_in_turn() for _ in pages[:PAGES_AT_ONCE]))
+        queues = list(map(iter, by_endpoint.values()))[:MAX_REQUESTS]
+        await asyncio.gather(*(ask_in_turn(queue) for queue in queues for _ in range(PAGES_AT_ONCE)))
 
-    async def _response_to(self, request: Request) -> Response | None:
-        if sending := self._start(request):
-            await sending
-        result = self._results.get(request)
-        return result if isinstance(result, Response) else None
+    async def _ask_for_page(self, page: Page) -> None:
+        """The present servers are asked only if the page has a fault, or is slow."""
+        if sending := self._start(page.request):
+            await asyncio.wait([sending], timeout=SLOW_SECONDS)
+        while self._is_open(page):
+            started = (self._start(request, is_comparison=True) for request in (page.request, *page.at_origins))
+            pending = list(filter(None, started))
+            if not pending:
+                return
+            await asyncio.wait(pending, return_when=asyncio.FIRST_COMPLETED)
 
-    def _start(self, request: Request) -> asyncio.Task[None] | None:
+    def _is_open(self, page: Page) -> bool:
+        """Whether a further response may change the judgement of this page."""
+        if self._pending(page.request):
+            return True
+        response = self._results.get(page.request)
+        if not (isinstance(response, Response) and response.faults):
+            return False
+        presents = map(self._results.get, page.at_origins)
+        return not any(isinstance(present, Response) and response.takes_page_from(present) for present in presents)
+
+    def _pending(self, request: Request) -> asyncio.Task[None] | None:
+        sending = self._sent.get(request)
+        if sending is None or not sending.done():
+            return sending
+        if not sending.cancelled():
+            sending.result()  # an internal error must not pass for silence
+        return None
+
+    def _start(self, request: Request, *, is_comparison: bool = False) -> asyncio.Task[None] | None:
         """Sends the request, unless an equal one was sent. None if there is nothing to wait for."""
-        if sending := self._sent.get(request):
-            return None if sending.done() else sending
+        if request in self._sent:
+            return self._pending(request)
         if not self._may_connect:
             self._results[request] = Reason("trial_by_viewer")
         elif not runs_at(request.monitor, self._node.place):
             self._results[request] = Reason("trial_other_locations", monitor=request.monitor.name)
-        elif len(self._sent) < MAX_REQUESTS and self._seconds > 0:
+        elif request.obstacle:
+            self._results[request] = request.obstacle
+        elif is_comparison or (self._requests_left and self._has_time()):
+            self._requests_left -= not is_comparison
             self._results[request] = Reason("trial_no_response_yet")
             self._sent[request] = asyncio.create_task(self._send(request))
         return self._sent.get(request)
 
     async def _send(self, request: Request) -> None:
-        delay = None if request.page else SECOND_CHECK_DELAY
+        async def attempt() -> Response:
+            """A response counts as soon as it arrives, in case the trial ends before the next."""
+            response = await self._attempt(request)
+            self._results[request] = (
+                Reason("trial_maybe_limited") if self._may_be_limit(request, response) else response
+            )
+            return response
+
         try:
-            response = await _better_of_two(lambda: self._attempt(request), delay)
-            if response.status == HTTPStatus.SERVICE_UNAVAILABLE and self._has_other_requests(request.endpoint):
-                async with self._pauses[request.endpoint]:
+            response = await _better_of_two(attempt)
+            if self._may_be_limit(request, response):
+                pause = self._pauses[request.endpoint]
+                is_queued = pause.locked()
+                async with pause:
+                    if is_queued and not self._has_time():
+                        return
                     await asyncio.sleep(RATE_LIMIT_PAUSE)
                     response = await self._attempt(request)
             self._results[request] = response
         except CannotProbe as error:
             self._results[request] = reason_of(error)
 
-    def _has_other_requests(self, endpoint: str) -> bool:
-        """Whether the endpoint has got other requests of this trial, which may have used up its rate limit."""
-        return sum(request.endpoint == endpoint for request in self._sent) > 1
+    def _may_be_limit(self, request: Request, response: Response) -> bool:
+        """Whether this is a 503, and other requests of this trial may have used up the endpoint's rate limit."""
+        is_unavailable = response.status == HTTPStatus.SERVICE_UNAVAILABLE
+        return is_unavailable and sum(other.endpoint == request.endpoint for other in self._sent) > 1
 
     async def _attempt(self, request: Request) -> Response:
         """Raises CannotProbe if the response says nothing about the server."""
         monitor = request.monitor
         if request.page:
-            reply = await ask_for_name(self._node.prober, request.page, monitor, request.endpoint)
-            if reply.response.grade and self._node.watches.shared_names.has_had_home_page(request.page.name):
-                return reply.response._replace(grade=Grade.FAILS)  # a 404 serves its users no better than a 502
-            return reply.response
-        whole = _without_credentials(monitor)
-        sent = whole or _only_connecting(monitor)
+            response = await fetch_page(self._node.prober, request.page, monitor, request.endpoint)
+            if response.grade and self._node.watches.shared_names.has_had_home_page(request.page.name):
+                return response._replace(grade=Grade.FAILS)  # a 404 serves its users no better than a 502
+            return response
+        whole = whole_check(request)
+        sent = whole or only_connecting(monitor)
         observation = await self._node.prober.check(sent, request.endpoint, request.task.port, request.task.ip)
-        response = Response.of_check(monitor, observation.reason, passes=observation.ok)
+        response = Response.of_check(sent, observation.reason, passes=observation.ok)
         if observation.ok and not whole:
-            raise CannotProbe(Reason("trial_credentials", monitor=monitor.name))
+            self._only_connected[request] = Reason("trial_credentials", monitor=monitor.name)
+            if not response.faults:
+                raise CannotProbe(self._only_connected[request])
         if response.faults and response.status == HTTPStatus.TOO_MANY_REQUESTS:
             raise CannotProbe(Reason("http_rate_limited"))
         if response.status in REDIRECTS and sent != monitor:
@@ -186,20 +238,26 @@ class Trial:
         return response
 
 
-def _pages_by_endpoint(comparisons: Sequence[Comparison]) -> list[list[Page]]:
-    by_endpoint: dict[str, list[Page]] = {}
-    for page in (page for comparison in comparisons for page in comparison.find_pages()):
-        by_endpoint.setdefault(page.request.endpoint, []).append(page)
-    return list(by_endpoint.values())[:MAX_REQUESTS]
+def _find_pages(comparisons: Sequence[Comparison]) -> list[Page]:
+    return [page for comparison in comparisons for page in comparison.find_pages()]
 
 
-async def _better_of_two(attempt: Callable[[], Awaitable[Response]], delay: float | None) -> Response:
+def _begins_drain(transition: Transition) -> bool:
+    """Whether it takes a server out, which may be an emergency."""
+    before, after = (
+        {name for name, override in side.state.config.overrides.items() if override.state == "drain"}
+        for side in (transition.before, transition.after)
+    )
+    return not after <= before
+
+
+async def _better_of_two(attempt: Callable[[], Awaitable[Response]]) -> Response:
     """The first response that is no failure, or else the second failure. The second attempt begins when the first has
-    failed, or after `delay` seconds."""
+    failed, or is slow."""
     first = asyncio.ensure_future(attempt())
     attempts = [first]
     try:
-        await asyncio.wait(attempts, timeout=delay)
+        await asyncio.wait(attempts, timeout=SLOW_SECONDS)
         if not first.done() or first.result().fails:
             attempts.append(asyncio.ensure_future(attempt()))
         for ending in asyncio.as_completed(attempts):
@@ -211,22 +269,3 @@ async def _better_of_two(attempt: Callable[[], Awaitable[Response]], delay: floa
         for running in attempts:
             running.cancel()
         await asyncio.gather(*attempts, return_exceptions=True)
-
-
-def _without_credentials(monitor: Monitor) -> Monitor | None:
-    """The whole check, if it is known to send no credentials and to change nothing. It stays at its endpoint."""
-    match monitor:
-        case WebMonitor() if is_plain_request(monitor):
-            return monitor.model_copy(update={"same_host_only": True}) if monitor.follow_redirects else monitor
-        case TcpMonitor(send="", quit="", client_key=None) | GrpcMonitor(client_key=None):
-            return monitor
-        case PingMonitor() | DnsMonitor():
-            return monitor
-    return None
-
-
-def _only_connecting(monitor: Monitor) -> Monitor:
-    """Raises CannotProbe for UDP, which has no connections."""
-    if isinstance(monitor.request(0), UdpRequest):
-        raise CannotProbe(Reason("trial_credentials", monitor=monitor.name))
-    return TcpMonitor(name=monitor.name, protocol="tcp", timeout=monitor.timeout, ip_version=monitor.ip_version)

@@ -29,6 +29,9 @@ _PASSED_AS_TEXT = re.compile(r"HTTP ([0-9]{3}) in ")
 _WRONG_NAME = Reason("browsers_refuse", cause=Reason("certificate_for_another_name"))
 """It leaves out the name, so that many names have one cause."""
 
+EMPTY_PAGE = Reason("trial_empty_page")
+"""Caddy gives it for a name for which it has a certificate, but no site."""
+
 
 class Grade(IntEnum):
     """How well a server responds, apart from its certificate; the best first."""
@@ -51,6 +54,8 @@ class Response(NamedTuple):
     is_unasked: bool = False
     """Whether a check has passed with a 3xx or 4xx status that its monitor does not name."""
     is_expired_copy: bool = False
+    substitute: Reason | None = None
+    """What a trial has got in place of a home page: an empty one, or a redirect to another host."""
 
     @classmethod
     def of_pass(cls, monitor: Monitor, reason: Reason) -> Response | None:
@@ -134,7 +139,8 @@ class Response(NamedTuple):
     @property
     def faults(self) -> tuple[Reason, ...]:
         """All that may cost users their page."""
-        return tuple(as_reason(cause) for symptom, cause in self.symptoms.items() if symptom.costs_page)
+        faults = tuple(as_reason(cause) for symptom, cause in self.symptoms.items() if symptom.costs_page)
+        return (self.substitute, *faults) if self.substitute else faults
 
     @property
     def badness(self) -> tuple[Grade, int]:
@@ -147,7 +153,21 @@ class Response(NamedTuple):
 
     def takes_page_from(self, present: Response) -> bool:
         """For home pages. With an expired certificate or one for another name, users have no page to lose."""
-        return self.is_worse_than(present) and not present.is_refused_by_all
+        if present.is_refused_by_all:
+            return False
+        if not present.grade and self._emptiness > present._emptiness:
+            return True
+        return self.is_worse_than(present._replace(has_certificate=True))  # no browser refuses plain HTTP
+
+    @property
+    def _emptiness(self) -> tuple[bool, bool]:
+        """Orders a page before a redirect, and that before an empty page."""
+        return self.substitute is not None, self.substitute == EMPTY_PAGE
+
+    @property
+    def fails_verification(self) -> bool:
+        """Whether a check with `verify` has refused the certificate."""
+        return self.failure is not None and "certificate_untrusted" in self.failure.codes
 
 
 def as_reason(cause: Cause) -> Reason:

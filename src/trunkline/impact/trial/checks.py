@@ -10,8 +10,10 @@ from trunkline.documents.monitors.http import WebMonitor
 from trunkline.health.address_status import checked_endpoints
 from trunkline.health.observation import Report, Task
 from trunkline.health.web.response import Response
+from trunkline.health.web.symptoms import GATE_STATUSES
 from trunkline.impact.present import Present
 from trunkline.impact.trial.responses import UNCHECKED, Request
+from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
 
 
@@ -46,6 +48,22 @@ class Checks:
         """A web check of the address, over HTTPS if it has one, aimed at the endpoint that users get."""
         check = max(self._web_checks_of(address), key=lambda check: check.monitor.protocol == "https", default=None)
         return replace(check, endpoint=self.config.addresses[address].endpoint) if check else None
+
+    def with_obstacle(self, way: Request, address: str) -> Request:
+        """Marks a way to pages if the checks of this address show that a firewall refuses only this node there."""
+        checks = (
+            check for check in self.of(address) if (check.endpoint, check.task.port) == (way.endpoint, way.task.port)
+        )
+        is_shut_out = any(map(self._works_only_elsewhere, checks))
+        return replace(way, obstacle=Reason("trial_shut_out", endpoint=way.endpoint) if is_shut_out else None)
+
+    def _works_only_elsewhere(self, check: Request) -> bool:
+        """Other statuses than those of a firewall count, as this node may be the first to see a failure."""
+        own = self.last_response(check, at_this_node=True)
+        if not (own and own.grade) or own.fails_verification or own.status not in (None, *GATE_STATUSES):
+            return False
+        best = self.last_response(check, at_this_node=False)
+        return best is not None and best.grade < own.grade
 
     def working_home_pages(self, address: str) -> set[str]:
         """The names whose home page a check of this address fetches without a fault."""

@@ -22,12 +22,13 @@ from trunkline.health.assignment import addresses_with_changed_checks
 from trunkline.health.status import Health
 from trunkline.health.web.response import Response
 from trunkline.health.web.shared_names import NameCheck, permitted_names
+from trunkline.health.web.symptoms import Symptom
 from trunkline.impact.changes.forecast import Transition
 from trunkline.impact.changes.losses import Loss
 from trunkline.impact.changes.services import Service
 from trunkline.impact.trial.checks import Checks
 from trunkline.impact.trial.findings import Findings
-from trunkline.impact.trial.moves import Move, find_moves
+from trunkline.impact.trial.moves import Move, find_moves, other_version
 from trunkline.impact.trial.responses import UNCHECKED, Request, Result, verdict_of
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
@@ -55,12 +56,16 @@ class Page(NamedTuple):
     move: Move
     request: Request
     at_origins: Sequence[Request]
+    is_new: bool
+    """Whether the endpoint did not belong to this name before."""
 
 
 class Comparison:
     """The trial of one transition."""
 
-    def __init__(self, transition: Transition, watched: Watched, results: Mapping[Request, Result, verdict_of]) -> None:
+    def __init__(
+        self, transition: Transition, watched: Watched | None, results: Mapping[Request, Result, verdict_of]
+    ) -> None:
         self._transition = transition
         self._watched = watched
         self._results = results
@@ -88,7 +93,13 @@ class Comparison:
         addresses = self._new.config.addresses
         enabled = (name for name in names if name in addresses and addresses[name].enabled)
         added = {name: [request for request in self._new.of(name) if request not in self._running] for name in enabled}
-        return {name: requests for name, requests in added.items() if requests}
+        return {name: list(map(self._with_running, requests)) for name, requests in added.items() if requests}
+
+    def _with_running(self, request: Request) -> Request:
+        address = request.task.address
+        checks = self._old.of(address) or self._old.of(self._former_address(address))
+        destination = request.endpoint, request.task.ip
+        return replace(request, running=tuple(old for old in checks if (old.endpoint, old.task.ip) == destination))
 
     def new_checks(self) -> list[Request]:
         """The checks to send, first those of the addresses that get users."""
@@ -106,8 +117,11 @@ class Comparison:
         later_moves = self._moves_to(step.state, step.keys)
         self._moves = list(dict.fromkeys([*self._first_moves, *later_moves, *self._possible_moves()]))
         asked_keys: set[str] = set()
+        failed_targets = set()
         for move in self._moves:
-            if move.target and not self._worse_check(move):
+            if self._worse_check(move):
+                failed_targets.add(move.target)
+            elif move.target and not (move.is_of_new_names and move.target in failed_targets):
                 keys = [key for key in move.keys if len(self._pages) < MAX_PAGES or key not in asked_keys]
                 pages = list(self._pages_of(move, move.target, keys))
                 asked_keys.update(page.key for page in pages)
@@ -131,15 +145,30 @@ class Comparison:
         return dict.fromkeys(find_moves(self._transition.before.state, state, queries))
 
     def _possible_moves(self) -> Iterator[Move]:
-        """From the present servers of each name to its new ones, as a later failover may move users."""
-        for name in self._tried_addresses:
-            endpoint = self._new.config.addresses[name].endpoint
-            keys_by_origins: dict[tuple[str, ...], list[str]] = {}
-            for key in self._keys_with([name]):
-                peers = self._peers_in(key)
-                if peers and endpoint not in peers:
-                    keys_by_origins.setdefault(tuple(islice(peers.values(), MAX_ORIGINS)), []).append(key)
-            yield from (Move(tuple(keys), origins, name) for origins, keys in keys_by_origins.items())
+        """To each new pair of name and endpoint, as a later failover may move users there."""
+        config = self._new.config
+        alike: dict[tuple[object, ...], list[str]] = {}
+        for key in sorted(filter(self._transition.after.state.compiled.choices.get, self._transition.keys)):
+            old = self._served_domain(key)
+            new = config.access_domains[key]
+            gains_names = old is None or not set(new.public_names) <= set(old.public_names)
+            alike.setdefault((gains_names, old and old.settings.pool_names, new.settings.pool_names), []).append(key)
+        for (gains_names, old_pools, _), keys in alike.items():
+            peers = self._peers_in(keys[0]) if old_pools else {}
+            for address in filter(self._is_worth_asking, config.addresses_of([config.access_domains[keys[0]]])):
+                if peers and address.endpoint not in peers:
+                    yield Move(tuple(keys), tuple(islice(peers.values(), MAX_ORIGINS)), address.name)
+                elif (gains_names or not peers) and not _is_down(address.name, self._settled):
+                    yield Move(tuple(keys), (), address.name)
+
+    def _is_worth_asking(self, address: Address) -> bool:
+        """If even its checks were beyond the bounds, they stand for its pages in the warning."""
+        return address.enabled and all(request in self._results for request in self._added.get(address.name, ()))
+
+    def _served_domain(self, key: str) -> AccessDomain | None:
+        """The access domain before the change, if it answered then."""
+        is_served = self._transition.before.state.compiled.choices.get(key)
+        return self._old.config.access_domains.get(key) if is_served else None
 
     def _keys_with(self, addresses: Iterable[str]) -> list[str]:
         """The enabled access domains that have these addresses after the change."""
@@ -160,19 +189,39 @@ class Comparison:
         return self._peers[pool_names]
 
     def _pages_of(self, move: Move, target: str, keys: Iterable[str]) -> Iterator[Page]:
-        origins = move.origins[:MAX_ORIGINS]
-        at_origins = list(filter(None, (self._way_at_origin(origin, target) for origin in origins)))
+        at_origins = list(self._ways_at_origins(move, target))
+        usual_way = next(iter(at_origins), None) or self._new.way_to_pages(target)
+        if usual_way is None or (move.origins and not at_origins):
+            return
         endpoint = self._new.config.addresses[target].endpoint
-        for key in keys if at_origins else ():
+        ways: dict[str, Request] = {}
+        for key in keys:
             former = self._peers_in(key).get(endpoint, "")
-            way = self._way_to_pages(former, target, at_origins[0]) or replace(at_origins[0], endpoint=endpoint)
-            is_known = self._keeps_checks(former, target)
-            names = self._names_of(key, origins, self._old.hosts_of([former]) or self._new.hosts_of([target]))
-            for name in names - self._old.working_home_pages(former) if is_known else names:
+            if former not in ways:
+                way = self._way_to_pages(former, target, usual_way) or replace(usual_way, endpoint=endpoint)
+                ways[former] = self._old.with_obstacle(way, former or target)
+            names = self._names_of(key, move, self._old.hosts_of([former]) or self._new.hosts_of([target]))
+            served = self._served_domain(key)
+            new_names = names
+            if served and former:
+                new_names = names.difference(served.public_names or self._old.hosts_of([former]))
+            is_watched = self._watched is not None and self._keeps_checks(former, target)
+            if is_watched:
+                names = names - self._old.working_home_pages(former)
+            for name in new_names if move.is_of_new_names else names:
                 others = [other.for_page(name, key) for other in at_origins]
-                page = Page(name, key, move, way.for_page(name, key), others)
-                if not (is_known and self._is_seen_no_worse(page)):
+                page = Page(name, key, move, ways[former].for_page(name, key), others, name in new_names)
+                if page.is_new or not (is_watched and self._is_seen_no_worse(page)):
                     yield page
+
+    def _ways_at_origins(self, move: Move, target: str) -> Iterator[Request]:
+        """Plain records have no checks, so they are asked like the target."""
+        for origin in move.origins[:MAX_ORIGINS]:
+            if way := self._way_at_origin(origin, target):
+                yield self._old.with_obstacle(way, origin)
+        if move.records and (way := self._new.way_to_pages(target)):
+            monitor = way.monitor.model_copy(update={"ip_version": None})
+            yield from (replace(way, endpoint=endpoint, monitor=monitor) for endpoint in move.records[:MAX_ORIGINS])
 
     def _way_at_origin(self, origin: str, target: str) -> Request | None:
         """A check that gets no response may have the wrong port, while users are served at that of the new check."""
@@ -194,15 +243,18 @@ class Comparison:
         """Whether the checks of the target, and the watch of its names, have been running all along."""
         return _is_in_service(former, self._transition.before.state) and self._old.of(former) == self._new.of(target)
 
-    def _names_of(self, key: str, origins: Sequence[str], hosts_of_target: set[str]) -> set[str]:
+    def _names_of(self, key: str, move: Move, hosts_of_target: set[str]) -> set[str]:
         """The names that users type. Without `public_names`, they are those that the present checks ask for, unless
-        each server is checked under a host of its own."""
+        each server is checked under a host of its own. A name that had plain records stands for itself."""
         config = self._new.config if key in self._new.config.access_domains else self._old.config
-        domain = config.access_domains.get(key)
-        if domain and domain.public_names:
-            return set(filter(host_for, permitted_names(domain, config)))
-        hosts = set(filter(host_for, self._old.hosts_of(origins)))
-        return hosts & {*hosts_of_target, key.rpartition("/")[0]} if hosts_of_target else hosts
+        for domain in map(config.access_domains.get, (key, other_version(key))):
+            if domain and domain.public_names:
+                return set(filter(host_for, permitted_names(domain, config)))
+        own_name = key.rpartition("/")[0]
+        if not move.origins:
+            return {own_name} if host_for(own_name) and (move.records or own_name in hosts_of_target) else set()
+        hosts = set(filter(host_for, self._old.hosts_of(move.origins[:MAX_ORIGINS])))
+        return hosts & {*hosts_of_target, own_name} if hosts_of_target else hosts
 
     def _is_seen_no_worse(self, page: Page) -> bool:
         """What the watch has seen spares a request, so that a drain costs busy servers nothing. A worse page is asked
@@ -215,7 +267,7 @@ class Comparison:
         return all(present and not seen.is_worse_than(present) for present in map(self._last_seen, page.at_origins))
 
     def _last_seen(self, request: Request) -> Response | None:
-        return self._watched(request.page) if request.page else None
+        return self._watched(request.page) if request.page and self._watched else None
 
     # What the responses mean
 
@@ -223,6 +275,14 @@ class Comparison:
         """Judges the results."""
         for request in self.new_checks():
             findings.add_result(request, self._results.get(request))
+        for request, response in self._tried.items():
+            monitor = request.monitor
+            if (
+                monitor.protocol == "http"
+                and response.has_certificate
+                and monitor.name not in self._old.config.monitors
+            ):
+                findings.add_redirect_to_https(monitor.name)
         worse_endpoints = self._judge_changed_monitors(findings)
         for move in self._moves:
             if worse := self._worse_check(move):
@@ -236,10 +296,22 @@ class Comparison:
                     findings.add_worse(*worse_endpoints[endpoint], move.keys, move.loss)
         for page in self._pages:
             self._judge_page(page, findings)
+        self._judge_new_names(findings)
+
+    def _judge_new_names(self, findings: Findings) -> None:
+        """A new name has no present servers, so its new ones are compared with each other."""
+        by_name: dict[str, dict[Request, Response]] = {}
+        for page in self._pages:
+            if page.move.is_of_new_names and (response := self._response_to(page.request)):
+                by_name.setdefault(page.name, {})[page.request] = response
+        for responses in by_name.values():
+            for request, response in responses.items():
+                if response.is_refused_by_all or any(map(response.takes_page_from, responses.values())):
+                    findings.add_failed(request, response)
 
     def _judge_page(self, page: Page, findings: Findings) -> None:
         response = self._response_to(page.request)
-        if response is None or page.move.target in self._added:
+        if response is None or page.is_new or page.move.target in self._added:
             findings.add_result(page.request, self._results.get(page.request))
         if response is None or not response.faults:
             return
@@ -250,17 +322,17 @@ class Comparison:
             findings.add_result(page.request, Reason("trial_nothing_responds", port=page.request.task.port))
         else:
             for request in (request for request, present in responses.items() if present is None):
-                findings.add_result(request, self._results.get(request))
+                findings.add_result(page.request, self._results.get(request))
 
     def _worse_check(self, move: Move) -> tuple[Request, Response] | None:
         """A check of the target whose response is worse than those of an origin."""
-        if move.target is None:
+        if move.target is None or move.is_of_new_names:
             return None
         is_down = _is_down(move.target, self._settled)
         for request in self._new.of(move.target):
             is_tried = request in self._tried
             response = self._tried[request] if is_tried else self._running_response(request)
-            if response and response.faults and (is_down or isinstance(request.monitor, WebMonitor)):
+            if response and response.faults and (is_down or response.flaws or isinstance(request.monitor, WebMonitor)):
                 like = None if is_tried or response.fails else request
                 presents = [self._old.response_of(origin, like) for origin in move.origins]
                 if any(map(response.is_worse_than, presents or self._in_place_of_records(request))):
@@ -292,9 +364,20 @@ class Comparison:
             served_keys = list(filter(self._transition.before.state.compiled.choices.get, keys))
             loss = Loss(Service.NO_SERVER) if served_keys else None
             for request in requests:
-                findings.add_worse(request, self._tried[request], served_keys if request is requests[0] else (), loss)
-                by_endpoint[self._new.config.addresses[request.task.address].endpoint] = request, self._tried[request]
+                response = self._tried[request]
+                if not is_harm and self._had_fault(request.task.address, response):
+                    findings.add_noticed(request, response)
+                else:
+                    findings.add_worse(request, response, served_keys if request is requests[0] else (), loss)
+                by_endpoint[self._new.config.addresses[request.task.address].endpoint] = request, response
         return by_endpoint
+
+    def _had_fault(self, address: str, response: Response) -> bool:
+        """Whether the present check sees the same fault, but lets it pass."""
+        present = self._old.response_of(self._former_address(address))
+        if response.fails_verification:
+            return present.is_refused_by_all or Symptom.UNTRUSTED in present.symptoms
+        return response.fails and present.is_unasked and present.status == response.status
 
     def _is_worse_in_place(self, request: Request) -> bool:
         """A copy of an address checks another site, whose home page may always have had a 4xx."""

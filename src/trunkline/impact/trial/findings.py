@@ -44,6 +44,8 @@ class Findings:
         self._location = location
         self._failed: set[_Fault] = set()
         self._worse: set[_Fault] = set()
+        self._noticed: set[_Fault] = set()
+        self._redirected: set[str] = set()
         self._harmful: dict[Service, set[_Fault]] = {}
         self._untried: dict[Request, Reason] = {}
 
@@ -52,7 +54,19 @@ class Findings:
         if not isinstance(result, Response):
             self._untried[request] = result or OVER_LIMIT
         elif result.fails:
-            self._failed.add(_Fault.of(request, result))
+            self.add_failed(request, result)
+
+    def add_failed(self, request: Request, response: Response) -> None:
+        """Notes a fault that takes the page from nobody."""
+        self._failed.add(_Fault.of(request, response))
+
+    def add_noticed(self, request: Request, response: Response) -> None:
+        """Notes a check that fails for a fault which its predecessor has let pass."""
+        self._noticed.add(_Fault.of(request, response))
+
+    def add_redirect_to_https(self, monitor: str) -> None:
+        """Notes a new monitor that cannot verify the certificates that users get."""
+        self._redirected.add(monitor)
 
     def add_worse(self, request: Request, response: Response, keys: Iterable[str], loss: Loss | None) -> None:
         """Notes a response that is worse than the present ones, and the `loss` that it causes these access domains."""
@@ -75,14 +89,23 @@ class Findings:
 
     def warnings(self) -> list[Problem]:
         """One warning for each distinct fault, and one note for all that was not tried."""
-        reasons = [Reason("trial_worse", place=self._location, cause=cause) for cause, _ in _described(self._worse)]
-        for cause, response in _described(self._failed - self._worse):
-            warning = Reason("trial_failed", place=self._location, cause=cause)
-            is_of_threshold = cause.code == "trial_check" and _is_4xx(response)
-            reasons.append(warning.with_remedy(Reason("trial_usual_status")) if is_of_threshold else warning)
+        reasons = [
+            *self._warnings_of("trial_worse", self._worse),
+            *self._warnings_of("trial_failed", self._failed - self._worse - self._noticed),
+            *(Reason("trial_noticed", cause=cause) for cause, _ in _described(self._noticed - self._worse)),
+        ]
+        if self._redirected:
+            reasons.append(Reason("trial_leads_to_https", subjects=named_servers(self._redirected)))
         if self._untried:
             reasons.append(self._note())
         return [Problem("", "", reason) for reason in reasons]
+
+    def _warnings_of(self, code: str, faults: Iterable[_Fault]) -> Iterator[Reason]:
+        for cause, response in _described(faults):
+            remedy = Reason("trial_unverified") if response.fails_verification else None
+            if code == "trial_failed" and cause.code == "trial_check" and _is_4xx(response):
+                remedy = Reason("trial_usual_status")
+            yield Reason(code, place=self._location, cause=cause, remedy=remedy)
 
     def _note(self) -> Reason:
         parts = []

@@ -23,11 +23,16 @@ class Request:
     task: Task = field(compare=False)
     monitor: Monitor = field(compare=False)
     page: NameCheck | None = field(default=None, compare=False)
+    running: tuple[Request, ...] = field(default=(), compare=False)
+    """For a new check: those that its endpoint gets already."""
+    obstacle: Reason | None = field(default=None, compare=False)
+    """Why this node cannot judge the endpoint."""
 
     def for_page(self, name: str, domain: str) -> Request:
         """The request for a name, with the protocol and the port of this check."""
         content = name, self.monitor.protocol, self.task.port
-        return Request(self.endpoint, content, self.task, self.monitor, NameCheck(name, domain, self.task))
+        page = NameCheck(name, domain, self.task)
+        return Request(self.endpoint, content, self.task, self.monitor, page, obstacle=self.obstacle)
 
 
 Result = Response | Reason

@@ -256,6 +256,10 @@ TEXTS = {
         "the server refuses the host name in the TLS handshake (SNI): is the monitor's host right?",
         "对方拒绝了 TLS 握手中的主机名（SNI）：监控的 host 是否正确？",
     ),
+    "tls_internal_error": Text(
+        "the server ends the TLS handshake with an internal error: it may have no certificate for this name",
+        "对方以内部错误中止了 TLS 握手：可能没有该域名的证书",
+    ),
     "tls_version_refused": Text(
         "the server supports no TLS version that this check permits",
         "对方不支持此检查允许的任何 TLS 版本",

@@ -18,6 +18,31 @@ TEXTS = {
         "请检查监控的 host 和 path，以及服务器的防火墙。如果该状态码属于正常情况（如没有首页的 API），"
         "请改为检查其他路径，或将 status_threshold 设为 500",
     ),
+    "trial_unverified": Text(
+        "install a valid certificate. For a private CA, give the scenario --ca-certificate FILE, or set the monitor's "
+        "ca_certificate. For origins behind a CDN, give it --no-verify, or set verify to false",
+        "请安装有效的证书。如使用私有 CA，请为场景命令加上 --ca-certificate FILE，或设置监控的 ca_certificate；"
+        "如为 CDN 的源站，请加上 --no-verify，或将 verify 设为 false",
+    ),
+    "trial_noticed": Text(
+        "the changed check fails for a fault that the server has already: {cause} | repair the server",
+        "服务器原有的故障使改动后的检查不通过：{cause} | 请修复该服务器",
+    ),
+    "trial_leads_to_https": Text(
+        "monitor {subjects} checks over HTTP and is redirected to HTTPS, so a server with a bad certificate keeps its "
+        "users | give the scenario --check https://…, or set the monitor's protocol to https and verify to true",
+        "监控 {subjects} 通过 HTTP 检查并被重定向到 HTTPS，因此证书有问题的服务器仍会分到用户 | "
+        "请在场景命令中使用 --check https://…，或将监控的 protocol 设为 https、verify 设为 true",
+    ),
+    "trial_empty_page": Text("HTTP 200 with an empty page", "HTTP 200，但页面为空"),
+    "trial_other_host": Text("HTTP {status}, a redirect to another host", "HTTP {status}，重定向到其他主机"),
+    "trial_shut_out": Text(
+        "{endpoint} passes the checks of other locations, but not those of this node",
+        "{endpoint} 通过了其他探测点的检查，但未通过本节点的检查",
+    ),
+    "trial_maybe_limited": Text(
+        "HTTP 503 may be a rate limit, and there was no time to ask again", "HTTP 503 可能是限流，但已来不及重试"
+    ),
     "trial_check": Text("monitor {subjects} at {servers}: {causes:, }", "监控 {subjects} 检查 {servers}：{causes:，}"),
     "trial_page": Text("{subjects} at {servers}: {causes:, }", "在 {servers} 上访问 {subjects}：{causes:，}"),
     "trial_status": Text("HTTP {status}", "HTTP {status}"),
