@@ -76,7 +76,7 @@ def create_the_name(page, port):
     for carrier, address in SERVERS.items():
         field(page, t(f"China {carrier.title()} addresses")).fill(f"{address}, ::1")  # loopback has one IPv6 address
     field(page, t("Name server addresses")).fill("127.0.0.1")
-    field(page, t("Port")).fill(str(port))
+    field(page, t("URL to check")).fill(f"http://www.example.com:{port}")
     create(page, t)
     button(page, t("Enable {name}", name=NAME)).click()
     expect(field(page, "CNAME")).to_be_visible()

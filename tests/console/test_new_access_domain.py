@@ -10,6 +10,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+import trustme
 from playwright.sync_api import Browser, Page, expect
 
 from tests.console.conftest import Open
@@ -29,7 +30,7 @@ from trunkline.console.new_domain.site_rows import SITES
 from trunkline.console.pages.new_access_domain import KINDS
 from trunkline.replication.remote_node import MEMBER
 from trunkline.results.nodes import DnsListener, Member, NodeRole
-from trunkline.scenarios.presets import SCENARIOS
+from trunkline.scenarios.presets import SCENARIOS, read_scenario
 
 NAME = "www.gtm.example.com"
 MAX_CLICKS = 10
@@ -113,7 +114,7 @@ def test_the_tutorial_takes_at_most_ten_clicks_on_an_empty_node(page: Page, t: T
                 type_into(page, t(f"China {carrier} addresses"), address)
             page.get_by_text(t("More"), exact=True).filter(visible=True).click()
             type_into(page, t("Pool names"), "Mobile, Telecom, Unicom, Global")
-            type_into(page, t("Port"), str(port))
+            type_into(page, t("URL to check"), f"http://www.example.com:{port}")
             button(page, t("Create")).click()
             expect(page.locator(".q-field--error")).to_contain_text("ns1.gtm.example.com")  # as in New zone
             expect(field(page, t("Name server addresses"))).to_be_focused()
@@ -203,6 +204,38 @@ def test_a_server_with_both_ip_versions_is_created_enabled_and_drained_as_one(
     expect(page.get_by_role("checkbox", name="Also drain the other addresses of this server")).to_be_checked()
 
 
+@pytest.mark.parametrize("trust", ["Verify as browsers do", "Verify with a private CA", "Do not verify"])
+def test_the_form_creates_the_same_check_as_the_command(open_page: Open, console: TutorialConsole, trust: str) -> None:
+    t = Translator()
+    url = f"https://same.example.com:{free_port()}/health"
+    parameters = {"name": "same.example.com", "mobile": ["127.0.1.1"], "within": "30s", "check": url}
+    page = open_page("/domains/new")
+    error = page.locator(".q-field--error")
+    choose_scenario(page, t, "Routing by carrier")
+    field(page, "Domain name").fill("same.example.com")
+    field(page, "China Mobile addresses").fill("127.0.1.1")
+    expect(field(page, "URL to check")).to_have_value("https://same.example.com/")
+    field(page, "URL to check").fill("/health")
+    button(page, "Create").click()
+    expect(error).to_contain_text("not the URL of a page")
+    field(page, "URL to check").fill(url)
+    page.get_by_text("Verify as browsers do").click()
+    page.get_by_role("option", name=trust).click()
+    if trust == "Do not verify":
+        parameters["verify"] = False
+    if trust == "Verify with a private CA":
+        expect(error).to_contain_text("Paste the certificate")
+        field(page, "Certificate of the CA").fill("ca.pem")
+        expect(error).to_contain_text("not a certificate in PEM")
+        parameters["ca_certificate"] = trustme.CA().cert_pem.bytes().decode()
+        field(page, "Certificate of the CA").fill(parameters["ca_certificate"])
+    expect(error).to_have_count(0)
+    create(page, t)
+    monitor, *_ = read_scenario("multi_isp", parameters).documents()
+    with console.tutorial.node.client() as client:
+        assert type(monitor).model_validate(client.get("monitor", "same check").body) == monitor
+
+
 def test_a_second_name_takes_the_servers_of_the_first(open_page: Open, console: TutorialConsole) -> None:
     t = Translator()
     with console.tutorial.node.client() as client:
@@ -215,7 +248,7 @@ def test_a_second_name_takes_the_servers_of_the_first(open_page: Open, console: 
         expect(page.locator(".q-field--error")).to_contain_text("no access domain with servers")
         field(page, "Or the servers of this name").fill("first.example.com")
         expect(page.locator("td.answer")).to_have_text(["127.0.1.1", "127.0.1.1", "::1", "::1"])
-        expect(field(page, "Path")).to_have_value("/health")
+        expect(field(page, "URL to check")).to_have_value("http://second.example.com/health")
         expect(page.locator(".price")).to_contain_text("requests/s")
         create(page, t)
         address = client.get("address", "second AAAA Mobile 1").body
@@ -248,7 +281,7 @@ def test_names_in_two_zones_may_begin_alike_and_replacing_records_has_a_preview(
     field(page, "Domain name").fill("ns1.example.com")
     port = free_port()
     field(page, "Addresses").fill(TELECOM)
-    field(page, "Port").fill(str(port))
+    field(page, "URL to check").fill(f"http://ns1.example.com:{port}")
     with running_servers(port):  # if checks found the server down after the preview, the write would be refused
         create(page, t)
         button(page, "Enable ns1.example.com").click()
@@ -276,7 +309,7 @@ def test_an_empty_access_domain_gets_its_zone_pools_and_a_monitor_in_one_write(
     button(pool, t("Add")).click()
     expect(page.get_by_role("status").filter(has_text="Berlin")).to_be_visible()  # it got the line default
     enter(page.get_by_role("combobox", name=t("Line for {name}", name="Mobile")), "global")
-    field(page, t("Port")).fill("8080")
+    field(page, t("URL to check")).fill("http://www.example.org:8080")
     choose_time(page, t, 10)
     create(page, t)
     with console.tutorial.node.client() as client:
@@ -301,14 +334,11 @@ def test_checks_ask_for_the_typed_name_and_a_404_is_questioned_before_enabling(
         page = open_page("/domains/new", locale=t.language)
         choose_scenario(page, t, "Routing by carrier")
         field(page, t("Domain name")).fill("*.shop.example.com")
-        host = field(page, t("Name that users type"))
-        expect(host).to_have_value("any.shop.example.com")
-        host.fill("www.shop.example")
+        url = field(page, t("URL to check"))
+        expect(url).to_have_value("https://any.shop.example.com/")
+        url.fill(f"http://www.shop.example:{port}")
         field(page, t("Domain name")).fill("shop.example.com")
         field(page, t("China Mobile addresses")).fill("127.0.0.1")
-        field(page, t("Port")).fill(str(port))
-        page.get_by_text(t("400 and above"), exact=True).filter(visible=True).click()
-        page.get_by_role("option", name=t("500 and above")).click()
         choose_time(page, t, 10)
         expect(page.locator(".promise")).to_contain_text(re.compile(r"\b9 "))
         page.get_by_text(t("More"), exact=True).filter(visible=True).click()
@@ -320,6 +350,7 @@ def test_checks_ask_for_the_typed_name_and_a_404_is_questioned_before_enabling(
         create(page, t)
         assert client.get("access_domain", "shop.example.com/A").body["ttl"] == 4
 
+        client.patch("monitor", "shop check", {"status_threshold": 500})
         expect(page.locator(".check-warning")).to_contain_text("HTTP 404")
         button(page, t("Enable {name}", name="shop.example.com")).click()
         question = page.get_by_role("alertdialog")

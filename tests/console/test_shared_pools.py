@@ -68,7 +68,7 @@ def test_ipv6_that_is_added_later_is_as_from_the_start(open_page: Open, console:
         choose_scenario(page, t, "Routing by carrier")
         field(page, "Domain name").fill("first.example.com")
         field(page, "China Mobile addresses").fill("::1")
-        expect(field(page, "Port")).to_have_count(0)
+        expect(field(page, "URL to check")).to_have_count(0)
         create(page, t)
         stored = client.documents().body
         for section, documents in expected.items():

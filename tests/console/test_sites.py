@@ -39,7 +39,7 @@ def test_the_page_agrees_with_dns_while_sites_come_fail_and_go(open_page: Open, 
         page = open_page("/domains/new", viewport=PHONE)
         choose_scenario(page, t, "Nearest site")
         field(page, "Domain name").fill(NAME)
-        field(page, "Port").fill(str(console.tutorial.port))
+        field(page, "URL to check").fill(f"http://{NAME}:{console.tutorial.port}")
         for number, site, address in ((1, "法兰克福", MOBILE), (3, "Tokyoo", TELECOM)):
             field(page, f"Site {number}").fill(site)
             field(page, f"Addresses of site {number}").fill(address)

@@ -14,7 +14,7 @@ service, says nothing about the checked server."""
 AVOID_UNSTEADY: Mapping[str, bool] = {"avoid_unsteady": True}
 
 ADVISED_THRESHOLD = 400
-"""What the console proposes, with `all_down: responding`. A proxy answers 404 when its application has gone."""
+"""That of the advised check, with `all_down: responding`. A proxy answers 404 when its application has gone."""
 
 EXTRAS = frozenset({"server", "public_names", "same_host_only", *AVOID_UNSTEADY})
 """These fields are left out while a node of an earlier release refuses them. The printed failover time still holds."""

@@ -2,22 +2,25 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Collection
 
 from nicegui import ui
 
 from trunkline.client import Json
 from trunkline.console.i18n import Translator
-from trunkline.console.labels.layout import STATUS_THRESHOLD
-from trunkline.console.parts.fields import Fields, read_number
+from trunkline.console.parts.fields import Fields, field_error, read_number
 from trunkline.console.parts.widgets import Text, named
 from trunkline.documents.monitors.host import host_for
 from trunkline.documents.monitors.monitor import Monitor
-from trunkline.scenarios.extras import ADVISED_THRESHOLD, AVOID_UNSTEADY, OWN_REDIRECTS
+from trunkline.errors import DocumentError, Problem
+from trunkline.reasons.reason import reason_of
+from trunkline.scenarios.check_url import USUAL_PORTS, advised_check
+from trunkline.scenarios.extras import AVOID_UNSTEADY, OWN_REDIRECTS
 from trunkline.scenarios.notes import price
 from trunkline.scenarios.within import TIMINGS, USUAL_CHOICE, Timing
 
-PROTOCOLS = {"http": "HTTP", "https": "HTTPS", "tcp": "TCP", "ping": "Ping"}
+WEB = "web"
+PROTOCOLS = {WEB: "HTTP(S)", "tcp": "TCP", "ping": "Ping"}
 
 
 class CheckInputs:
@@ -27,26 +30,33 @@ class CheckInputs:
         self._t = t
         self._changed = changed
         self._suggested_host = ""
+        self._model: dict[str, Json] = {"protocol": "https"}
+        """The fields of the check to suggest."""
         self.within = USUAL_CHOICE
         with ui.element("div") as self.box:
             Text("h2", t("Health check"))
             with ui.element("div").classes("form-fields"):
-                self._protocol = fields.add("protocol", ui.select(PROTOCOLS, label=t("Protocol"), value="http"))
-                self._port = fields.text("port", t("Port"), hint=t("empty: the usual one"))
-                self._path = fields.text("path", t("Path"), value="/")
-                hint = t("Checks ask for it. With a CNAME, enter the name that has the CNAME.")
-                self._host = fields.text("host", t("Name that users type"), hint=hint)
-                choices = {status: t(label) for status, label in STATUS_THRESHOLD.choices.items()}
-                threshold = ui.select(choices, label=t(STATUS_THRESHOLD.label), value=ADVISED_THRESHOLD)
-                self._threshold = fields.add(STATUS_THRESHOLD.name, threshold)
+                self._protocol = fields.add("protocol", ui.select(PROTOCOLS, label=t("Protocol"), value=WEB))
+                self._port = fields.text("port", t("Port"))
+                choices = {
+                    "public": t("Verify as browsers do"),
+                    "private": t("Verify with a private CA"),
+                    "any": t("Do not verify"),
+                }
+                self._trust = fields.add("verify", ui.select(choices, label=t("Certificate"), value="public"))
+                hint = t("With the name that users type. Users leave a server on which this page fails.")
+                self._url = fields.text("check", t("URL to check"), hint=hint).classes("whole-row")
+                self._authority = fields.lines("ca_certificate", t("Certificate of the CA"), hint="PEM")
+                self._authority.classes("whole-row")
             with ui.element("div") as self._speed:
                 title = t("After a failure, users move within")
                 Text("h2", title)
                 with named(ui.element("div"), title).classes("presets").props("role=group"):
                     self._buttons = {seconds: self._draw_choice(seconds) for seconds in TIMINGS}
-        self._suggested_request = [self._protocol.value, self._port.value, self._path.value]
+        self._controls = self._protocol, self._port, self._url, self._trust, self._authority
+        self._suggestions = [control.value for control in self._controls]
         self._mark_choice()
-        for control in (self._protocol, self._port, self._path, self._host, self._threshold):
+        for control in self._controls:
             control.on_value_change(changed)
 
     def _draw_choice(self, seconds: int) -> ui.element:
@@ -72,8 +82,11 @@ class CheckInputs:
 
     @property
     def host(self) -> str:
-        """The name that users type. An empty input stands for the domain name."""
-        return self._host.value.strip() or self._suggested_host
+        """The name that users type: that in the URL, or else the domain name."""
+        try:
+            return str(advised_check(self._url.value)["host"])
+        except ValueError:
+            return self._suggested_host
 
     @property
     def has_choice(self) -> bool:
@@ -83,41 +96,63 @@ class CheckInputs:
     def allow_none(self, is_allowed: bool) -> None:
         """Offers or withdraws the choice to have no check."""
         protocols = PROTOCOLS | {"": self._t("None: no failover")} if is_allowed else PROTOCOLS
-        self._protocol.set_options(protocols, value=self._protocol.value or "http")
+        self._protocol.set_options(protocols, value=self._protocol.value or WEB)
 
     def suggest_host(self, domain_name: str) -> None:
-        """Fills in the host for the typed domain name, unless the user has typed another host."""
-        is_untouched = self._host.value in ("", self._suggested_host)
+        """Fills in the URL for the typed domain name."""
         self._suggested_host = host_for(domain_name.strip()) or ""
-        if is_untouched:
-            self._host.set_value(self._suggested_host)
+        self._suggest()
 
     def suggest_request(self, monitor: Monitor) -> None:
-        """Fills in the protocol, port and path of another name's check, unless the user has changed one of them."""
-        controls = self._protocol, self._port, self._path
-        is_untouched = [control.value for control in controls] == self._suggested_request
-        fields = monitor.model_dump(mode="json")
-        if is_untouched and fields["protocol"] in PROTOCOLS:
-            self._suggested_request = [fields["protocol"], str(fields.get("port") or ""), fields.get("path", "/")]
-            for control, value in zip(controls, self._suggested_request, strict=True):
+        """Fills in another name's check, for the typed domain name."""
+        if monitor.protocol in (*USUAL_PORTS, *PROTOCOLS):
+            self._model = monitor.model_dump(mode="json")
+            self._suggest()
+
+    def _suggest(self) -> None:
+        """An input that the user has changed keeps its value."""
+        protocol = self._model["protocol"]
+        is_web = protocol in USUAL_PORTS
+        port = str(self._model.get("port") or "")
+        host = f"{self._suggested_host}:{port}" if port else self._suggested_host
+        url = f"{protocol}://{host}{self._model.get('path', '/')}" if is_web and self._suggested_host else ""
+        authority = self._model.get("ca_certificate") or ""
+        earlier_suggestions = self._suggestions
+        self._suggestions = [WEB if is_web else protocol, port, url, "private" if authority else "public", authority]
+        for control, earlier, value in zip(self._controls, earlier_suggestions, self._suggestions, strict=True):
+            if control.value == earlier:
                 control.set_value(value)
 
     def show_applicable(self, *, has_failover: bool) -> None:
         """Shows the inputs that the protocol has. `has_failover` says whether failed checks change answers."""
         protocol = self._protocol.value
-        self._port.set_visibility(protocol not in ("", "ping"))
-        for control in (self._path, self._host, self._threshold):
-            control.set_visibility(protocol in ("http", "https"))
+        self._port.set_visibility(protocol == "tcp")
+        self._url.set_visibility(protocol == WEB)
+        is_plain = self._url.value.strip().lower().startswith("http:")
+        self._trust.set_visibility(protocol == WEB and not is_plain)
+        self._authority.set_visibility(self._trust.visible and self._trust.value == "private")
         self._speed.set_visibility(has_failover and bool(protocol))
 
-    def monitor_fields(self) -> dict[str, Json]:
-        """The fields of the monitor; empty if the user wants no monitor."""
+    def monitor_fields(self, without: Collection[str]) -> dict[str, Json]:
+        """The fields of the monitor, `without` those named; empty if the user wants none. Raises DocumentError."""
         if not self._protocol.value:
             return {}
         values = {"protocol": self._protocol.value, **self.timing.monitor_fields(), **AVOID_UNSTEADY}
         if self._port.visible:
             values["port"] = read_number(self._port.value)
-        if self._path.visible:
-            values |= {"path": self._path.value.strip(), "host": self.host, **OWN_REDIRECTS}
-            values["status_threshold"] = self._threshold.value
-        return {name: value for name, value in values.items() if value != ""}
+        if self._url.visible:
+            values |= self._web_fields()
+        return {name: value for name, value in values.items() if value != "" and name not in without}
+
+    def _web_fields(self) -> dict[str, Json]:
+        try:
+            values = {**advised_check(self._url.value), **OWN_REDIRECTS}
+        except ValueError as error:
+            raise DocumentError([Problem("", "check", reason_of(error))]) from None
+        if self._trust.visible:
+            values["verify"] = self._trust.value != "any"
+        if self._authority.visible:
+            values["ca_certificate"] = self._authority.value.strip()
+            if not values["ca_certificate"]:
+                raise field_error("ca_certificate", self._t("Paste the certificate of your CA."))
+        return values

@@ -3,12 +3,11 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Collection, Sequence
 from functools import partial
 
 from nicegui import ui
 
-from trunkline.client import Json
 from trunkline.client.harm import without_trial
 from trunkline.console.console_state import ConsoleState, DocumentId
 from trunkline.console.drafts.draft import Draft, members
@@ -126,9 +125,8 @@ class NewDomainForm:
         While a node of an earlier release is in the cluster, the objects get nothing that this node refuses.
         """
         await self._suggest_check()
-        check = self._check.monitor_fields()
         try:
-            draft = await self._draft(check)
+            draft = await self._draft()
             await self._ctx.call(self._ctx.client.plan, draft.documents())
         except TrunklineError as error:
             refused = fields_too_new(error) & {*EXTRAS, "retry_interval", "all_down"}
@@ -137,8 +135,7 @@ class NewDomainForm:
             if "all_down" in refused:
                 self._lacks_responding = True
                 self._own_pools.withdraw_responding()
-            check = {name: value for name, value in check.items() if name not in refused}
-            draft = await self._draft(check)
+            draft = await self._draft(without=refused)
             await self._ctx.call(self._ctx.client.plan, draft.documents())
         return draft
 
@@ -148,12 +145,13 @@ class NewDomainForm:
         if model and (monitors := await read_monitors(self._ctx, model)):
             self._check.suggest_request(monitors[0])
 
-    async def _draft(self, check: dict[str, Json]) -> Draft:
-        """All objects to create. `check` holds the fields of the monitor. Raises TrunklineError."""
+    async def _draft(self, without: Collection[str] = ()) -> Draft:
+        """All objects to create, `without` these fields of the monitor. Raises TrunklineError."""
         placement = await self._names.placement()
         new_zone = placement.new_zone
         domain = {"name": placement.name, "type": self._names.type.value, "zone": placement.zone}
         if self._scenario == EMPTY:
+            check = self._check.monitor_fields(without) if self._own_pools.unmonitored_addresses() else {}
             return await self._own_pools.draft(domain, check) | new_zone
         domain["name"] = placement.name_for_scenario
         if placement.lacks_ipv6 and self._scenario_inputs.has_ipv6:
@@ -163,6 +161,7 @@ class NewDomainForm:
                 self._set_keeps_check(True)
                 return draft
         self._set_keeps_check(False)
+        check = self._check.monitor_fields(without)
         ttl = {"ttl": self._check.timing.ttl} if self._check.has_choice else {}
         if "status_threshold" in check and not self._lacks_responding:
             domain["all_down"] = "responding"
