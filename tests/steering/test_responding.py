@@ -15,6 +15,7 @@ from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Report
 from trunkline.health.resolution import NOTHING_RESOLVED, HostResult, Resolution, Resolutions
 from trunkline.lines.catalogue import chain
+from trunkline.reasons.causes import doubted_refusal
 from trunkline.reasons.reason import Reason, text
 from trunkline.results.checks import TaskState
 from trunkline.snapshot.advance import advance, advance_health
@@ -33,6 +34,7 @@ RESULTS = {
     "refused": Reason("refused"),
     "untrusted": Reason("certificate_untrusted", error=Reason("certificate_of_unknown_authority")),
     "misnamed": Reason("certificate_untrusted", error=Reason("certificate_of_other_name", name="www.example.com")),
+    "expired": Reason("certificate_untrusted", error=Reason("certificate_expired")),
     "no-tls": Reason("port_without_tls"),
     "later": Reason("http_retry_later"),
     "sentence": text("HTTP 502 (expected below 400)"),
@@ -146,6 +148,33 @@ UNTRUSTED = "untrusted untrusted untrusted"
 )
 def test_a_server_with_a_refused_certificate_is_down_but_responds(usual, by_location, answers):
     assert Site(BY_LINE).check(usual, **by_location) == answers
+
+
+@pytest.mark.parametrize("more", [(), [BY_LINE]])
+@pytest.mark.parametrize(
+    ("at_mobile", "elsewhere", "is_doubted"),
+    [
+        ("untrusted", "200", True),
+        ("expired", "200", True),
+        ("misnamed", "200", False),
+        ("expired", "expired", False),
+        ("expired", "off", False),
+    ],
+)
+def test_a_location_that_alone_refuses_a_certificate_is_pointed_to(more, at_mobile, elsewhere, is_doubted):
+    site = Site(*more)
+    site.check("200 200 200", mobile=f"{at_mobile} 200 200")
+    site.check(f"{elsewhere} 200 200", mobile=f"{at_mobile} 200 200")
+    because = site.state.availability.addresses["1"].on(chain("mobile")).because
+    assert ("the root certificates and the clock of the location mobile" in because) == is_doubted
+    assert bool(doubted_refusal(site.state.availability.addresses["1"].on(chain("mobile")).reason)) == is_doubted
+
+
+@pytest.mark.parametrize(("more", "meanwhile"), [((), "1 1 1"), ([BY_LINE], "2 1 1")])
+def test_a_non_preemptive_list_treats_a_location_without_roots_like_one_that_is_cut_off(more, meanwhile):
+    site = Site(*more, *one_pool(policy="sequence", sequence_mode="non_preemptive"))
+    assert site.check("200 200 200", mobile="untrusted 200 200") == meanwhile
+    assert site.check("200 200 200", mobile=UNTRUSTED) == "1 1 1"
 
 
 def test_a_flattened_host_gives_only_its_ip_addresses_that_respond():

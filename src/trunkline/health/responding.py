@@ -20,15 +20,34 @@ from trunkline.results.checks import TaskState
 _RESPONSE_AS_TEXT = re.compile(r"HTTP [0-9]{3}\b")
 """Early releases report only sentences."""
 
+_DEPENDS_ON_LOCATION = {"certificate_of_unknown_authority", "certificate_expired", "certificate_not_yet_valid"}
+"""Missing root certificates or a wrong clock cause these refusals of a good certificate."""
+
 
 def verdict_with_responses(voting: Voting, reports: Collection[Report], now: float) -> Verdict:
     """The verdict on these reports, which includes the second vote if a location has failed with a response."""
+    if any(map(_may_misjudge_certificate, reports)) and any(map(_accepts_certificate, voting.counting(reports, now))):
+        reports = [_with_doubt(report) if _may_misjudge_certificate(report) else report for report in reports]
     verdict = voting.verdict(reports, now)
     is_down_somewhere = verdict.state is TaskState.ALERT or verdict.lines
     if not (is_down_somewhere and any(map(_fails_with_response, reports))):
         return verdict
     lenient = [replace(report, state=TaskState.OK) if _fails_with_response(report) else report for report in reports]
     return replace(verdict, responding=replace(voting, avoids_unsteady=False).verdict(lenient, now))
+
+
+def _may_misjudge_certificate(report: Report) -> bool:
+    return report.reason.code == "certificate_untrusted" and not report.reason.codes.isdisjoint(_DEPENDS_ON_LOCATION)
+
+
+def _accepts_certificate(report: Report) -> bool:
+    return not report.reason.codes.isdisjoint(RESPONSES)
+
+
+def _with_doubt(report: Report) -> Report:
+    """The report with a reason that points to its location."""
+    parameters = dict(report.reason.parameters) | {"location": report.place}
+    return replace(report, reason=Reason(report.reason.code, **parameters))
 
 
 def _fails_with_response(report: Report) -> bool:

@@ -30,6 +30,15 @@ def fails_somewhere(reason: Reason) -> bool:
     return reason.code in ("failing_at", "monitor_result", "silenced") and "failing_at" in reason.codes
 
 
+def doubted_refusal(reason: Reason) -> Reason | None:
+    """The first refusal of a certificate in this reason that points to a location, because others accept it."""
+    parameters = dict(reason.parameters)
+    if reason.code == "certificate_untrusted" and "location" in parameters:
+        return reason
+    refusals = map(doubted_refusal, reasons_among(parameters.values()))
+    return next(filter(None, refusals), None)
+
+
 def causes_in(reason: Reason, *, is_cause: bool = False) -> Iterator[Reason | str]:
     """The root causes of a reason, which are its innermost reasons.
 

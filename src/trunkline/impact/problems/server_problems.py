@@ -19,7 +19,7 @@ from trunkline.impact.problems.faults import Faults
 from trunkline.impact.problems.object_problems import MAX_EXAMPLES, MAX_IN_SENTENCE, ObjectProblem
 from trunkline.impact.problems.outages import Outage, only_version
 from trunkline.impact.typed_names import typed_name
-from trunkline.reasons.causes import DEAD_ENDS, causes_in, spares_users
+from trunkline.reasons.causes import DEAD_ENDS, causes_in, doubted_refusal, spares_users
 from trunkline.reasons.flapping import Flaps
 from trunkline.reasons.reason import Reason, several
 from trunkline.results import problem_kinds as kinds
@@ -437,10 +437,10 @@ def _state(problems: Sequence[ObjectProblem], config: Config, faults: Faults) ->
 def _short_cause(problem: ObjectProblem) -> Reason | None:
     """The bare cause of a problem, without the author of an override, a note on a silence, or the judgement rule.
 
-    None if the cause differs by line, because it is then too long.
+    None if the cause differs by line, because it is then too long, unless a location may be at fault.
     """
     if problem.lines:
-        return None
+        return doubted_refusal(problem.reason)
     reason = problem.reason
     if reason.code == "silenced":
         reason = dict(reason.parameters)["cause"]

@@ -240,7 +240,11 @@ TEXTS = {
     "network_unreachable": Text("the network is unreachable", "网络不可达"),
     "host_unreachable": Text("the host is unreachable", "主机不可达"),
     "router_forbids": Text("administratively prohibited by a router", "途中的路由器禁止访问"),
-    "certificate_untrusted": Text("its certificate is not trusted: {error}", "其证书不受信任：{error}"),
+    "certificate_untrusted": Text(
+        "its certificate is not trusted: {error}[; if other locations still accept it, check the root certificates "
+        "and the clock of the location {location}]",
+        "其证书不受信任：{error}[；如果其他探测点仍接受该证书，请检查探测点 {location} 的根证书和时钟]",
+    ),
     "certificate_not_yet_valid": Text("the certificate is not valid yet", "证书尚未生效"),
     "certificate_self_signed": Text("it is a self-signed certificate", "证书为自签名"),
     "certificate_of_unknown_authority": Text(

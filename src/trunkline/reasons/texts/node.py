@@ -113,9 +113,10 @@ TEXTS = {
     "locations_disagree": Text(
         "checks from {places:, } keep failing for {addresses:, }[ and {more} more], but other locations decide, so no "
         "user is moved. Users on the same path may be without service: see `trunkline show address`, and repair the "
-        "path or drain the server",
+        "path or drain the server. If a certificate is refused, check that location's root certificates and clock",
         "探测点 {places:、} 对 {addresses:、}[ 及另外 {more} 个地址] 的检查持续失败，但结论由其他探测点决定，因此"
-        "没有切换用户。同一路径上的用户可能无法访问：请用 `trunkline show address` 查看，并修复该路径或摘除该服务器",
+        "没有切换用户。同一路径上的用户可能无法访问：请用 `trunkline show address` 查看，并修复该路径或摘除该服务器。"
+        "如果是证书被拒绝，请检查该探测点的根证书和时钟",
     ),
     "checks_often_fail": Text(
         "up to about {per_cent} % of the checks of {addresses:, }[ and {more} more] fail from {places:, }, so requests "
@@ -142,10 +143,10 @@ TEXTS = {
         "只有两者结果一致时解析结果才会改变：请停止多余的一份，或用单独的名称重新邀请",
     ),
     "locations_cut_off": Text(
-        "the location {places:, } reaches no server, although others do: it may be cut off itself. With by_line, its "
-        "line gets the servers that other locations reach",
-        "探测点 {places:、} 无法访问任何服务器，而其他探测点可以：可能是该探测点自身断网。开启 by_line 时，"
-        "其线路会解析到其他探测点能访问的服务器",
+        "the location {places:, } reaches no server, although others do: it may be cut off itself, lack root "
+        "certificates or have a wrong clock. With by_line, its line gets the servers that other locations reach",
+        "探测点 {places:、} 无法访问任何服务器，而其他探测点可以：可能是该探测点自身断网、缺少根证书或时钟有误。"
+        "开启 by_line 时，其线路会解析到其他探测点能访问的服务器",
     ),
     "checks_impossible": Text("{effect}; at the location {location}: {cause}", "{effect}；探测点 {location}：{cause}"),
     "failures_unnoticed": Text(
