@@ -25,7 +25,7 @@ LOGS = Path("build/outages")
 
 STOP_SIGNALS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
 
-WORLD_FEATURES = ("is_plain", "has_cdn", "has_redirect", "has_rate_limit")
+WORLD_FEATURES = ("is_plain", "has_cdn", "has_redirect", "has_rate_limit", "changes_certificates")
 
 WATCHED_BEYOND = 5
 """Seconds for which users are watched after the promised time."""
@@ -128,7 +128,7 @@ def _measure(run, world, installation, outcome):
             hit = [visit for user, visit in zip(users, visits, strict=True) if step.hit(user.habit)]
             spared = [visit for user, visit in zip(users, visits, strict=True) if not step.hit(user.habit)]
             outcome.add(judge(step, moves, hit, start, run.within))
-            outcome.add(judge(Step(step.act), {}, spared, start, run.within))
+            outcome.add(judge(step.for_others or Step(step.act), {}, spared, start, run.within))
             if not (failures and moves is None):  # after a hopeless step, users still suffer from that
                 failures.append(defaultdict(list))
             _note_failed_requests(visits, failures[-1])

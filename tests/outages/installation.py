@@ -60,6 +60,7 @@ class Layout:
     has_redirect: bool = False
     has_rate_limit: bool = False
     has_standby_monitor: bool = False
+    changes_certificates: bool = False
 
     @property
     def needs_trunkline(self):
@@ -265,8 +266,10 @@ class Installation:
         servers += [f"--{carrier}={ipv6_of(address)}" for carrier, address in SERVERS.items()]
         has_advised_options = all(_scenario_has("--all-down", self._program_of(node)) for node in nodes)
         advised = ["--status-threshold", "400", "--all-down", "responding"] if has_advised_options else []
-        for name, options in ((NAME, [*zone, *servers, *advised]), (SHOP, ["--servers-of", NAME])):
-            checks = ["--host", name, "--protocol", "https", "--within", f"{within}s"]
+        takes_url = has_advised_options and _scenario_has("--check", self._programs.primary)
+        for name, options in ((NAME, [*zone, *servers]), (SHOP, ["--servers-of", NAME])):
+            checks = ["--check", f"https://{name}/"] if takes_url else ["--host", name, "--protocol", "https", *advised]
+            checks += ["--within", f"{within}s"]
             self.command("ns1", "scenario", "multi-isp", STEERED_NAMES[name], *options, *checks, "--enable")
         if _scenario_has("--pools-of", self._programs.primary):
             self.command("ns1", "scenario", "multi-isp", *SHARING, "--pools-of", NAME, "--enable")

@@ -82,6 +82,10 @@ def _judge_user(step, moves_before, carrier, requests, start, promise):
         if last.is_served or set(last.servers) != set(CARRIERS):
             outcome.problems.append(f"{carrier} does not get all three dead servers")
         return outcome
+    if step.is_refused:
+        if last.is_served:
+            outcome.problems.append(f"{carrier} accepts a bad certificate")
+        return outcome
     failures = [request.start - start for request in requests if not request.is_served]
     is_prelude = step.moves is None and not (step.is_promised or step.served_after)
     if failures and not is_prelude:

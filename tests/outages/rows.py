@@ -15,11 +15,12 @@ from math import inf
 
 from network import NAME, SERVERS
 
+from tests.faults.testbed.clock import Clock, library
 from tests.outages.cdn import LIFETIME
 from tests.outages.installation import Layout
 from tests.outages.ipv6 import give_address, take_address
 from tests.outages.users import PERIOD, REQUESTS, USERS_PER_CARRIER
-from tests.outages.world import PATIENCE, SHOP, ZONE, wait_until
+from tests.outages.world import PATIENCE, SHOP, ZONE, NotReadyError, wait_until
 
 PLAIN = Layout(is_plain=True)
 """For the rows of other name servers, and for those whose loads and rates are chosen for one name."""
@@ -66,6 +67,7 @@ class Step:
 
     Users whose habit the step does not `hit` must notice nothing. `ends_on_ipv6`, unless it is None, says which IP
     version the others must have at its end. If it `ends_at_home`, they must then have only their carrier's server.
+    A step `for_others` judges the users who are not hit. If it `is_refused`, they must end without a page.
     """
 
     act: Callable
@@ -82,6 +84,8 @@ class Step:
     hit: Callable = lambda habit: True
     ends_on_ipv6: bool | None = None
     ends_at_home: bool = False
+    for_others: "Step | None" = None
+    is_refused: bool = False
 
 
 @dataclass(frozen=True)
@@ -181,6 +185,68 @@ def prefers_ipv6(habit):
 
 def of_going_live(description, *steps, **fields):
     return Row(description, steps, needs_going_live=True, **fields)
+
+
+def restart_with_certificate(kind):
+    def act(world, _):
+        world.install_certificate("server-mobile", kind)
+        interrupt(world.programs["server-mobile"], 0)
+
+    return act
+
+
+def bad_certificate(description, kind):
+    step = Step(restart_with_certificate(kind), MOBILE_MOVES)
+    return of_going_live(description, step, undo=restart_with_certificate("site"), only_failed="mobile")
+
+
+def unnoticed(act, **fields):
+    """A step in which no request may fail, and after which users have their own carrier's server."""
+    return Step(act, None, is_planned=True, counts_moves=True, ends_at_home=True, **fields)
+
+
+def give_first_name(kind):
+    """All servers get this certificate for the first name, without a restart."""
+
+    def act(world, _):
+        for machine in ALL_SERVERS:
+            world.install_certificate(machine, kind, ["first.pem"])
+
+    return act
+
+
+def restart_agent(world, variables):
+    agent = world.programs["agent-mobile"]
+    agent.stop(signal.SIGTERM)
+    agent.variables = variables
+    agent.start()
+
+
+def without_roots(world):
+    return {"SSL_CERT_FILE": str(world.folder / "other-roots.pem")}
+
+
+def with_wrong_clock(world):
+    if not library():
+        raise NotReadyError("this row needs libfaketime, which `make tools` installs")
+    clock = Clock(world.folder / "clock")
+    clock.set(-7 * 24 * 3600)
+    return clock.environment
+
+
+def misled_agent(description, variables_in):
+    """Mobile's agent refuses all certificates. The status and an alert must point to it."""
+    advice = "the root certificates and the clock of the location mobile"
+
+    def act(world, installation):
+        def status_points_to_agent():
+            return advice in " ".join(installation.command("ns2", "status", accepted=range(256)).split())
+
+        restart_agent(world, variables_in(world))
+        wait_until(lambda: any(advice in alert["message"] for alert in world.alerts), "the advice in an alert")
+        wait_until(status_points_to_agent, "the advice in the status")
+
+    return of_going_live(description, unnoticed(act), undo=lambda world, _: restart_agent(world, {}))
 
 
 def take_ipv6_from_agent(world, installation):
@@ -405,6 +471,21 @@ ROWS = {
     "429-all": of_going_live(
         "all rate limits refuse most checks", refuse_checks("strict-limit", SERVERS, longer_by=30)
     ),
+    "cert-expired": bad_certificate("a server's certificate has expired", "expired"),
+    "cert-untrusted": bad_certificate("a server's certificate is not trusted", "untrusted"),
+    "cert-name": bad_certificate("a server's certificate is for another name", "misnamed"),
+    "cert-all": of_going_live(
+        "the checked name's certificate expires everywhere",
+        unnoticed(
+            give_first_name("expired"),
+            hit=lambda habit: habit.name != NAME,
+            for_others=Step(give_first_name("expired"), is_refused=True),
+        ),
+        layout=Layout(changes_certificates=True),
+        undo=give_first_name("site"),
+    ),
+    "agent-roots": misled_agent("an agent lacks the root certificate", without_roots),
+    "agent-clock": misled_agent("an agent's clock is a week behind", with_wrong_clock),
     "site-primary": Row("site lost: server and primary", (Step(power_off("server-mobile", "ns1"), MOBILE_MOVES),)),
     "site-replica": Row("site lost: server and replica", (Step(power_off("server-telecom", "ns2"), TELECOM_MOVES),)),
     "site-agent": Row(

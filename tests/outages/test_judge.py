@@ -15,7 +15,7 @@ HALF_DEAD = {**MOVES, "is_half_dead": True, "is_promised": False}
 def outcome_of(letters, *, delay=0.0, **fields):
     """A user on Mobile, with a promise of 3 s. Each letter is the answer in one second; a capital one has failed."""
     usual = {"moves": {}, "is_planned": False, "is_hopeless": False, "is_half_dead": False, "is_promised": True}
-    usual |= {"ends_on_ipv6": None, "ends_at_home": False}
+    usual |= {"ends_on_ipv6": None, "ends_at_home": False, "is_refused": False}
     step = SimpleNamespace(**usual | {"served_after": 0, "back_after": 0, "counts_moves": False} | fields)
     requests = [
         SimpleNamespace(
@@ -39,6 +39,8 @@ def outcome_of(letters, *, delay=0.0, **fields):
         ("mmtttt", {**MOVES, "is_planned": True}, []),
         ("mMtttt", {**MOVES, "is_planned": True}, ["requests from mobile fail"]),
         ("mmmmmm", {}, []),
+        ("MMMMMM", {"is_refused": True}, []),
+        ("MMMMMm", {"is_refused": True}, ["mobile accepts a bad certificate"]),
         ("mMtmmm", {"moves": None, "counts_moves": True, "is_planned": True}, ["requests from mobile fail"]),
         ("mMtmmm", {"moves": None, "counts_moves": True, "served_after": 4}, []),
         ("mmtaaa", {"moves": None, "ends_at_home": True}, ["mobile does not end on its own server"]),

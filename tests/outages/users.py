@@ -44,10 +44,6 @@ PREFERS_IPV6 = {NAME: True, OTHER_DOMAIN: False, "tenant.example.com": True}
 
 REQUESTS = {name: f"GET / HTTP/1.0\r\nHost: {name}\r\n\r\n".encode() for name in (*PREFERS_IPV6, SHOP)}
 
-TLS = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-TLS.check_hostname = False
-TLS.verify_mode = ssl.CERT_NONE
-
 
 @dataclass(frozen=True)
 class Habit:
@@ -73,7 +69,8 @@ class Request:
 
 
 class User:
-    def __init__(self, carrier, habit, port, first_request, fetch_timeout=FETCH_TIMEOUT):
+    def __init__(self, carrier, habit, port, first_request, fetch_timeout, tls):
+        self._tls = tls
         self.carrier = carrier
         self.habit = habit
         record_types = ("AAAA", "A") if habit.prefers_ipv6 else ("A",)
@@ -122,7 +119,7 @@ class User:
         for address in addresses:
             with suppress(OSError):
                 async with asyncio.timeout(self._fetch_timeout):
-                    request.is_served = await _fetch(address, self.habit)
+                    request.is_served = await _fetch(address, self.habit, self._tls)
                 return
         request.is_served = False
 
@@ -134,15 +131,18 @@ class User:
         return []
 
 
-async def _fetch(address, habit):
+async def _fetch(address, habit, tls):
     response = b"" if habit.uses_https else await _exchange(socket.SOCK_STREAM, (address, 80), REQUESTS[habit.name])
     if habit.uses_https or response.startswith(b"HTTP/1.1 301"):
-        response = await _fetch_over_https(address, habit.name)
+        response = await _fetch_over_https(address, habit.name, tls)
     return response.startswith(b"HTTP/1.1 200")
 
 
-async def _fetch_over_https(address, name):
-    reader, writer = await asyncio.open_connection(address, 443, ssl=TLS, server_hostname=name)
+async def _fetch_over_https(address, name, tls):
+    try:
+        reader, writer = await asyncio.open_connection(address, 443, ssl=tls, server_hostname=name)
+    except ssl.SSLCertVerificationError:
+        return b""  # a browser shows its warning, and tries no other address
     with closing(writer):
         writer.write(REQUESTS[name])
         return await reader.readline()
@@ -184,11 +184,12 @@ def start_users(world, stack, ttl, chance):
         host.run(lambda: wait_until(lambda: all(map(_is_listening, ports)), "the resolvers"))
     stack.callback(stopped.set)
     fetch_timeout = FETCH_TIMEOUT_WITH_LOSS if world.has_loss else FETCH_TIMEOUT
+    habits = [Habit()] * USERS_PER_CARRIER if world.is_plain else HABITS
     everyone = []
     for carrier in USERS:
         first = time.monotonic() + PERIOD + chance.uniform(0, spacing)
         users = [
-            User(carrier, Habit() if world.is_plain else HABITS[index], port, first + index * spacing, fetch_timeout)
+            User(carrier, habits[index], port, first + index * spacing, fetch_timeout, world.browser_tls)
             for index, port in enumerate(ports)
         ]
         browsing = _browse_all(users, stopped)

@@ -9,9 +9,11 @@ import os
 import shutil
 import signal
 import socket
+import ssl
 import subprocess
 import time
 from contextlib import suppress
+from datetime import UTC, datetime, timedelta
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from itertools import product
 from threading import Thread
@@ -74,6 +76,7 @@ http {{
   split_clients $request_id $is_unlucky {{ 5% 1; * ""; }}
   map $is_check$is_unlucky $chance {{ 11 unlucky-checks; default none; }}
   map $is_check $check_address {{ "" ""; default $binary_remote_addr; }}
+  map $ssl_server_name $certificate {{ {first_name} {folder}/first.pem; default {folder}/others.pem; }}
   limit_req_zone $check_address zone=checks:32k rate=2r/m;
   server {{
     {listen_plain} listen 443 ssl; listen [::]:443 ssl; server_name {names};
@@ -98,6 +101,11 @@ http {{
 
 FAILURE_MARKS = ("broken", f"broken-{SHOP}", "half-broken", "unlucky-checks", "missing", "firewall", "strict-limit")
 """The files that make a server fail while they exist."""
+
+CERTIFICATE_FILES = ("first.pem", "others.pem")
+"""A server's certificate for the first name, and that for all others."""
+
+CERTIFICATE_DAYS = 90
 
 REDIRECT = f"server {{ listen 80; server_name {NAME}; return 301 https://$host$request_uri; }}"
 
@@ -170,6 +178,7 @@ class Program:
         self._command = [shutil.which(command[0], path=PROGRAM_PATH) or command[0], *map(str, command[1:])]
         self._log = log
         self.process = None
+        self.variables = {}
 
     @property
     def is_running(self):
@@ -189,7 +198,8 @@ class Program:
 
     def _spawn(self):
         with self._log.open("ab") as log:
-            return subprocess.Popen(self._command, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+            environment = os.environ | self.variables
+            return subprocess.Popen(self._command, env=environment, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
 
 
 class Webhook(BaseHTTPRequestHandler):
@@ -209,15 +219,19 @@ class World:
     It has twenty names and both IP versions, or only one name and IPv4 if it `is_plain`. All servers have the site over
     HTTP and HTTPS. With `has_redirect`, Mobile's server redirects the one to the other.
     With `has_rate_limit`, the servers of Mobile and Telecom answer 503 to a client that exceeds RATE_LIMIT.
+    With `changes_certificates`, nginx reads them for each handshake, which is slow; otherwise only when it starts.
     """
 
-    def __init__(self, folder, stack, node_count, *, is_plain, has_cdn, has_redirect, has_rate_limit):
+    def __init__(
+        self, folder, stack, node_count, *, is_plain, has_cdn, has_redirect, has_rate_limit, changes_certificates
+    ):
         self.is_plain = is_plain
         self.names = [NAME] if is_plain else list(STEERED_NAMES)
         self.record_types = ["A"] if is_plain else ["A", "AAAA"]
         self.folder = folder
         self.has_redirect = has_redirect
         self.has_rate_limit = has_rate_limit
+        self.changes_certificates = changes_certificates
         self.users = []
         self.nodes = list(NODES)[:node_count]
         self.programs = {}
@@ -233,7 +247,9 @@ class World:
         self.hosts = {name: Host(name, address) for name, address in addresses.items()}
         if not is_plain:
             connect_all(self.hosts)
-        trustme.CA().issue_cert(*self.names).private_key_and_cert_chain_pem.write_to_path(folder / "site.pem")
+        self._issue_certificates()
+        os.environ["SSL_CERT_FILE"] = str(folder / "roots.pem")
+        self.browser_tls = ssl.create_default_context(cafile=folder / "roots.pem")
         for carrier in SERVERS:
             self._start_web_server(f"server-{carrier}")
         if has_cdn:
@@ -314,6 +330,12 @@ class World:
                 while request.recv(4096):  # nginx closes it when the agent gives up
                     pass
 
+    def install_certificate(self, machine, kind, files=CERTIFICATE_FILES):
+        """`kind` is site, expired, untrusted or misnamed."""
+        for file in files:
+            copy = shutil.copy(self.folder / f"{kind}.pem", self.folder / "new.pem")
+            copy.replace(self.folder / machine / file)
+
     def repair(self):
         """Ends all failures."""
         for carrier in SERVERS:
@@ -365,6 +387,23 @@ class World:
             (self.folder / name).write_text(text)
             subprocess.run(["mount", "--bind", self.folder / name, f"/etc/{name}"], check=True)
 
+    def _issue_certificates(self):
+        """The authority in roots.pem stands for the public ones: users, nodes and agents trust it."""
+        public = trustme.CA()
+        private = trustme.CA()
+        public.cert_pem.write_to_path(self.folder / "roots.pem")
+        private.cert_pem.write_to_path(self.folder / "other-roots.pem")
+        yesterday = datetime.now(UTC) - timedelta(days=1)
+        end = yesterday + timedelta(days=CERTIFICATE_DAYS)
+        certificates = {
+            "site": public.issue_cert(*self.names, not_before=yesterday, not_after=end),
+            "expired": public.issue_cert(*self.names, not_after=yesterday),
+            "untrusted": private.issue_cert(*self.names),
+            "misnamed": public.issue_cert("www.example.org"),
+        }
+        for kind, certificate in certificates.items():
+            certificate.private_key_and_cert_chain_pem.write_to_path(self.folder / f"{kind}.pem")
+
     def _start_web_server(self, machine):
         folder = self.folder / machine
         folder.mkdir()
@@ -372,7 +411,9 @@ class World:
         site = {"redirect": REDIRECT if redirects else "", "listen_plain": "" if redirects else "listen 80;"}
         is_limited = self.has_rate_limit and machine in ("server-mobile", "server-telecom")
         site |= {"limit": RATE_LIMIT, "page": LIMITED_PAGE} if is_limited else {"limit": "", "page": PAGE}
-        certificate = self.folder / "site.pem"
+        site["first_name"] = NAME
+        self.install_certificate(machine, "site")
+        certificate = "$certificate" if self.changes_certificates else folder / "others.pem"
         names = " ".join(self.names)
         configuration = NGINX.format(folder=folder, names=names, certificate=certificate, users=EXEMPT, **site)
         (folder / "nginx.conf").write_text(configuration)
