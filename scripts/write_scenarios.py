@@ -12,7 +12,7 @@ from trunkline.scenarios.scenario import Custom
 
 EXAMPLES = Path(__file__).parent.parent / "examples" / "scenarios"
 
-CHECKS = {"port": 8080, "interval": 1.0, "timeout": 1.0}
+CHECKS = {"check": "http://gtm.example.com:8080/", "interval": 1, "timeout": 1}
 """A port that needs no privileges, and short intervals for trying it out."""
 
 
@@ -28,7 +28,7 @@ def text_of(code: str) -> str:
     options_used: dict[str, Any] = {"enable": True}
     if model is not Custom:
         options_used |= CHECKS
-    options = " ".join(f"--{name}" if value is True else f"--{name} {value:g}" for name, value in options_used.items())
+    options = " ".join(f"--{name}" if value is True else f"--{name} {value}" for name, value in options_used.items())
     about = f"# {model.summary[0].upper()}{model.summary[1:]}.\n# The same as: trunkline scenario "
     documents = sections_to_yaml(sections_of(read_scenario(code, options_used).documents()))
     return f"{about}{code.replace('_', '-')} {options}\n\n{documents}"

@@ -20,6 +20,8 @@ monitors:
   - name: web
     protocol: http
     port: 8080
+    host: www.example.com
+    status_threshold: 400
     interval: 1            # seconds
     timeout: 0.5
     evaluation_count: 2    # failures in a row
@@ -39,4 +41,4 @@ pools:
       - {address: server-unicom, lines: [unicom, default]}
 
 access_domains:
-  - {name: www.example.com, ttl: 10, enabled: true, pools: [Servers]}
+  - {name: www.example.com, ttl: 10, enabled: true, pools: [Servers], all_down: responding}

@@ -1,5 +1,5 @@
 # Sites in several countries or provinces: clients get the nearest one.
-# The same as: trunkline scenario nearest-site --enable --port 8080 --interval 1 --timeout 1
+# The same as: trunkline scenario nearest-site --enable --check http://gtm.example.com:8080/ --interval 1 --timeout 1
 
 zones:
 - name: example.com
@@ -12,7 +12,7 @@ zones:
 
 monitors:
 - {name: gtm check, protocol: http, interval: 1.0, timeout: 1.0, avoid_unsteady: true, port: 8080, host: gtm.example.com,
-  follow_redirects: true, same_host_only: true}
+  status_threshold: 400, follow_redirects: true, same_host_only: true}
 
 addresses:
 - name: gtm Frankfurt 1
@@ -43,4 +43,5 @@ access_domains:
 - name: gtm.example.com
   enabled: true
   policy: proximity
+  all_down: responding
   pools: [gtm Frankfurt, gtm Virginia, gtm Singapore]

@@ -12,6 +12,7 @@ from tests.guides.harm import unshown_harm
 from tests.guides.machine import Machine, Process
 from tests.guides.not_run import LISTED, bare
 from tests.guides.pages import ROOT, Command, Page
+from tests.guides.web_server import issue_certificate
 from tests.support.waiting import TIMEOUT, eventually
 
 STATE = "/var/lib/trunkline"
@@ -59,6 +60,7 @@ class Reader:
             "TRUNKLINE_STATE": STATE,
         }
         (self.folder / ".venv").mkdir(parents=True)
+        self.environment |= issue_certificate(home)
         (self.folder / ".venv" / "bin").symlink_to(machine.programs)
         for name in SOURCE:
             (self.folder / name).symlink_to(ROOT / name)

@@ -3,6 +3,7 @@
 It listens on the address that is its argument, or else on all of IPv4 and IPv6.
 """
 
+import os
 import socket
 import ssl
 import sys
@@ -33,10 +34,19 @@ class Server(ThreadingTCPServer):
     request_queue_size = 128
 
 
+def issue_certificate(folder: Path) -> dict[str, str]:
+    """The variables with which the server has a certificate, and clients trust its authority as a public one."""
+    authority = trustme.CA()
+    certificate = authority.issue_cert("*.example.com", "*.gtm.example.com", "www.example.cn")
+    certificate.private_key_and_cert_chain_pem.write_to_path(folder / "web.pem")
+    authority.cert_pem.write_to_path(folder / "roots.pem")
+    return {"WEB_CERTIFICATE": str(folder / "web.pem"), "SSL_CERT_FILE": str(folder / "roots.pem")}
+
+
 if __name__ == "__main__":
     address = "".join(sys.argv[1:])
     tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-    trustme.CA().issue_cert("*.example.com", "*.gtm.example.com").configure_cert(tls)
+    tls.load_cert_chain(os.environ["WEB_CERTIFICATE"])
     secure = Server((address, 443), Requests)
     secure.socket = tls.wrap_socket(secure.socket, server_side=True, do_handshake_on_connect=False)
     threading.Thread(target=secure.serve_forever, daemon=True).start()

@@ -6,6 +6,7 @@ and reboots, loses both nodes, and restores the old package's backup.
 
 from __future__ import annotations
 
+import os
 import re
 import subprocess
 import sys
@@ -15,6 +16,7 @@ from pathlib import Path
 
 from tests.guides.lost_nodes import recipe
 from tests.guides.pages import PAGES, ROOT, Page
+from tests.guides.web_server import issue_certificate
 from tests.support.waiting import eventually
 from tests.under_systemd.containers import RESOLVER, Container, Containers, connect, running_containers, shell
 
@@ -29,6 +31,7 @@ SERVERS = {"Mobile": "203.0.113.1", "Telecom": "203.0.113.2", "Unicom": "203.0.1
 SUBNETS = {"Mobile": "221.130.33.0/24", "Telecom": "202.96.128.0/24"}
 ALERT_RECEIVER = "203.0.113.9"
 ALERTS = Path("/run/alerts")
+ROOTS = Path("/run/roots.pem")
 PARENT_ZONE = f"$TTL 600\n@ SOA ns1 hostmaster 1 3600 600 86400 60\n@ NS ns1\nns1 A {RESOLVER}\n"
 REPEATED = ("trunkline probe", "trunkline zone check", "trunkline doctor")
 """Commands whose result follows health checks or other machines."""
@@ -126,7 +129,7 @@ def running_site(containers: Containers, image: list[Path]) -> Iterator[Site]:
 
 def main(containers: Containers, package: Path, old_source: Path) -> None:
     (old_package,) = old_source.glob("dist/*.deb")
-    image = containers.image(package)
+    image = containers.image(package, ROOTS)
     provider = containers.boot("provider", RESOLVER, image)
     provider.run("systemctl enable --now trunkline")
 
@@ -138,7 +141,7 @@ def main(containers: Containers, package: Path, old_source: Path) -> None:
         require_failover(site, provider)
 
     print("== Going live with the old package, an upgrade, and a reboot")
-    with running_site(containers, containers.image(old_package)) as site:
+    with running_site(containers, containers.image(old_package, ROOTS)) as site:
         go_live(Page.of("old", (old_source / "docs/going-live.md").read_text()), site, provider)
         (backup,) = site["ns1"].root.glob("var/backups/**/trunkline-*.sqlite")
         for name in ("ns2", "ns1"):
@@ -162,5 +165,6 @@ if __name__ == "__main__":
     with running_containers(debian) as containers, ALERTS.open("w") as alerts:
         connect("web", ALERT_RECEIVER, *SERVERS.values())
         web_server = ["ip", "netns", "exec", "web", sys.executable, "-u", ROOT / "tests/guides/web_server.py"]
-        subprocess.Popen(web_server, stdout=alerts)  # it ends with the namespace of processes
+        environment = os.environ | issue_certificate(ROOTS.parent)
+        subprocess.Popen(web_server, env=environment, stdout=alerts)  # it ends with the namespace of processes
         main(containers, package, old_source)

@@ -141,12 +141,14 @@ class Containers:
         self._stack = stack
         self._count = 0
 
-    def image(self, package: Path) -> list[Path]:
-        """The layers of a system with the package."""
+    def image(self, package: Path, authority: Path) -> list[Path]:
+        """The layers of a system with the package, which has this authority among its root certificates."""
         folder = self._next_folder()
         root = mount_overlay([self._debian], folder)
         shutil.copy(package, root / "trunkline.deb")
-        shell(f"chroot {root} apt-get install --yes --quiet=2 --no-install-recommends /trunkline.deb; umount {root}")
+        shell(f"chroot {root} apt-get install --yes --quiet=2 --no-install-recommends /trunkline.deb")
+        shutil.copy(authority, root / "usr/local/share/ca-certificates/test.crt")
+        shell(f"chroot {root} /usr/sbin/update-ca-certificates; umount {root}")
         return [folder / "changes", self._debian]
 
     def boot(self, name: str, address: str, image: list[Path]) -> Container:

@@ -23,9 +23,10 @@ from trunkline.impact.gaps.installation import (
     set_command,
 )
 from trunkline.impact.gaps.locations import ENOUGH_LOCATIONS
+from trunkline.impact.typed_names import typed_name
 from trunkline.reasons.reason import Reason
 from trunkline.results.doctor import FieldChange
-from trunkline.scenarios.extras import AVOID_UNSTEADY, OWN_REDIRECTS
+from trunkline.scenarios.extras import ADVISED_THRESHOLD, AVOID_UNSTEADY, OWN_REDIRECTS
 from trunkline.scenarios.within import TIMINGS, USUAL_CHOICE
 
 USUAL_TIMING = TIMINGS[USUAL_CHOICE]
@@ -48,8 +49,12 @@ def address_without_monitor(installation: Installation) -> Findings:
         monitor = _monitor_of_neighbours(address, config) or f"{host[:MAX_HOST_IN_NAME]} check"
         steps: list[str | FieldChange] = []
         if monitor not in config.monitors:
-            fields = {**USUAL_TIMING.monitor_fields(), **OWN_REDIRECTS, **AVOID_UNSTEADY}
-            steps.append(apply_command("monitors", name=monitor, protocol="http", host=host, **fields))
+            fields = {"protocol": "https", "host": host, "verify": True, "status_threshold": ADVISED_THRESHOLD}
+            fields |= {**USUAL_TIMING.monitor_fields(), **OWN_REDIRECTS, **AVOID_UNSTEADY}
+            steps.append(apply_command("monitors", name=monitor, **fields))
+            domain = _first_domain(address, config)
+            if domain and domain.all_down == "all_addresses":
+                steps.append(FieldChange(AccessDomain.kind, domain.key, {"all_down": "responding"}))
         steps.append(FieldChange(Address.kind, address.name, {"monitors": [monitor]}))
         summary = Reason("gap_address_without_monitor", name=address.name)
         yield Finding(address.name, summary, Reason("close_address_without_monitor"), steps)
@@ -74,9 +79,9 @@ def _first_domain(address: Address, config: Config) -> AccessDomain | None:
 
 
 def _host_of(address: Address, config: Config) -> str:
-    """The `host` for a monitor of the address: the name of an access domain that uses it."""
+    """The `host` for a monitor of the address: what the users of one of its access domains type."""
     domain = _first_domain(address, config)
-    return domain.name.replace("*", "www") if domain else address.endpoint
+    return typed_name(domain.name, config).replace("*", "www") if domain else address.endpoint
 
 
 def _monitor_of_neighbours(address: Address, config: Config) -> str | None:
