@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Iterator
 
 from tests.previews.company import Json
@@ -52,4 +53,7 @@ class SeverityJudge:
 
 
 def _is_about(problem: Json, name: str) -> bool:
-    return name in str(problem).replace(".gtm.", ".")
+    """A problem lists only the first few of its names."""
+    has_further_names = problem["access_domains"] > len(problem["examples"])
+    has_further_names |= '"more":' in json.dumps(problem["summary_reason"])
+    return has_further_names or name in str(problem).replace(".gtm.", ".")

@@ -115,6 +115,7 @@ def test_severity_must_follow_the_users(at_first, error, listed, alerted, kind):
     scene = scene_at(OLD, error)
     judge.note_message(Message("", [{"id": "shared_name_fails", "state": "failing", "severity": alerted}], scene))
     problem = {"id": "shared_name_fails", "severity": listed, "summary": f"{OLD.name} fails", "because": ""}
+    problem |= {"access_domains": 0, "examples": [], "summary_reason": {}}
     assert [verdict.kind for verdict in judge.judge(scene, [problem])] == [kind]
 
 
