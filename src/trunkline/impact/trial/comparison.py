@@ -63,9 +63,7 @@ class Page(NamedTuple):
 class Comparison:
     """The trial of one transition."""
 
-    def __init__(
-        self, transition: Transition, watched: Watched | None, results: Mapping[Request, Result, verdict_of]
-    ) -> None:
+    def __init__(self, transition: Transition, watched: Watched | None, results: Mapping[Request, Result]) -> None:
         self._transition = transition
         self._watched = watched
         self._results = results
@@ -147,7 +145,7 @@ class Comparison:
     def _possible_moves(self) -> Iterator[Move]:
         """To each new pair of name and endpoint, as a later failover may move users there."""
         config = self._new.config
-        alike: dict[tuple[object, ...], list[str]] = {}
+        alike: dict[tuple[bool, object, object], list[str]] = {}
         for key in sorted(filter(self._transition.after.state.compiled.choices.get, self._transition.keys)):
             old = self._served_domain(key)
             new = config.access_domains[key]
