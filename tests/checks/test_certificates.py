@@ -13,7 +13,9 @@ from tests.checks.web_servers import responding, serve
 from trunkline.checks.prober import NetworkProber
 from trunkline.documents.monitors.http import HttpMonitor, HttpsMonitor
 from trunkline.documents.monitors.requests import HttpReply, SeenCertificate
+from trunkline.documents.monitors.tcp import TcpMonitor
 from trunkline.health.observation import Observation
+from trunkline.health.web.response import Response
 from trunkline.reasons.durations import DAY
 from trunkline.runtime import browser_view
 
@@ -147,3 +149,18 @@ LEFT = [(30.0, None), (29.9, "expires in 29 days"), (0.5, "expires in less than 
 def test_remaining_days_are_rounded_down(days: float, warning: str | None) -> None:
     finding = secure(certificate_days=30).judge(HttpReply(200, 0.1, certificate=SeenCertificate(days * DAY)))
     assert str(finding.reason) == "HTTP 200 in 100 ms" + (f"; the certificate {warning}" if warning else "")
+
+
+@pytest.mark.usefixtures("trusted", "fresh_authorities")
+@pytest.mark.parametrize(
+    ("name", "days", "symptoms"), [("mail", 900, []), ("other", 900, ["wrong_name"]), ("mail", -1, ["expired"])]
+)
+async def test_a_tcp_check_over_tls_passes_and_shows_the_certificate(certified, name, days, symptoms):
+    context = certified(f"{name}.example.com", not_after=datetime.now(UTC) + timedelta(days=days))
+    monitor = TcpMonitor(
+        name="imap", protocol="tcp", tls=True, tls_name="mail.example.com", send="GET / HTTP/1.0\r\n\r\n", timeout=30
+    )
+    async with serve(responding("200 OK"), "127.0.0.1", context) as port:
+        seen = await NetworkProber().check(monitor, "127.0.0.1", port)
+    response = Response.of_pass(monitor, seen.reason)
+    assert (seen.ok, response.has_certificate, list(response.symptoms)) == (True, True, symptoms)

@@ -42,6 +42,7 @@ STYLES = {
     "expired": "red",
     "fallback": "red",
     "held": "red",
+    "no page": "red",
     "not ready": "red",
     "overloaded": "red",
     "unavailable": "red",

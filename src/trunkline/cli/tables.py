@@ -18,6 +18,9 @@ if TYPE_CHECKING:
     from trunkline.results.checks import LocationStatus
     from trunkline.results.status import AddressStatus, DomainStatus, OtherDrain, OverrideStatus, PoolStatus
 
+_UNAVAILABLE_WITHOUT_FALLBACK = {"only_unsteady": "unsteady", "page_fails": "no page"}
+"""The state of an access domain by the code of its reason."""
+
 URGENT_HEALTH = ("exceptional", "ok_alert", "unchecked", "overloaded", "flapping")
 """The kinds of health with which an address is listed first, the worst first."""
 
@@ -33,7 +36,7 @@ def _access_domains(rows: Iterable[DomainStatus]) -> RenderableType:
     result = output.table("access domain", "state", "line", "answer", "reason")
     for row in rows:
         name = _with_team(f"{row.name}/{row.type}", row.team)
-        state = _state(row, otherwise="unsteady" if row.reason.code == "only_unsteady" else "fallback")
+        state = _state(row, otherwise=_UNAVAILABLE_WITHOUT_FALLBACK.get(row.reason.code, "fallback"))
         if not row.answers:
             result.add_row(name, state, "", Text("records of the zone", "dim"), row.because)
         reason_above = ""

@@ -119,7 +119,7 @@ class NameRecord:
         if lost != self.lost:
             changed |= _objects_of([*lost.pages, *self.lost.pages])
             self.lost = lost
-        sizes = map(len, (faults.faults, faults.ending, faults.results, faults.obstacles))
+        sizes = len(faults.faults), len(faults.ending), len(faults.results), len(faults.obstacles)
         inputs = ref(published), *sizes
         if changed:
             self._on_change(changed)

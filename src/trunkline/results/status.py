@@ -342,6 +342,8 @@ class DomainStatus:
 
     `queries_per_second` is the mean of the last minute at this node. It is None if it was not requested, or if the
     name is not among the 10,000 with the most queries. `typed_names` are the names that its users type.
+
+    `available` is also false while some users get a server that passes its checks, but no longer serves their page.
     """
 
     name: str

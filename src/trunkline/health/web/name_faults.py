@@ -127,10 +127,12 @@ class NameFaults:
             del self.baselines.seen_without[site]
 
     def _pass_on_to(self, new: Iterable[Visit]) -> None:
+        """A check for another page takes over a status only if that is a failure of the site."""
         known = [*self.server_of, *(visit for visit, _ in self.faults)]
         by_request = {visit.request: visit for visit in known}
         by_page = {(visit.request, visit.page): visit for visit in known if visit.page}
-        by_task = {(visit.task, visit.endpoint, visit.location): visit for visit in known if visit.page}
+        failed = (visit for (visit, of), fault in self.faults.items() if of is UNEXPECTED_STATUS and fault.costs_page)
+        failed_by_task = {(visit.task, visit.endpoint, visit.location): visit for visit in failed}
         for visit in new:
             if former := by_request.get(visit.request):
                 self.baselines.pass_on(former.site, visit.site)
@@ -142,7 +144,7 @@ class NameFaults:
                     self._known_at[visit] = self._known_at[former]
             if former := by_page.get((visit.request, visit.page)):
                 self.baselines.pass_on(former.checked_page, visit.checked_page)
-            if visit.page and (former := by_task.get((visit.task, visit.endpoint, visit.location), former)):
+            if visit.page and (former := failed_by_task.get((visit.task, visit.endpoint, visit.location), former)):
                 self._copy_faults(former, visit, [UNEXPECTED_STATUS])
 
     def _copy_faults(self, former: Visit, present: Visit, problem_types: Iterable[ProblemType]) -> None:

@@ -175,6 +175,16 @@ def as_reason(cause: Cause) -> Reason:
     return Reason("trial_status", status=cause) if isinstance(cause, int) else cause
 
 
+def differs_only_in_time(result: Reason, other: Reason) -> bool:
+    """A quick test that two results of a check have the same response. It may miss that if they have notes."""
+    if result.code != other.code or len(result.parameters) != len(other.parameters):
+        return False
+    for parameter, of_other in zip(result.parameters, other.parameters, strict=True):
+        if parameter != of_other and parameter[0] != "milliseconds":
+            return False
+    return True
+
+
 def _parts_of(reason: Reason) -> list[Reason]:
     """The result of a check, followed by its notes."""
     parts = reasons_among(value for _, value in reason.parameters) if reason.code == "several" else []

@@ -109,8 +109,10 @@ def find_lost_pages(faults: NameFaults, state: EngineState, now: float, wall: fl
     answered = cache(lambda key: _answered_addresses(key, state))
     keys_of_check = cache(lambda name, address: _keys_with_name(name, address, config))
     pages = []
+    found: set[tuple[object, ...]] = set()
     for (visit, problem_type), fault in faults.faults.items():
-        if not fault.takes_page:
+        at_any_location = visit.check, problem_type
+        if not fault.takes_page or at_any_location in found:
             continue
         address = visit.task.address
         of_name = [visit.domain] if visit.domain else keys_of_check(visit.name, address)
@@ -118,6 +120,7 @@ def find_lost_pages(faults: NameFaults, state: EngineState, now: float, wall: fl
         if not keys:
             fault.unused_at = now
         elif fault.alert and faults.confirm(visit, problem_type):
+            found.add(at_any_location)
             began = _onset(fault, now, wall)
             pages += [LostPage(key, visit, problem_type, as_reason(fault.cause), began) for key in keys]
     return LostPages(pages).within(state)

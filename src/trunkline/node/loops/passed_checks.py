@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
 from functools import partial
 from math import inf
 from typing import NamedTuple
@@ -16,7 +17,7 @@ from trunkline.documents.monitors.http import WebMonitor
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Report, Task
-from trunkline.health.web.response import Response
+from trunkline.health.web.response import Response, differs_only_in_time
 from trunkline.health.web.visits import Visit, reports_of_up
 from trunkline.node.loops.loop import WATCH_CPU_SHARE, Loop, Now, Outcome, watch_slowdown
 from trunkline.node.name_record import NameRecord
@@ -30,15 +31,27 @@ AGENT_DELAY = 2.0
 _NO_REPORT = Reason("no_passed_check")
 
 
-class _LastRead(NamedTuple):
-    """The last passed check at a location. If the visit has another request since `changed_at`, reports up to that
-    time may be about the former one."""
+@dataclass(slots=True)
+class _Check:
+    """The last passed check of a visit. Reports up to `changed_at` may be about a former request."""
 
     visit: Visit
-    monitor: Monitor | None = None
     report: Report | None = None
     response: Response | None = None
     changed_at: float = -inf
+    is_recorded: bool = False
+
+    def response_in(self, report: Report, monitor: Monitor) -> Response | None:
+        """None if the check has failed, or may have been the former one. A new symptom shows that it was not."""
+        response = Response.of_pass(monitor, report.reason)
+        if response is None or report.checked > self.changed_at:
+            return response
+        former_symptoms = self.response.symptoms if self.response else {}
+        return response if response.symptoms.items() - former_symptoms.items() else None
+
+    def age(self, now: float) -> float:
+        """The seconds since it began."""
+        return now - self.report.checked + (self.report.latency or 0.0) if self.report else inf
 
 
 class _Reading(NamedTuple):
@@ -61,7 +74,9 @@ class PassedCheckWatch(Loop):
         self._health = health
         self._record = record
         self._faults = record.faults
-        self._last_read: dict[tuple[str, ...], _LastRead] = {}
+        self._checks: dict[Task, list[_Check]] = {}
+        self._visits_of_task = record.faults.visits_of_task
+        self._config = record.config
 
     async def step(self, now: Now) -> Outcome:
         """Reads the latest reports."""
@@ -94,43 +109,55 @@ class PassedCheckWatch(Loop):
 
     def _read(self, visits_of_task: Mapping[Task, Sequence[Visit]], config: Config, now: float) -> _Reading:
         """It may run in a thread."""
-        faults = self._faults
+        if visits_of_task is not self._visits_of_task or config is not self._config:
+            self._visits_of_task = visits_of_task
+            self._config = config
+            self._renew_checks(now)
         reading = _Reading({}, {})
-        former_reads = self._last_read
-        self._last_read = {}
-        for task, visits in visits_of_task.items():
-            monitor = config.monitors[task.monitor]
+        for task, checks in self._checks.items():
             reports = {report.place: report for report in reports_of_up(task, self._health, now)}
-            is_checked = bool(self._health.reports.get(task))
-            for visit in visits:
-                key = task.address, task.monitor, task.ip, visit.location
-                last = self._aimed_at(visit, former_reads.get(key), now)
-                report = reports.get(visit.location)
-                if report and (response := _response_in(report, monitor, last)):
-                    if visit in faults.obstacles or faults.results.get(visit) != response:
-                        age = now - last.report.checked + (last.report.latency or 0.0) if last.report else inf
-                        reading.results[visit] = response, age
-                    last = _LastRead(visit, monitor, report, response)
-                elif is_checked and not report and (visit not in faults.obstacles or faults.has_fault(visit)):
-                    reading.silent[visit] = [Response.of_pass(monitor, other.reason) for other in reports.values()]
-                self._last_read[key] = last
+            for check in checks:
+                report = reports.get(check.visit.location)
+                if report is None:
+                    self._read_silence(check, reports, reading)
+                elif check.is_recorded and check.report and differs_only_in_time(report.reason, check.report.reason):
+                    check.report = report
+                else:
+                    self._read_pass(check, report, reading, now)
         return reading
 
-    def _aimed_at(self, visit: Visit, last: _LastRead | None, now: float) -> _LastRead:
-        if last is None:
-            return _LastRead(visit)
-        if last.visit is visit or (last.visit.request, last.visit.page) == (visit.request, visit.page):
-            return last
-        delay = 0.0 if visit.location == self._record.location else AGENT_DELAY
-        return _LastRead(visit, response=last.response, changed_at=now + delay)
+    def _read_pass(self, check: _Check, report: Report, reading: _Reading, now: float) -> None:
+        visit = check.visit
+        if response := check.response_in(report, self._config.monitors[visit.task.monitor]):
+            if visit in self._faults.obstacles or self._faults.results.get(visit) != response:
+                reading.results[visit] = response, check.age(now)
+            check.report = report
+            check.response = response
+            check.changed_at = -inf
+            check.is_recorded = True
+
+    def _read_silence(self, check: _Check, reports: Mapping[str, Report], reading: _Reading) -> None:
+        visit = check.visit
+        check.is_recorded = False
+        is_news = visit not in self._faults.obstacles or self._faults.has_fault(visit)
+        if is_news and self._health.reports.get(visit.task):
+            monitor = self._config.monitors[visit.task.monitor]
+            reading.silent[visit] = [Response.of_pass(monitor, report.reason) for report in reports.values()]
+
+    def _renew_checks(self, now: float) -> None:
+        """After a change, each report is read once more: its monitor may now expect another status."""
+        former = {_key_of(check.visit): check for checks in self._checks.values() for check in checks}
+
+        def renewed(visit: Visit) -> _Check:
+            last = former.get(_key_of(visit)) or _Check(visit)
+            if (last.visit.request, last.visit.page) == (visit.request, visit.page):
+                return _Check(visit, last.report, last.response, last.changed_at)
+            delay = 0.0 if visit.location == self._record.location else AGENT_DELAY
+            return _Check(visit, response=last.response, changed_at=now + delay)
+
+        self._checks = {task: list(map(renewed, visits)) for task, visits in self._visits_of_task.items()}
 
 
-def _response_in(report: Report, monitor: Monitor, last: _LastRead) -> Response | None:
-    """None if the check has failed, or may have been for the former request. A new symptom shows that it was not."""
-    if report is last.report and monitor is last.monitor:
-        return last.response
-    response = Response.of_pass(monitor, report.reason)
-    if response is None or report.checked > last.changed_at:
-        return response
-    former_symptoms = last.response.symptoms if last.response else {}
-    return response if response.symptoms.items() - former_symptoms.items() else None
+def _key_of(visit: Visit) -> tuple[str, ...]:
+    """Visits with this key in common take over each other's reports."""
+    return visit.task.address, visit.task.monitor, visit.task.ip, visit.location
