@@ -36,7 +36,8 @@ OBSERVERS = {
     "query_counts": "node.traffic.query_rates.QueryMeter.note_published",
     "saved_health": "node.disk.restart_state.RestartState.record",
     "saved_answers": "node.disk.restart_state.RestartState.note_published",
-    "notifications": "node.publish_loop.PublishLoop.touch",
+    "notifications": "node.node.Node._engine_updated",
+    "status_news": "node.publish_loop.PublishLoop.touch",
 }
 """By the name in the problem: a function of each observer."""
 
@@ -98,6 +99,7 @@ async def test_a_broken_observer_is_named_and_logged_once(tmp_path, monkeypatch,
     async with three_servers(tmp_path) as harness:
         await lose_two_in_turn(harness)
         await wait_until(lambda: f"the part {name} has an internal error: KeyError" in problem_of(harness))
+        assert "also failing" not in problem_of(harness)
         assert harness.node.failure is None
     assert capsys.readouterr().out.count(f"internal error in {name};") == 1
 

@@ -214,7 +214,8 @@ class Reporter:
             since = time.time()
         if not self._statuses.knows_log:
             async with self._using_gate:
-                await asyncio.to_thread(self._gate.restore, alerts, logged, since, self._config())
+                with self._observers.guard("alerts"):
+                    await asyncio.to_thread(self._gate.restore, alerts, logged, since, self._config())
         if not self._incidents.is_restored:
             await uninterrupted(self._restore_incidents(await store.last_per_subject(INCIDENT)))
         await self._catch_up(logged)
@@ -364,7 +365,8 @@ class Reporter:
         }
         alerts = [alert for alert in alerts if (alert.kind, alert.key) not in outdated]
         self._statuses.log_was_read(logged)
-        self._alerts.send(alerts)
+        with self._observers.guard("alert_queue"):
+            self._alerts.send(alerts)
         self.log.add_first(PendingEvents(time.time(), alerts=alerts))
         self._queue(PendingEvents(time.time(), dict(self._statuses.newest)))
 

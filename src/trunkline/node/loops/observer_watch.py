@@ -25,6 +25,6 @@ class ObserverWatch(Loop):
         failing = self._observers.failing(now.monotonic)
         if not failing:
             return Outcome()
-        causes = tuple(Reason("observer_fails", name=name, cause=cause) for name, cause in failing.items())
-        reason = Reason(REPORTING_FAILS.code, causes=causes)
+        first, *others = failing
+        reason = Reason(REPORTING_FAILS.code, name=first, cause=failing[first], names=tuple(others) or None)
         return Outcome(findings=[Finding(REPORTING_FAILS, reason, subjects=failing.keys())])

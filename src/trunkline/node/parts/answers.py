@@ -96,8 +96,9 @@ class Answers:
     def _engine_updated(self, update: EngineUpdate) -> None:
         with self._observers.guard("saved_answers"):
             self.restart_state.note_published()
-        self._note_brake()
-        self.publishing.touch(update)
+        with self._observers.guard("status_news"):
+            self._note_brake()
+            self.publishing.touch(update)
         self._on_update(update)
 
     def _note_brake(self) -> None:

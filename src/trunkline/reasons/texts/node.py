@@ -63,11 +63,11 @@ TEXTS = {
         "后台任务 {name} 持续失败，正在重试：{cause} | 请查看节点日志",
     ),
     "reporting_fails": Text(
-        "alerts or records may be missing, but failover continues: {causes:; } | see the node's log, and watch "
-        "`trunkline status` meanwhile",
-        "告警或记录可能缺失，但故障切换照常进行：{causes:；} | 请查看节点日志，其间请留意 `trunkline status`",
+        "alerts or records may be missing, but failover continues: the part {name} has {cause}"
+        "[; also failing: {names:, }] | see the node's log, and watch `trunkline status` meanwhile",
+        "告警或记录可能缺失，但故障切换照常进行：组件 {name} 出现{cause}[；同样出错的还有 {names:、}] | "
+        "请查看节点日志，其间请留意 `trunkline status`",
     ),
-    "observer_fails": Text("the part {name} has {cause}", "组件 {name} 出现{cause}"),
     "loop_timeout": Text("it did not finish within {seconds} s", "未能在 {seconds} 秒内完成"),
     "no_checks": Text(
         "health checks cannot run: {cause}; addresses affected: {count}; answers continue with the last verdicts",
