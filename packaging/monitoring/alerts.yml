@@ -34,11 +34,12 @@ groups:
       # One alert for each node problem, with the severity that `trunkline status` shows. Nodes that share a problem
       # cause one alert. The problems of nodes without `trunkline_problem_info` are warnings.
       # TrunklineNamesDown reports disabled names, and a rule with the label `code` reports the problem with that code.
+      # TrunklineServerProblem reports users without a page.
       - alert: TrunklineProblem
         expr: |
           (
             trunkline_problem_info{shared="false", code!="disabled_names"}
-              or max by (job, code, kind, severity) (trunkline_problem_info{shared="true"})
+              or max by (job, code, kind, severity) (trunkline_problem_info{shared="true", kind!="failing_server"})
               or (trunkline_problem == 1 unless on (job, instance, code) trunkline_problem_info)
           ) unless on (job, code) ALERTS{alertname=~"Trunkline.+", alertname!="TrunklineProblem"}
         for: 1m

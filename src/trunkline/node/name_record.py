@@ -126,8 +126,10 @@ class NameRecord:
         elif inputs == self._worded_from:
             return
         self._worded_from = inputs
-        self._warnings = {type_: found for type_ in FAULT_TYPES if (found := finding_of(type_, faults, self.config))}
-        self._critical = {type_: found for type_ in self._warnings if (found := self._critical_finding(type_))}
+        warnings = {type_: finding_of(type_, faults, self.config) for type_ in FAULT_TYPES}
+        self._warnings = {type_: finding for type_, finding in warnings.items() if finding}
+        critical = {type_: self._critical_finding(type_) for type_ in self._warnings}
+        self._critical = {type_: finding for type_, finding in critical.items() if finding}
 
     def _critical_finding(self, problem_type: ProblemType) -> Finding | None:
         """It stays critical while the other servers are asked, because the fault may have moved to them."""
