@@ -109,6 +109,10 @@ def test_serve_sends_the_reminder(tmp_path: Path) -> None:
         "from trunkline.__main__ import main\n"
         "from trunkline.control import reminder\n"
         "reminder.SETTLING_TIME = 0\n"
+        "step = reminder.Reminder.step\n"
+        "async def step_with_documents(self, now):\n"
+        "    return await step(self, now) if self._node.stored.zones else reminder.Outcome()\n"
+        "reminder.Reminder.step = step_with_documents\n"
         "main()\n"
     )
     with running_program(tmp_path / "state", command=[sys.executable, str(program)]) as node:
