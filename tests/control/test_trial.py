@@ -213,6 +213,12 @@ WITH_KEY = {"headers": {"X-Api-Key": "secret"}}
 STEERED_API = [address("new", NEW), given.pool("API", ["new"]), given.domain("api.example.com", ["API"])]
 PLAIN_SHOP = [given.zone("example.com", given.records("shop", "A", NEW))]
 OTHER_SETUPS = {
+    "an untried check may end a failover": (
+        {FIRST: "off", NEW: 404},
+        [web(**WITH_KEY)],
+        MOVED,
+        "incomplete worse dead_server:2",
+    ),
     "a record gets existing pools": ({(FIRST, SHOP): 502}, PLAIN_SHOP, [domain(SHOP)], "worse dead_server:1"),
     "a record, without public names": (
         {(FIRST, SHOP): 404},

@@ -127,14 +127,20 @@ class Comparison:
         return sorted(self._pages, key=lambda page: (page.move.loss is None, page.name))
 
     def _settle(self) -> Step:
-        """The way to the answers that follow if the new checks get the results of their trial."""
+        """The way to the answers that follow if the new checks get the results of their trial.
+
+        A new endpoint whose check was withheld may pass it, and then gets back the users of a server that was down.
+        """
         after = self._transition.after
         verdicts = {}
-        for request in (request for name in self._tried_addresses for request in self._added[name]):
+        for request in (request for added in self._added.values() for request in added):
             if response := self._tried.get(request):
                 verdicts[request.task] = verdict_of(response)
+            elif request in self._results and not request.running:
+                verdicts[request.task] = verdict_of(UNCHECKED)
         failing = {task.address for task, verdict in verdicts.items() if verdict.state is TaskState.ALERT}
-        changed = [name for name in self._tried_addresses if name in failing or not _is_in_service(name, after.state)]
+        judged = sorted({task.address for task in verdicts})
+        changed = [name for name in judged if name in failing or not _is_in_service(name, after.state)]
         if not changed:
             return Step(after.state, after.state, keys=(), reevaluated=())
         return settle(advance(after.state, Inputs(verdicts=after.health.verdicts | verdicts, changed=changed)))
