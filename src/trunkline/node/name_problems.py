@@ -73,10 +73,8 @@ def as_critical(warning: Finding, pages: Sequence[LostPage], faults: NameFaults,
     avoidable = with_other_server(pages, faults, config)
     way_out = _way_out(avoidable, config) if avoidable else None
     reason = Reason("users_without_page", names=names, cause=warning.reason, way_out=way_out)
-    problem_type = pages[0].problem_type
-    of_type = (fault for (_, type_), fault in faults.faults.items() if type_ is problem_type)
-    alerts = {fault.alert for fault in of_type if fault.alert and fault.takes_page}
-    return Finding(WITHOUT_PAGE[problem_type], reason, alerts, objects=warning.objects)
+    subjects = {page.subject for page in pages}
+    return Finding(WITHOUT_PAGE[pages[0].problem_type], reason, subjects, objects=warning.objects)
 
 
 def _way_out(pages: Sequence[LostPage], config: Config) -> Reason:

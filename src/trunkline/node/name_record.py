@@ -16,7 +16,7 @@ from trunkline.health.resolution import NOTHING_RESOLVED
 from trunkline.health.web.name_faults import FAULT_TYPES, NameFault, NameFaults
 from trunkline.health.web.shared_names import acceptance_times
 from trunkline.health.web.visits import find_visits
-from trunkline.impact.problems.lost_pages import NO_LOST_PAGES, LostPage, LostPages, find_lost_pages
+from trunkline.impact.problems.lost_pages import NO_LOST_PAGES, LostPage, LostPages, find_lost_pages, subject_of
 from trunkline.node.disk.name_faults_file import SavedFault, SavedFaults, read_name_faults, write_name_faults
 from trunkline.node.events.reporter import PROBLEM_DELAY
 from trunkline.node.loops.loop import Now
@@ -60,8 +60,8 @@ class NameRecord:
         self._worded_from: tuple[object, ...] = ()
         self._warnings: dict[ProblemType, Finding] = {}
         self._critical: dict[ProblemType, Finding] = {}
-        self._hurt: dict[ProblemType, set[Key]] = {}
-        """The objects of the last lost pages of each type."""
+        self._hurt_teams: dict[ProblemType, set[str | None]] = {}
+        """The teams that own the names or addresses of the last lost pages of each type."""
 
     async def follow(self, now: Now) -> None:
         """Derives the visits from a new configuration. With the first one, resumes the saved faults."""
@@ -89,7 +89,7 @@ class NameRecord:
             has_worked |= not self.faults.baselines.was_always_so(visit, symptom)
             fault = NameFault(symptom, cause, alert=alert, alerted_at=now, has_worked=has_worked)
             self.faults.faults[visit, symptom.problem_type] = fault
-            self._resumed_alerts.add((symptom.problem_type, alert))
+            self._resumed_alerts |= {(symptom.problem_type, subject) for subject in (alert, subject_of(visit, alert))}
 
     async def findings(self, now: Now) -> list[Finding]:
         """The problems that the faults are. Saves what has changed."""
@@ -135,19 +135,21 @@ class NameRecord:
         """It stays critical while the other servers are asked, because the fault may have moved to them."""
         warning = self._warnings[problem_type]
         if pages := [page for page in self.lost.pages if page.problem_type is problem_type]:
-            self._hurt[problem_type] = _objects_of(pages)
+            owned = (self.config.documents[key] for key in _objects_of(pages))
+            self._hurt_teams[problem_type] = set(map(self.config.team_of, owned))
             return as_critical(warning, pages, self.faults, self.config)
         former = self._critical.get(problem_type)
-        ending = {fault.alert for (_, type_), fault in self.faults.ending.items() if type_ is problem_type}
+        of_type = ((visit, fault) for (visit, type_), fault in self.faults.ending.items() if type_ is problem_type)
+        ending = {subject_of(visit, fault.alert) for visit, fault in of_type}
         if former is None or ending.isdisjoint(former.subjects):
             return None
         names = dict(former.reason.parameters)["names"]
         return replace(former, reason=Reason("page_being_confirmed", names=names, cause=warning.reason))
 
-    def for_team(self, problem: NodeProblem, objects: Set[Key]) -> NodeProblem:
-        """Any problem of the node, as it concerns these objects. The lost page of another team pages nobody."""
+    def for_team(self, problem: NodeProblem, team: str) -> NodeProblem:
+        """Any problem of the node, as it concerns a team. The lost page of another team is only a warning."""
         for problem_type, warning in self._warnings.items():
-            if problem.type is WITHOUT_PAGE.get(problem_type) and objects.isdisjoint(self._hurt[problem_type]):
+            if problem.type is WITHOUT_PAGE.get(problem_type) and team not in self._hurt_teams[problem_type]:
                 return replace(problem, type=warning.type, reason=warning.reason)
         return problem
 

@@ -116,7 +116,8 @@ class Problems:
             self._end(code)
             return
         known_subjects = self._subjects.setdefault(code, set())
-        has_spread = bool(known_subjects) and not known_subjects.issuperset(subjects)
+        has_same_type = code in self._known and self._known[code].type is problem_type
+        has_spread = has_same_type and bool(known_subjects) and not known_subjects.issuperset(subjects)
         known_subjects.update(subjects)
         self.report(problem_type, reason, zone=zone, log_update=has_spread)
         if has_spread:

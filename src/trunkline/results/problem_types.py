@@ -104,7 +104,7 @@ SHARED_NAME_FAILS = ProblemType("shared_name_fails", kinds.NOTICE, shared=True)
 """Names without checks of their own fail on servers that pass the shared check."""
 
 WITHOUT_PAGE = {
-    warning: ProblemType(warning.code, kinds.FAILING_SERVER, shared=True, title="fault_users_without_page")
+    warning: ProblemType(warning.code, kinds.FAILING_SERVER, shared=True, title=f"no_page_by_{warning.code}")
     for warning in (UNEXPECTED_STATUS, SERVER_CERTIFICATE_EXPIRED, SERVER_CERTIFICATE_REFUSED, SHARED_NAME_FAILS)
 }
 """What these warnings become while users get a server on which a page has stopped working."""

@@ -120,7 +120,7 @@ class Company:
             given.pool("A", [f"primary{suffix}", f"standby{suffix}"]),
             given.pool("AAAA", [f"standby v6{suffix}"], type="IPv6"),
             [given.domain(pools=[type_], type=type_, public_names=names) for type_ in ("A", "AAAA")],
-            given.domain("www.example.com", ["A"]),
+            [given.domain("www.example.com", [type_], type=type_) for type_ in ("A", "AAAA")],
             more,
         )
         self.published = given.state(config, down)

@@ -107,7 +107,7 @@ async def test_the_alert_names_the_web_site_and_what_moves_its_users(tmp_path, n
     await site.settled()
     (problem,) = site.problems.present
     title = node_message(Event.NODE_PROBLEM, "here", problem.type, problem.reason).title
-    assert str(title) == f"users of {name} get no page"
+    assert str(title).startswith(f"users of {name} get no page: ")
     assert re.findall("`trunkline (.*?)`", site.message) == commands
     statuses = site.record.lost.domain_statuses(site.published)
     unavailable = {key: status.health for key, status in statuses.items() if not status.available}
@@ -120,6 +120,41 @@ async def test_one_location_with_a_wrong_clock_pages_nobody(tmp_path, locations,
     await site.settled(1)
     site.spoil(CHECKED, "expired", "ab", locations)
     assert await site.settled(1) == {"server_certificate_expired": severity}
+    site.configure(places=["here", "x", "y"], path="/health")
+    assert await site.settled(1) == {"server_certificate_expired": severity}
+
+
+async def test_the_clock_of_the_node_itself_pages_nobody_through_shared_names(tmp_path):
+    site = WebSite(tmp_path, places=["here", "x", "y"])
+    await site.settled(2)
+    site.symptoms = {(name, ip, "here"): "expired" for name in (CHECKED, SHARED) for ip in SERVERS.values()}
+    assert await site.settled() == {"server_certificate_expired": "warning"}
+
+
+async def test_a_location_that_never_had_the_roots_hides_no_lost_page(tmp_path):
+    site = WebSite(tmp_path, places=["here", "x"])
+    site.spoil(CHECKED, "untrusted", "ab", ["x"])
+    assert await site.settled(1) == {}
+    site.spoil(CHECKED, "untrusted", "ab", ["here", "x"])
+    assert await site.settled(1) == {"server_certificate_refused": "critical"}
+
+
+async def test_a_default_virtual_host_pages_nobody_if_the_names_work(tmp_path):
+    site = WebSite(tmp_path, host=None)
+    site.spoil(None, 404, "b")
+    assert await site.settled() == {"unexpected_status": "warning"}
+
+
+@pytest.mark.parametrize("name", [CHECKED, SHARED])
+async def test_an_outage_does_not_begin_with_the_warning_before_it(tmp_path, name):
+    site = WebSite(tmp_path)
+    await site.settled(2)
+    for status in (403, 404):
+        changed_at = site.now
+        site.spoil(name, status, "ab")
+        await site.settled()
+    (incident,) = site.tracker.incidents.all()
+    assert incident.began.low <= changed_at < incident.began.high
 
 
 @pytest.mark.parametrize("name", [CHECKED, SHARED])
@@ -162,6 +197,9 @@ async def test_a_team_is_paged_only_for_its_own_page_and_learns_of_the_end(tmp_p
         await site.settled()
     expected = [(True, "warning"), (True, "critical"), (False, "critical"), (True, "warning")]
     assert told == [("pay", *message) for message in expected]
+    site.spoil(CHECKED, "untrusted", "a")
+    await site.settled()
+    assert [team for team, _, severity in told[len(expected) :] if severity == "critical"] == ["www"]
 
 
 @pytest.mark.parametrize(("servers", "level"), [("a", "failing"), ("ab", "down")])

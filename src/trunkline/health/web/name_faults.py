@@ -100,8 +100,8 @@ class NameFaults:
         """By the code of a problem: whether its faults that ended last were repaired."""
         self._known_at: dict[Visit, float] = {}
         self._just_ended: set[Visit] = set()
-        self._just_refused: set[str] = set()
-        """The endpoints at which a check has just found a bad certificate."""
+        self._just_broken: set[str] = set()
+        """The endpoints at which a check has just lost its page."""
         self._left_with_fault: set[Site] = set()
 
     # The configuration
@@ -187,23 +187,29 @@ class NameFaults:
         is_suspected = False
         for problem_type in _types_of(visit):
             if symptom := counted.get(problem_type):
-                is_suspected |= (visit, problem_type) not in self.faults
-                self._note(visit, NameFault(symptom, symptoms[symptom], absent_at, now), now)
+                is_suspected |= self._note(visit, NameFault(symptom, symptoms[symptom], absent_at, now), now)
             elif _can_show(visit, result, problem_type):
                 self.end(visit, problem_type, now)
         return is_suspected
 
-    def _note(self, visit: Visit, seen: NameFault, now: float) -> None:
+    def _note(self, visit: Visit, seen: NameFault, now: float) -> bool:
+        """Returns whether the fault is new. So is one that begins to take the page, like a 404 after a 403."""
         fault = self.faults.setdefault((visit, seen.symptom.problem_type), seen)
+        took_page = fault.takes_page
         fault.symptom = seen.symptom
         fault.cause = seen.cause
         fault.has_worked |= not self.baselines.was_always_so(visit, seen.symptom)
+        is_worse = fault.takes_page and not took_page
+        if is_worse:
+            fault.absent_at = seen.absent_at
+            fault.since = seen.since
         if not visit.domain:
             fault.alert = fault.alert or visit.task.address
-            if fault is seen and fault.takes_page and not fault.status:
-                self._just_refused.add(visit.endpoint)
+            if is_worse:
+                self._just_broken.add(visit.endpoint)
         elif fault.confirmed_at is None and self._known_at[visit] >= fault.since + CONFIRM_SECONDS:
             fault.confirmed_at = now
+        return fault is seen or is_worse
 
     def give_up(self, visit: Visit, now: float) -> None:
         """Ends the faults of a visit from which no more results can be expected."""
@@ -223,28 +229,44 @@ class NameFaults:
         """Whether users get the server, and results can be expected."""
         return visit not in self.obstacles and self.is_in_service(visit.task.address)
 
-    def confirm(self, visit: Visit, problem_type: ProblemType) -> bool:
-        """Whether a fault is certain enough to page somebody. Otherwise it has a shared name asked for again.
+    def proof_of(self, key: FaultKey, covered: Mapping[FaultKey, FaultKey]) -> NameFault | None:
+        """The finding that makes a fault certain enough to page somebody, if there is one.
 
-        One location may have a wrong clock. And a server that has just got users may have been repaired for them.
+        A server that has just got users may have been repaired for them, so it is first asked again for a shared name.
         """
-        if visit.domain:
-            is_fresh = self._known_at[visit] > self.faults[visit, problem_type].unused_at
-            if not is_fresh:
-                self.to_repeat.add(visit)
-            return is_fresh
-        passing = [other for other in self.visits_of_task[visit.task] if other not in self.obstacles]
-        faulty = {other for other in passing if (other, problem_type) in self.faults}
-        sound = [other for other in passing if other in self.results and other not in faulty]
-        return len(faulty) > len(sound)
+        visit, _ = key
+        fault = self.faults[key]
+        if not visit.domain:
+            return self._found_by_most(*key)
+        if visit in self.obstacles:
+            return None
+        if self._known_at[visit] <= fault.unused_at:
+            self.to_repeat.add(visit)
+            return None
+        if key in covered and self.faults[covered[key]].takes_page:
+            return self._found_by_most(*covered[key])
+        return fault if self._known_at[visit] >= fault.since + CONFIRM_SECONDS else None
+
+    def _found_by_most(self, visit: Visit, problem_type: ProblemType) -> NameFault | None:
+        """The latest finding, if more locations have lost the page than may still get it. One clock may be wrong."""
+        symptom = self.faults[visit, problem_type].symptom
+        findings = []
+        doubts = 0
+        for other in (other for other in self.visits_of_task[visit.task] if other not in self.obstacles):
+            fault = self.faults.get((other, problem_type))
+            if fault and fault.takes_page:
+                findings.append(fault)
+            elif other not in self.results or symptom in self.results[other].ruled_out:
+                doubts += 1
+        return max(findings, key=lambda fault: fault.since) if len(findings) > doubts else None
 
     # Reporting
 
-    def covered(self) -> dict[FaultKey, NameFault]:
+    def covered(self) -> dict[FaultKey, FaultKey]:
         """The faults of shared names that a monitor has found too, each with the monitor's fault. One certificate often
         serves all names."""
         flaws = {key: _identity(key[0], fault) for key, fault in self.faults.items() if not fault.status}
-        of_monitors = {flaw: self.faults[key] for key, flaw in flaws.items() if not key[0].domain}
+        of_monitors = {flaw: key for key, flaw in flaws.items() if not key[0].domain}
         return {key: of_monitors[flaw] for key, flaw in flaws.items() if key[0].domain and flaw in of_monitors}
 
     def report(self, problem_type: ProblemType, now: float, delay: float) -> None:
@@ -254,7 +276,7 @@ class NameFaults:
         same server and cause, unless the name has worked since that alert.
         """
         for key, of_monitor in self.covered().items():
-            self.faults[key].alert = self.faults[key].alert or of_monitor.alert
+            self.faults[key].alert = self.faults[key].alert or self.faults[of_monitor].alert
         faults = [(self.server_of[visit], fault) for (visit, of), fault in self.faults.items() if of is problem_type]
         confirmations = [fault.confirmed_at for _, fault in faults if not fault.alert]
         waited = now - min((at for at in confirmations if at is not None), default=inf)
@@ -288,7 +310,7 @@ class NameFaults:
             if not (fault.alert or self.is_in_service(key[0].task.address)):
                 del self.faults[key]
                 self.results.pop(key[0], None)
-        if not (self.ending or self._just_refused):
+        if not (self.ending or self._just_broken):
             return
         self._find_repeats()
         continued = {(visit.name, problem_type) for (visit, problem_type), fault in self.faults.items() if fault.alert}
@@ -312,16 +334,16 @@ class NameFaults:
         self.was_repaired |= repaired
 
     def _find_repeats(self) -> None:
-        """A fault may have moved to another server. And a new certificate is often for the shared names too."""
+        """A fault may have moved to another server. And what a check finds often holds for the shared names too."""
         names = {visit.name for visit in self._just_ended}
         renewed = {visit.endpoint for visit in self._just_ended if not visit.domain}
         self._just_ended.clear()
         ended_at = {visit.name: fault.ended_at for (visit, _), fault in self.ending.items()}
         repeats = [visit for name in names for visit in self._not_seen_since(ended_at[name], name)]
         repeats += [visit for visit, _ in self.faults if visit.endpoint in renewed]
-        if self._just_refused:
-            repeats += [visit for visit in self.server_of if visit.endpoint in self._just_refused]
-            self._just_refused.clear()
+        if self._just_broken:
+            repeats += [visit for visit in self.server_of if visit.endpoint in self._just_broken]
+            self._just_broken.clear()
         self.to_repeat.update(visit for visit in repeats if visit.domain)
 
     def _not_seen_since(self, time: float, name: str) -> Iterator[Visit]:

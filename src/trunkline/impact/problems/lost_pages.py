@@ -31,6 +31,7 @@ class LostPage:
     visit: Visit
     problem_type: ProblemType
     cause: Reason
+    subject: str
     began: Bounds = field(compare=False)
 
     @property
@@ -108,6 +109,8 @@ def find_lost_pages(faults: NameFaults, state: EngineState, now: float, wall: fl
     config = state.config
     answered = cache(lambda key: _answered_addresses(key, state))
     keys_of_check = cache(lambda name, address: _keys_with_name(name, address, config))
+    covered = cache(faults.covered)
+    asked = cache(lambda name: {visit.task.address for visit in faults.visits_of_name[name] if visit.domain})
     pages = []
     found: set[tuple[object, ...]] = set()
     for (visit, problem_type), fault in faults.faults.items():
@@ -115,15 +118,23 @@ def find_lost_pages(faults: NameFaults, state: EngineState, now: float, wall: fl
         if not fault.takes_page or at_any_location in found:
             continue
         address = visit.task.address
+        if not visit.domain and address in asked(visit.name):  # the check lacks a host, so that request knows better
+            continue
         of_name = [visit.domain] if visit.domain else keys_of_check(visit.name, address)
         keys = [key for key in of_name if address in answered(key)]
         if not keys:
             fault.unused_at = now
-        elif fault.alert and faults.confirm(visit, problem_type):
+        elif fault.alert and (proof := faults.proof_of((visit, problem_type), covered())):
             found.add(at_any_location)
-            began = _onset(fault, now, wall)
-            pages += [LostPage(key, visit, problem_type, as_reason(fault.cause), began) for key in keys]
+            began = _onset(proof, fault.unused_at, now, wall)
+            subject = subject_of(visit, fault.alert)
+            pages += [LostPage(key, visit, problem_type, as_reason(fault.cause), subject, began) for key in keys]
     return LostPages(pages).within(state)
+
+
+def subject_of(visit: Visit, alert: str) -> str:
+    """Each new subject causes a critical alert, such as a second checked web site on the same address."""
+    return f"{alert} {visit.host}"
 
 
 def with_other_server(pages: Iterable[LostPage], faults: NameFaults, config: Config) -> list[LostPage]:
@@ -158,10 +169,10 @@ def _keys_with_name(name: str, address: str, config: Config) -> Collection[str]:
     return sorted({domain.key for domain in named} or set(unnamed))
 
 
-def _onset(fault: NameFault, now: float, wall: float) -> Bounds:
+def _onset(fault: NameFault, unused_at: float, now: float, wall: float) -> Bounds:
     """When users began to meet the fault. What an earlier process has seen of it, that process has recorded."""
     if fault.since == -inf:
         return Bounds(wall, wall)
-    high = fault.since if fault.unused_at < fault.since else now
-    low = min(high, max(fault.absent_at, fault.unused_at))
+    high = fault.since if unused_at < fault.since else now
+    low = min(high, max(fault.absent_at, unused_at))
     return Bounds(wall + low - now, wall + high - now)

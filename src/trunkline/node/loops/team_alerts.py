@@ -36,7 +36,7 @@ class _Told:
 class TeamAlerts(Loop):
     """Calls `alert` when a problem has reached objects of a team and lasted, and when it has left them all.
 
-    `for_team` returns a problem as it concerns some of its objects.
+    `for_team` returns a problem as it concerns one team.
     """
 
     name = "team_alerts"
@@ -48,7 +48,7 @@ class TeamAlerts(Loop):
         problems: Callable[[], Sequence[NodeProblem]],
         config: Callable[[], Config],
         alert: Callable[[NodeProblem, TeamNews], None],
-        for_team: Callable[[NodeProblem, set[Key]], NodeProblem] = lambda problem, objects: problem,
+        for_team: Callable[[NodeProblem, str], NodeProblem] = lambda problem, team: problem,
     ) -> None:
         super().__init__()
         self._problems = problems
@@ -64,7 +64,7 @@ class TeamAlerts(Loop):
         problems = {problem.code: problem for problem in present if problem.objects and problem.type.has_alert}
         concerns = await asyncio.to_thread(_concerns, problems.values(), config) if problems else {}
         for (code, team), concern in concerns.items():
-            self._note(self._for_team(problems[code], concern.objects), team, concern, now.monotonic)
+            self._note(self._for_team(problems[code], team), team, concern, now.monotonic)
         for code, team in sorted(self._told.keys() - concerns.keys()):
             told = self._told.pop((code, team))
             if told.objects:

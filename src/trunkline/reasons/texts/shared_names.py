@@ -6,7 +6,18 @@ TEXTS = {
     "fault_shared_name_fails": Text(
         "a name fails on a server that stays in answers", "域名在仍参与解析的服务器上出现故障"
     ),
-    "fault_users_without_page": Text("users[ of {names}] get no page", "用户无法打开[ {names} 的]页面"),
+    "no_page_by_unexpected_status": Text(
+        "users[ of {names}] get no page: a server answers 4xx", "用户无法打开[ {names} 的]页面：服务器返回 4xx"
+    ),
+    "no_page_by_server_certificate_expired": Text(
+        "users[ of {names}] get no page: a certificate has expired", "用户无法打开[ {names} 的]页面：证书已过期"
+    ),
+    "no_page_by_server_certificate_refused": Text(
+        "users[ of {names}] get no page: browsers refuse a certificate", "用户无法打开[ {names} 的]页面：浏览器拒绝证书"
+    ),
+    "no_page_by_shared_name_fails": Text(
+        "users[ of {names}] get no page: the web site fails", "用户无法打开[ {names} 的]页面：网站故障"
+    ),
     "users_without_page": Text(
         "users of {names} get no page: {cause}[. {way_out}]", "用户无法打开 {names} 的页面：{cause}[。{way_out}]"
     ),
