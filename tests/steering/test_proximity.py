@@ -122,6 +122,8 @@ def test_each_pool_needs_a_site():
         (("Toronto", "Seattle"), "US", "Seattle, Toronto"),
         (("Hong Kong", "Beijing"), "cn_region_guangdong", "Beijing, Hong Kong"),
         (CHINA, "cn_mobile_hainan cn_region_hainan", "Guangzhou, Shanghai, Beijing"),
+        (("Guangzhou", "Hong Kong", "Virginia"), "IN", "Hong Kong, Virginia, Guangzhou"),
+        (CHINA, "JP", "Shanghai, Beijing, Guangzhou"),
         (CHINA, "cn_region_jilin", "Beijing, Shanghai, Guangzhou"),
         (CHINA, "mobile internal", "Shanghai, Beijing, Guangzhou"),
         (("Tokyo", "eu-central-1", "Frankfurt"), "DE", "eu-central-1, Frankfurt, Tokyo"),
@@ -129,6 +131,17 @@ def test_each_pool_needs_a_site():
 )
 def test_clients_get_the_nearest_site_and_then_the_next(sites, client, order):
     assert failovers(at_sites(sites), client) == order
+
+
+@pytest.mark.parametrize("abroad", ["Hong Kong", "Sao Paulo"])
+def test_only_the_mainland_gets_a_mainland_site_first(abroad):
+    orders = orders_of_centres((*CHINA, abroad))
+    assert {population_centres()[line].country for line, order in orders.items() if order[0] < len(CHINA)} == {"CN"}
+
+
+def test_clients_without_a_country_are_at_the_site_of_their_line():
+    config = at_sites(("Virginia", "Frankfurt", "Amsterdam"), {"Frankfurt": ["mobile"]})
+    assert failovers(config, "mobile") == "Frankfurt, Amsterdam, Virginia"
 
 
 @pytest.mark.parametrize(
@@ -210,7 +223,7 @@ def test_a_preview_of_another_policy_keeps_the_continents_apart():
 def test_all_builds_compute_the_same_orders():
     """Nodes of several builds answer for one name. Only an added site or line may change this digest."""
     orders = orders_by_line(tuple(site.name for site in known_sites()[::8]))
-    assert sha256(repr((known_sites(), sorted(orders.items()))).encode()).hexdigest()[:16] == "de34c75b05cac3c6"
+    assert sha256(repr((known_sites(), sorted(orders.items()))).encode()).hexdigest()[:16] == "07ea4c91ffaba458"
 
 
 @pytest.mark.parametrize(
@@ -246,6 +259,8 @@ NO_PROVINCES_OF_MOBILE = dict.fromkeys(code for code in catalogue() if code.star
         (("Frankfurt", "Berlin"), {"Berlin": ["os_euro_de"]}, {}, []),
         (("Frankfurt", "eu-central-1"), {}, {}, []),
         ((*SEVEN, "Brisbane", "Perth", "Melbourne"), {}, {}, [*["site_only_for_abroad"] * 2, "site_gets_nobody"]),
+        (("Hong Kong", "Beijing", "Osaka"), {"Hong Kong": ["oversea"]}, {}, ["site_outranked"]),
+        (("Hong Kong", "Beijing", "Osaka"), {"Hong Kong": ["oversea"], "Osaka": ["oversea"]}, {}, []),
         (WORLD, {"Virginia": ["default"]}, {}, ["default_line_ignored"]),
     ],
 )

@@ -50,7 +50,7 @@ class Cables(NamedTuple):
         return other.is_east_of_singapore and (self.is_in_europe or self.hub in (FRANKFURT, MARSEILLE))
 
 
-def kilometres(clients: Centre, site: Site) -> int:
+def kilometres(clients: Centre | Site, site: Site) -> int:
     """The length of the way. It is rounded, so that the last digits of a machine's arithmetic decide nothing."""
     near = _cables_of(clients.country)
     far = _cables_of(site.country)

@@ -21,7 +21,7 @@ def _pick(members: Members, context: PolicyInput) -> Picked:
     served = next((line for line in own_lines if line in chosen.lines), None)
     if served:
         reason = Reason("site_of_line", name=chosen.name, line=served)
-    elif context.origin:
+    elif context.order:
         reason = Reason("next_site" if position else "nearest_site", name=chosen.name)
     else:
         reason = Reason("unknown_origin", name=chosen.name)

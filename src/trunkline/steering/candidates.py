@@ -22,7 +22,7 @@ from trunkline.lines.catalogue import DEFAULT, ancestors, canonical
 from trunkline.policies import find_policy
 from trunkline.policies.policy import Member, Members, Picked, PolicyInput
 from trunkline.reasons.reason import Reason
-from trunkline.steering.site_orders import orders_by_line, pools_at_sites, sites_of
+from trunkline.steering.site_orders import Order, order_from, orders_by_line, pools_at_sites, sites_of
 
 Owner = AccessDomain | Pool
 """The object that contains a list: an access domain lists pools, a pool lists addresses."""
@@ -93,8 +93,19 @@ class CandidateList:
         _, origin = lines
         if order := self._by_time.get(origin or DEFAULT):
             return _policy_input(lines, parent_lines, order.active, order.members, sticky=False)
-        nearest_first = [self._sited_pools[position].name for position in self._by_distance[origin]] if origin else ()
+        nearest_first = [self._sited_pools[position].name for position in self._order_of_sites(lines)]
         return _policy_input(lines, parent_lines, self._active, tuple(nearest_first), self._sticky)
+
+    def _order_of_sites(self, lines: BestLines) -> Order:
+        """Clients without a country, as in an office, count as being at the site of their line's first pool."""
+        line, origin = lines
+        if origin:
+            return self._by_distance[origin]
+        if not self._sited_pools or line in (None, DEFAULT):
+            return ()
+        on_line = {member.name for member in self._members if line in member.lines}
+        site = next((pool.site for pool in self._sited_pools if pool.name in on_line), None)
+        return order_from(site, sites_of(self._sited_pools)) if site else ()
 
 
 def best_line(deciding: Container[str], client_lines: Sequence[str]) -> str | None:

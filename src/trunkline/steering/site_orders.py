@@ -13,7 +13,7 @@ from operator import attrgetter
 from trunkline.documents.access_domain import SteeringSettings
 from trunkline.documents.config import Config
 from trunkline.documents.pool import Pool
-from trunkline.documents.sites import find_site, population_centres
+from trunkline.documents.sites import Centre, Site, find_site, population_centres
 from trunkline.lines.catalogue import ancestors
 from trunkline.lines.distance import kilometres
 from trunkline.policies import find_policy
@@ -23,6 +23,9 @@ Sites = tuple[str, ...]
 
 Order = tuple[int, ...]
 """Positions in `Sites`, the nearest first."""
+
+_Distance = tuple[bool, bool, int]
+"""Whether a site is abroad, whether the way enters mainland China, and its kilometres."""
 
 _LIST_ORDER = attrgetter("serial", "pool")
 
@@ -67,7 +70,20 @@ def orders_of_centres(sites: Sites) -> Mapping[str, Order]:
 
 
 @lru_cache(256)
-def _distances(name: str) -> Sequence[tuple[bool, int]]:
-    """For each population centre: whether the site is abroad, and how far away."""
+def order_from(site: str, sites: Sites) -> Order:
+    """The order for clients who are at a site."""
+    distances = [_distance(find_site(site), find_site(other)) for other in sites]
+    return tuple(sorted(range(len(sites)), key=distances.__getitem__))
+
+
+@lru_cache(256)
+def _distances(name: str) -> Sequence[_Distance]:
+    """The distance of a site from each population centre."""
     site = find_site(name)
-    return [(centre.country != site.country, kilometres(centre, site)) for centre in population_centres().values()]
+    return [_distance(centre, site) for centre in population_centres().values()]
+
+
+def _distance(clients: Centre | Site, site: Site) -> _Distance:
+    """Ways into mainland China are far slower than their length suggests."""
+    is_abroad = clients.country != site.country
+    return is_abroad, is_abroad and site.country == "CN", kilometres(clients, site)

@@ -11,10 +11,11 @@ from trunkline.documents.config import Config, Key
 from trunkline.documents.pool import Pool
 from trunkline.documents.sites import WESTERN_US, Site, find_site, known_sites, population_centres
 from trunkline.errors import Problem
-from trunkline.lines.catalogue import DEFAULT, LARGE_CARRIERS, country_line
+from trunkline.lines.catalogue import DEFAULT, LARGE_CARRIERS, chain, country_line
 from trunkline.lines.distance import EARTH_RADIUS_KM, Point, angle_between
 from trunkline.lines.unmatched import Unmatched
 from trunkline.reasons.reason import Reason
+from trunkline.steering.candidates import best_line, canonical_lines
 from trunkline.steering.site_orders import Sites, orders_of_centres, pools_at_sites, sites_of
 
 NEAR_KM = 1000
@@ -30,8 +31,8 @@ def warn_of_sites(config: Config, unmatched: Unmatched, changed: Iterable[Key] |
         pools = [pool for pool in pools_at_sites(domain, config) if pool.enabled]
         if not pools:
             continue
-        with_lines = {ref.pool for ref in domain.pools if set(ref.lines) - {DEFAULT}}
-        reasons = [*of_sites(sites_of(pools), sites_of([pool for pool in pools if pool.name in with_lines]))]
+        lines_of = {ref.pool: canonical_lines(ref.lines) - {DEFAULT} for ref in domain.pools}
+        reasons = [*of_sites(sites_of(pools), tuple(lines_of[pool.name] for pool in pools))]
         if any(DEFAULT in ref.lines and ref.pool != pools[0].name for ref in domain.pools):
             reasons.append(Reason("default_line_ignored", name=pools[0].name))
         for reason in reasons:
@@ -50,11 +51,12 @@ def _distinct_domains(config: Config, changed: Iterable[Key] | None) -> Iterable
     return domains.values()
 
 
-def _warnings_of_sites(unmatched: Unmatched, names: Sites, names_with_lines: Sites) -> Sequence[Reason]:
-    """A site whose pool has lines gets users even if it is nearest to nobody."""
+def _warnings_of_sites(unmatched: Unmatched, names: Sites, lines: tuple[frozenset[str], ...]) -> Sequence[Reason]:
+    """`lines` are those of each site's pool. A site with lines gets users even if it is nearest to nobody."""
     sites = list(map(find_site, names))
     nearest = {line: sites[order[0]] for line, order in orders_of_centres(names).items()}
-    with_lines = set(map(find_site, names_with_lines))
+    with_lines = {site for site, own in zip(sites, lines, strict=True) if own}
+    named = frozenset[str]().union(*lines)
     reasons = list(_gaps_of_table(unmatched, nearest))
     for site in dict.fromkeys(sites):
         if meant := _corrected_coordinates(site):
@@ -62,8 +64,11 @@ def _warnings_of_sites(unmatched: Unmatched, names: Sites, names_with_lines: Sit
             continue
         if site in with_lines:
             continue
-        if site not in nearest.values():
+        outranking = [best_line(named, chain(line)) for line, other in nearest.items() if other == site]
+        if not outranking:
             reasons.append(Reason("site_gets_nobody", site=site.name))
+        elif all(outranking):
+            reasons.append(Reason("site_outranked", site=site.name, line=outranking[0]))
         elif site not in (other for line, other in nearest.items() if _country_of(line) == site.country):
             reasons.append(Reason("site_only_for_abroad", site=site.name))
     return reasons

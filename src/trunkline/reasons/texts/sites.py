@@ -46,6 +46,12 @@ TEXTS = {
         "{site}不是任何国家、地区或省份的最近站点，因此只作为备用 | "
         "如需分配用户，请为其地址池设置线路，或将其地址加入附近站点的地址池",
     ),
+    "site_outranked": Text(
+        "{site} gets no users, because lines outrank distance, and another pool has the line {line} | add that line "
+        "to its pool too, or remove it from the other",
+        "{site}不会分到用户：线路优先于距离，而另一个地址池设置了{line}线路 | "
+        "请为该站点的地址池也添加此线路，或将其从另一个地址池中删除",
+    ),
     "site_only_for_abroad": Text(
         "{site} gets no users from its own country, because all users of a country get one site; only China and the US "
         "are divided | to share the load, put the addresses of neighbouring sites into one pool",
