@@ -96,7 +96,7 @@ async def test_alerts_of_the_server_are_explained(certified: Serve) -> None:
         "the server refuses the TLS handshake": refusing(
             certified(HOST), ssl.AlertDescription.ALERT_DESCRIPTION_HANDSHAKE_FAILURE
         ),
-        "TLS handshake failed: tlsv1 alert internal error": refusing(
+        "the server ends the TLS handshake with an internal error": refusing(
             certified(HOST), ssl.AlertDescription.ALERT_DESCRIPTION_INTERNAL_ERROR
         ),
         "the server requires a client certificate": needs_certificate,

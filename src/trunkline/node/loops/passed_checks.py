@@ -75,7 +75,7 @@ class PassedCheckWatch(Loop):
         self._record = record
         self._faults = record.faults
         self._checks: dict[Task, list[_Check]] = {}
-        self._visits_of_task = record.faults.visits_of_task
+        self._visits_of_task: Mapping[Task, Sequence[Visit]] = {}
         self._config = record.config
 
     async def step(self, now: Now) -> Outcome:
