@@ -61,10 +61,18 @@ class MessageJudge:
         failing = unrepaired & scene.failing_visits()
         if not failing:
             return Verdict("excused: no user gets the broken page")
-        if not GOOD_NEWS.search(message.text):
+        if not any(_claims_recovery(message.text, page) for page in failing):
             return Verdict("excused: the end claims no recovery")
         errors = "; ".join(f"{page}: {scene.errors[page]}" for page in sorted(failing))
         return Verdict("false recovery", f"{alert['id']} has ended, but users get {errors}\n{message.text}")
+
+
+def _claims_recovery(text: str, page: Page) -> bool:
+    """A message may bring good news of other servers, if it warns of this one, and does not call the name back."""
+    title, _, body = text.partition("\n")
+    has_warning = any(page.ip in part and "may still fail" in part for part in body.split("\n\n"))
+    is_back = f"{page.name} is back" in title or " are back" in title
+    return bool(GOOD_NEWS.search(text)) and (is_back or not has_warning)
 
 
 def _is_repaired(alert_id: str, error: str) -> bool:

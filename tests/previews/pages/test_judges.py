@@ -14,6 +14,7 @@ from tests.previews.pages.scene import Message, Reply, Scene, User, Write
 
 OLD = Page(IPS[0], NAMES[0], 443)
 NEW = Page(IPS[1], NAMES[0], 443)
+MIXED = f"web-2 is up again\n\nthe site may still fail at {OLD.ip}"
 
 
 def scene_at(page, error="", **settings):
@@ -138,6 +139,8 @@ def test_a_refusal_needs_a_cause(error, errors_of_checks, kind):
     [
         ("address/web-1", "status 502", "web-1 is up again", scene_at(OLD), False),
         ("address/web-1", "status 502", "web-1 is up again", scene_at(NEW, "status 404"), True),
+        ("address/web-1", "status 502", MIXED, scene_at(OLD, "status 404"), False),
+        ("address/web-1", "status 502", f"{OLD.name} is back: {MIXED}", scene_at(OLD, "status 404"), True),
         ("node/all/shared_name_fails", "status 502", "resolved", scene_at(OLD, "status 502"), True),
         ("node/all/shared_name_fails", "status 502", "resolved", scene_at(NEW), False),
         ("node/all/shared_name_fails", "status 502", "no longer watched", scene_at(OLD, "status 502"), False),
