@@ -443,10 +443,13 @@ async def test_a_large_change_tries_first_what_gets_users_and_counts_the_rest(co
 
 
 async def test_the_names_beyond_the_bound_are_counted(company):
-    async with company({}, *(domain(f"n{number}.example.com") for number in range(70))) as (node, _):
+    async with company({}, *(domain(f"n{number}.example.com") for number in range(trial.MAX_REQUESTS + 6))) as (
+        node,
+        _,
+    ):
         warning = str((await plan(node, MOVED)).warnings[0])
         assert "could not try 9 names at 127.0.2.3" in warning
-        assert warning.endswith(f"n8.example.com, n9.example.com, {PAY}, {WWW} at {NEW}")
+        assert warning.endswith(f"n98.example.com, n99.example.com, {PAY}, {WWW} at {NEW}")
 
 
 async def test_the_warning_says_which_name_was_left_out_at_which_endpoint(company):

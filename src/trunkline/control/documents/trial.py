@@ -31,8 +31,9 @@ from trunkline.impact.trial.responses import Request, Result
 from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason, reason_of
 
-MAX_REQUESTS = 64
-"""The most distinct requests of one trial, besides those for comparison. One that fails is sent a second time."""
+MAX_REQUESTS = 128
+"""The most distinct requests of one trial, besides those for comparison. One that fails is sent a second time.
+That is enough for twenty new names on three servers with IPv4 and IPv6."""
 
 MAX_SECONDS = 6.0
 """For how long a trial begins requests. After a write it ends then, which suffices for the default timeout of 5 s."""
