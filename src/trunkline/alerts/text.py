@@ -536,12 +536,17 @@ def _fit_alerts(alerts: Sequence[Alert], language: Language, fits: Fits) -> str:
 
 
 def _by_importance(alerts: Sequence[Alert]) -> list[Alert]:
-    """Sorts alerts: critical problems, other problems, and recoveries. What hurts users comes before node problems."""
+    """Sorts alerts: critical problems, other problems, and recoveries. What hurts users comes before node problems.
 
-    def rank(alert: Alert) -> tuple[bool, bool, bool, bool, int]:
+    A server that returns without its page comes before the other recoveries, so that no title calls the name back.
+    """
+
+    def rank(alert: Alert) -> tuple[int, ...]:
         leads_with_users = alert.reasons is not None and alert.reasons.title.code == "users_first"
         is_recovery = alert.event not in BAD
-        return is_recovery, alert.users is None, not alert.is_critical, not leads_with_users, _RANK[alert.event]
+        has_site_fault = alert.reasons is not None and "passes_with_fault" in alert.reasons.title.codes
+        urgency = alert.users is None, not alert.is_critical, not leads_with_users, _RANK[alert.event]
+        return is_recovery, not has_site_fault, *urgency
 
     return sorted(alerts, key=rank)
 
