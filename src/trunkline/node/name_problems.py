@@ -13,7 +13,7 @@ from trunkline.health.web.name_faults import FAULT_TYPES, NameFault, NameFaults
 from trunkline.health.web.response import Cause
 from trunkline.health.web.shared_names import NO_WEB_SITE
 from trunkline.health.web.site_survey import failing_everywhere
-from trunkline.health.web.symptoms import FLAWS, GATE_STATUSES
+from trunkline.health.web.symptoms import FLAWS, GATE_STATUSES, Symptom
 from trunkline.health.web.unexpected_status import MAX_NAMED, find_unexpected, named_servers, warning_of
 from trunkline.health.web.visits import Visit
 from trunkline.impact.problems.lost_pages import LostPage, with_other_server
@@ -71,18 +71,20 @@ def as_critical(warning: Finding, pages: Sequence[LostPage], faults: NameFaults,
     """The problem while users meet some of its faults, with the commands that move them if they can go elsewhere."""
     names = first_names(sorted({page.visit.name for page in pages}))
     avoidable = with_other_server(pages, faults, config)
-    way_out = _way_out(avoidable, config) if avoidable else None
+    way_out = _way_out(avoidable, faults, config) if avoidable else None
     reason = Reason("users_without_page", names=names, cause=warning.reason, way_out=way_out)
     subjects = {page.subject for page in pages}
     return Finding(WITHOUT_PAGE[pages[0].problem_type], reason, subjects, objects=warning.objects)
 
 
-def _way_out(pages: Sequence[LostPage], config: Config) -> Reason:
+def _way_out(pages: Sequence[LostPage], faults: NameFaults, config: Config) -> Reason:
+    """With a private CA, `verify` would take all servers down."""
     servers = {page.address: config.servers.of(page.address) for page in pages}
     names = sorted({server.name if server.is_named else address for address, server in servers.items()})
     command = f"drain --reason 'no page' {shell_arguments(*names[:MAX_DRAINED])}"
     checks = (page.visit for page in pages if page.problem_type is not UNEXPECTED_STATUS and not page.visit.domain)
-    monitors = (config.monitors[visit.task.monitor] for visit in checks)
+    trusted = (visit for visit in checks if not faults.baselines.was_always_so(visit, Symptom.UNTRUSTED))
+    monitors = (config.monitors[visit.task.monitor] for visit in trusted)
     lenient = min((monitor.name for monitor in monitors if _could_verify(monitor)), default=None)
     return Reason("move_users", command=command, more=len(names[MAX_DRAINED:]) or None, name=lenient)
 

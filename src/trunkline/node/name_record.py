@@ -23,7 +23,7 @@ from trunkline.node.loops.loop import Now
 from trunkline.node.name_problems import as_critical, finding_of
 from trunkline.node.problems import Finding, NodeProblem
 from trunkline.reasons.reason import Reason
-from trunkline.results.problem_types import UNEXPECTED_STATUS, WITHOUT_PAGE, ProblemType
+from trunkline.results.problem_types import WITHOUT_PAGE, ProblemType
 from trunkline.runtime.threads import off_loop
 from trunkline.snapshot.state import EngineState
 
@@ -157,8 +157,7 @@ class NameRecord:
         """Any problem of the node, as the alert about its end should tell it."""
         lasting = {type_.code for (_, type_), fault in self.faults.faults.items() if fault.takes_page}
         is_only_left = problem.type.is_critical and problem.code in lasting
-        is_repaired = self.faults.was_repaired.get(problem.code, True) and not is_only_left
-        if is_repaired or problem.type is UNEXPECTED_STATUS:
+        if self.faults.was_repaired.get(problem.code, True) and not is_only_left:
             return problem
         return replace(problem, reason=Reason("closed_unrepaired", cause=problem.reason))
 

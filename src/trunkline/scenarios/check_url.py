@@ -35,7 +35,7 @@ def advised_check(url: str) -> dict[str, Any]:
     if is_address(name):
         raise ValueError(Reason("check_of_address", address=name))
     host = None if "*" in name.removeprefix("*.") else host_for(name)
-    if parts.scheme not in USUAL_PORTS or not host or port == 0 or not url.isprintable():
+    if parts.scheme not in USUAL_PORTS or not host or port == 0 or parts.netloc.endswith(":") or not url.isprintable():
         raise ValueError(Reason("check_not_url"))
     path = parts.path or "/"
     target = f"{path}?{parts.query}" if parts.query else path

@@ -46,7 +46,17 @@ def test_the_url_is_read_as_by_a_browser_and_options_change_what_it_implies(para
     assert created_fields(**{"check": URL} | parameters) == ADVISED | differences
 
 
-NO_URLS = "", "www.example.com", "/health", "tcp://a.test", "https://", "https://a b/", "https://[", "https://a*.test"
+NO_URLS = (
+    "https://https://www.example.com/",
+    "",
+    "www.example.com",
+    "/health",
+    "tcp://a.test",
+    "https://",
+    "https://a b/",
+    "https://[",
+    "https://a*.test",
+)
 NO_URLS += "https://a.test:0", "https://a.test:70000", "https://a.test:x", "https://a.test/\nb"
 
 

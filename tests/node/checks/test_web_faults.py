@@ -233,3 +233,12 @@ async def test_a_stricter_check_continues_the_failure_and_is_not_its_cause(tmp_p
     (incident,) = site.tracker.incidents.all()
     (failure,) = incident.failures
     assert (failure.began.high, failure.ended, incident.level) == (first_seen, None, "failover")
+
+
+async def test_verify_is_not_advised_for_a_private_ca(tmp_path):
+    site = WebSite(tmp_path)
+    site.spoil(CHECKED, "untrusted", "ab")
+    await site.settled(1)
+    site.symptoms[CHECKED, SERVERS["a"], "here"] = "wrong name"
+    await site.settled(1)
+    assert re.findall("`trunkline (.*?)`", site.message) == ["drain --reason 'no page' a"]

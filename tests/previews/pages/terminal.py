@@ -115,7 +115,8 @@ class Terminal:
         response = self._stage.send(request)
         assert not response.is_server_error, f"{request}: {response.text}"
         if response.content.startswith(b"{"):
-            self._bodies.append(response.json())
+            body = response.json()
+            self._bodies.append(body["applied"] if isinstance(body.get("applied"), dict) else body)  # as of a scenario
         return httpx.Response(response.status_code, headers=response.headers, content=response.content)
 
 

@@ -328,7 +328,9 @@ class NameFaults:
                 if is_awaited and problem_type is not UNEXPECTED_STATUS and now < ended_at + MAX_ENDING_SECONDS:
                     continue
                 code = problem_type.code
-                repaired[code] = repaired.get(code, True) and self._is_repaired(name, keys)
+                has_doubtful_certificate = is_awaited and any((name, other) in by_name for other in CERTIFICATE_TYPES)
+                is_in_doubt = problem_type is UNEXPECTED_STATUS and has_doubtful_certificate
+                repaired[code] = repaired.get(code, True) and not is_in_doubt and self._is_repaired(name, keys)
             for key in keys:
                 del self.ending[key]
         self.was_repaired |= repaired
@@ -362,6 +364,8 @@ class NameFaults:
         for visit in self.results.keys() & self.visits_of_name.get(name, []):
             of_address.setdefault(visit.task.address, []).append(visit)
         for key in keys:
+            if key[1] is UNEXPECTED_STATUS and not self.ending[key].costs_page:
+                continue  # the check has only missed the site, which an edit repairs
             if not any(self._shows_repair(visit, key) for visit in of_address.get(key[0].task.address, ())):
                 return False
         return True

@@ -12,6 +12,7 @@ from typing import NamedTuple
 
 from trunkline.documents.monitors.http import HttpsMonitor, WebMonitor
 from trunkline.documents.monitors.monitor import Monitor
+from trunkline.documents.monitors.tls import TlsMonitor
 from trunkline.health.web.symptoms import FLAWS, Symptom
 from trunkline.reasons.reason import Reason, reasons_among
 
@@ -71,7 +72,8 @@ class Response(NamedTuple):
         else:
             return None
         flaws = tuple(note for note in notes if note.code in FLAWS)
-        has_certificate = has_tls or bool(flaws)
+        has_own_authority = isinstance(monitor, TlsMonitor) and monitor.ca_certificate  # browsers may not trust it
+        has_certificate = (has_tls and not has_own_authority) or bool(flaws)
         if not isinstance(monitor, WebMonitor):
             return cls(Grade.WORKS, None, None, has_certificate, flaws)
         if not (isinstance(status, int) and monitor.accepts(status)) or _fails_by_expiry(monitor, flaws):

@@ -162,7 +162,7 @@ class Comparison:
             for address in filter(self._is_worth_asking, config.addresses_of([config.access_domains[keys[0]]])):
                 if peers and address.endpoint not in peers:
                     yield Move(tuple(keys), tuple(islice(peers.values(), MAX_ORIGINS)), address.name)
-                elif (gains_names or not peers) and not _is_down(address.name, self._settled):
+                elif (gains_names or not peers) and _may_get_users(address.name, keys[0], self._settled):
                     yield Move(tuple(keys), (), address.name)
 
     def _is_worth_asking(self, address: Address) -> bool:
@@ -423,6 +423,13 @@ class Comparison:
 def _is_in_service(address: str, state: EngineState) -> bool:
     status = state.current.addresses.get(address)
     return status is not None and status.is_available_everywhere
+
+
+def _may_get_users(address: str, key: str, state: EngineState) -> bool:
+    """A server that is down has users too, if all are."""
+    choices = state.compiled.choices.get(key, {}).values()
+    answered = (chosen.name for choice in choices for pool in choice.pools for chosen in pool.addresses)
+    return not _is_down(address, state) or address in answered
 
 
 def _is_down(address: str, state: EngineState) -> bool:

@@ -116,8 +116,8 @@ class StatusTracker:
             return None if end.is_unchecked or edits.has_got_dead_machine(subject) else end
         endpoint = self._config.addresses[end.key].endpoint if kind == "address" else None
         is_moved = bool(endpoint and end.endpoints) and endpoint not in end.endpoints
-        is_moved_back = end.change is not None and end.change.is_moved and end.is_end and not is_moved
-        if end.is_withdrawal or is_moved_back:
+        has_moved_since = end.change is not None and end.is_end and end.change.is_moved != is_moved
+        if end.is_withdrawal or has_moved_since:
             is_unchecked = edits.is_unchecked_recovery(subject)
             recovery = StatusChange(end.event, subject, status, is_unchecked=is_unchecked, is_moved=is_moved)
             return as_recovered(end, recovery, self._config)

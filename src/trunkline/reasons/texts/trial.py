@@ -19,9 +19,11 @@ TEXTS = {
         "请改为检查其他路径，或将 status_threshold 设为 500",
     ),
     "trial_unverified": Text(
-        "install a valid certificate. For a private CA, give the scenario --ca-certificate FILE, or set the monitor's "
-        "ca_certificate. For origins behind a CDN, give it --no-verify, or set verify to false",
-        "请安装有效的证书。如使用私有 CA，请为场景命令加上 --ca-certificate FILE，或设置监控的 ca_certificate；"
+        "install a valid certificate, or correct the monitor's host. For a private CA, give the scenario "
+        '--ca-certificate FILE, or later run `trunkline set monitor NAME "ca_certificate=$(cat FILE)"`. For origins '
+        "behind a CDN, give it --no-verify, or set verify to false",
+        "请安装有效的证书，或更正监控的 host。如使用私有 CA，请为场景命令加上 --ca-certificate FILE，或事后运行 "
+        '`trunkline set monitor NAME "ca_certificate=$(cat FILE)"`；'
         "如为 CDN 的源站，请加上 --no-verify，或将 verify 设为 false",
     ),
     "trial_noticed": Text(
