@@ -10,6 +10,7 @@ from collections import defaultdict
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Mapping, Sequence
 from contextlib import asynccontextmanager, suppress
 from dataclasses import replace
+from functools import partial
 from http import HTTPStatus
 
 from trunkline.checks.name_request import fetch_page
@@ -23,6 +24,7 @@ from trunkline.errors import CannotProbe
 from trunkline.health.assignment import runs_at
 from trunkline.health.resolution import Resolution
 from trunkline.health.web.response import Grade, Response
+from trunkline.health.web.symptoms import Symptom
 from trunkline.impact.changes.forecast import Transition
 from trunkline.impact.present import Present
 from trunkline.impact.trial.comparison import Comparison, Page, Watched
@@ -221,7 +223,10 @@ class Trial:
         monitor = request.monitor
         if request.page:
             response = await fetch_page(self._node.prober, request.page, monitor, request.endpoint)
-            if response.grade and self._node.watches.shared_names.has_had_home_page(request.page.name):
+            is_fault = partial(self._node.watches.shared_names.is_fault, request.page.name)
+            if Symptom.UNTRUSTED in response.symptoms and is_fault(Symptom.UNTRUSTED):
+                response = response._replace(has_lost_trust=True)
+            if response.grade and is_fault(Symptom.CLIENT_ERROR):
                 return response._replace(grade=Grade.FAILS)  # a 404 serves its users no better than a 502
             return response
         whole = whole_check(request)

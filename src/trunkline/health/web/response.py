@@ -57,6 +57,8 @@ class Response(NamedTuple):
     is_expired_copy: bool = False
     substitute: Reason | None = None
     """What a trial has got in place of a home page: an empty one, or a redirect to another host."""
+    has_lost_trust: bool = False
+    """Whether a trial has got an untrusted chain for a name that is known to have no private CA."""
 
     @classmethod
     def of_pass(cls, monitor: Monitor, reason: Reason) -> Response | None:
@@ -136,7 +138,8 @@ class Response(NamedTuple):
     @property
     def is_refused_by_all(self) -> bool:
         """Whether even those users refuse the certificate who trust a private CA."""
-        return any(Symptom.of_flaw(flaw) in (Symptom.WRONG_NAME, Symptom.EXPIRED) for flaw in self.flaws)
+        symptoms = set(map(Symptom.of_flaw, self.flaws))
+        return self.has_lost_trust or not symptoms.isdisjoint((Symptom.WRONG_NAME, Symptom.EXPIRED))
 
     @property
     def faults(self) -> tuple[Reason, ...]:

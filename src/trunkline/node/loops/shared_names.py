@@ -84,10 +84,10 @@ class SharedNameWatch(Loop):
         visit = self._visit_of.get(check)
         return self._faults.results.get(visit) if visit else None
 
-    def has_had_home_page(self, name: str) -> bool:
-        """Whether a 4xx status is a fault of this shared name, unlike that of an API."""
+    def is_fault(self, name: str, symptom: Symptom) -> bool:
+        """Whether this name has worked without the symptom, unlike an API with its 404 or a private CA."""
         visits = self._faults.visits_of_name.get(name, ())
-        return any(self._faults.baselines.is_fault(visit, Symptom.CLIENT_ERROR) for visit in visits)
+        return any(self._faults.baselines.is_fault(visit, symptom) for visit in visits)
 
     def _update_queues(self) -> None:
         server_of = self._faults.server_of
