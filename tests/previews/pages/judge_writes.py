@@ -48,11 +48,19 @@ def judge_refused(write: Write) -> Verdict:
     if _losses(write.before, write.after):
         return Verdict("refused to save a page")
     settled = write.after[-1]
+    if any(_broken_share(settled, user) > _broken_share(write.before, user) for user in settled.visits):
+        return Verdict("refused to save some visits")
     if any(settled.errors[page] for page in _new_pages(write.before, settled)):
         return Verdict("excused: a new machine is broken")
     if _has_broken_check(write):
         return Verdict("excused: a new check is broken")
     return Verdict("needless refusal", "no user loses a page, and no new machine or check is broken")
+
+
+def _broken_share(scene: Scene, user: User) -> float:
+    """A browser takes any address of an answer, so one broken address of two costs more visits than one of three."""
+    pages = scene.visits.get(user)
+    return sum(bool(scene.errors[page]) for page in pages) / len(pages) if pages else 1.0
 
 
 def _new_pages(before: Scene, after: Scene) -> set[Page]:
