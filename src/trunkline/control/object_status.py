@@ -28,6 +28,7 @@ from trunkline.health.tally import CANNOT_CHECK
 from trunkline.health.utilisation import figure_of
 from trunkline.health.verdict import UNKNOWN
 from trunkline.health.web.unexpected_status import find_unexpected, warning_of
+from trunkline.health.web.visits import reports_of_up
 from trunkline.impact.analyses import dead_ends_of, domain_statuses_of, once_per_state
 from trunkline.impact.typed_names import typed_names
 from trunkline.node.node import Node
@@ -125,7 +126,8 @@ def check_warning(node: Node, name: str) -> Reason | None:
     published = node.published
     config = published.compiled.config
     tasks = tasks_of(config.addresses[name], config, published.availability.resolutions)
-    return warning_of(find_unexpected(tasks, node.watches.name_record.faults, config))
+    passing = [task for task in tasks if reports_of_up(task, node.monitoring.health, time.time())]
+    return warning_of(find_unexpected(passing, node.watches.name_record.faults, config))
 
 
 def _other_endpoint(task: Task, endpoint: str, address: Address) -> str | None:

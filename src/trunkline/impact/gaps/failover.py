@@ -111,7 +111,7 @@ def _passes_unasked(installation: Installation, codes: range, remedy_code: str) 
     config = installation.config
     first_cases: dict[str, tuple[str, UnexpectedStatus]] = {}
     for task, statuses in installation.unexpected_statuses.items():
-        unasked = [unexpected for unexpected in statuses if not unexpected.is_expired_copy]
+        unasked = [unexpected for unexpected in statuses if not (unexpected.is_expired_copy or unexpected.is_stale)]
         for case in ((task.address, unexpected) for unexpected in unasked if unexpected.status in codes):
             first_cases[task.monitor] = min(case, first_cases.get(task.monitor, case), key=_failures_first)
     for name, (address, unexpected) in sorted(first_cases.items()):
