@@ -45,6 +45,7 @@ def server_statuses(
         names, name_count = names_using(tuple(pool.name for pool in pools))
         state, reason = _state(server, published, lost)
         endpoints = sorted({(address.type, address.endpoint) for address in server.addresses})
+        site = config.sites.site_of.get(server)
         return ServerStatus(
             name=server.name,
             endpoints=tuple(endpoint for _, endpoint in endpoints),
@@ -58,6 +59,7 @@ def server_statuses(
             shares=tuple(sorted(set(_shares(set(addresses), pools, config)))),
             orders=_orders(addresses, config),
             teams=tuple(sorted({address.team for address in server.addresses if address.team})),
+            site=site.name if site else None,
         )
 
     return tuple(map(status_of, sorted(servers, key=lambda server: server.name)))

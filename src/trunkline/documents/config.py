@@ -28,6 +28,7 @@ from trunkline.documents.line import CustomLine
 from trunkline.documents.maintenance import Maintenance
 from trunkline.documents.monitors.monitor import Location, Monitor
 from trunkline.documents.pool import Address, Override, Pool
+from trunkline.documents.server_sites import ServerSites
 from trunkline.documents.servers import Servers
 from trunkline.documents.settings import DEFAULT_SETTINGS, Settings
 from trunkline.documents.silence import Silence
@@ -250,6 +251,11 @@ class Config:
     def servers(self) -> Servers:
         """The addresses by their server. The first use reads all addresses."""
         return Servers(self.addresses, self.pools_of_address, self.domains_of_pool)
+
+    @cached_property
+    def sites(self) -> ServerSites:
+        """The servers by their site. The first use reads all pools and access domains."""
+        return ServerSites(self.pools, self.access_domains.values(), self.servers)
 
     def hosts_of(self, address: Address) -> tuple[Host, ...]:
         """The hosts to resolve for a flattened address: its name with the record type of each pool that it is in, or

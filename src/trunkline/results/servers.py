@@ -32,7 +32,8 @@ class ServerStatus:
     addresses are out of the answers, or only for some users.
 
     `names` are the first 100 of the `name_count` names that lead to it, as users type them. `rate` is its queries per
-    second at all nodes. `shares` are the different per cents that it has in pools with weights.
+    second at all nodes. `shares` are the different per cents that it has in pools with weights. `site` is the
+    full English name of its site, if its pools tell one.
     """
 
     name: str
@@ -47,3 +48,4 @@ class ServerStatus:
     shares: tuple[int, ...] = ()
     orders: tuple[ServerOrder, ...] = ()
     teams: tuple[str, ...] = ()
+    site: str | None = None
