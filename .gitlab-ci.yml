@@ -65,7 +65,7 @@ newest-libraries:
 # The container image is among them if the runner is privileged.
 release:
   stage: release
-  image: rust:1-bookworm
+  image: rust:1.95-bookworm
   timeout: 90m
   rules:
     - if: $CI_COMMIT_TAG =~ /^v/

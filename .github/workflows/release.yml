@@ -15,7 +15,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 90
     container:
-      image: rust:1-bookworm
+      image: rust:1.95-bookworm
       options: --privileged  # to build the container image
     steps:
       - uses: actions/checkout@v6

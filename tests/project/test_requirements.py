@@ -48,7 +48,7 @@ def test_the_hashed_lists_match_pyproject(name: str, without: set[str]) -> None:
 @pytest.mark.parametrize("name", ["requirements.txt", "requirements-node.txt"])
 def test_the_hashed_lists_have_what_their_packages_need(name: str) -> None:
     versions = listed(name)
-    elsewhere = {"colorama"}  # only on Windows
+    elsewhere = {"colorama", "httpx2-jsfetch"}  # only on Windows, and in browsers
     wanted = {
         canonical(requirement.name)
         for package in versions.keys() - elsewhere
