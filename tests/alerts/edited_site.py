@@ -4,9 +4,10 @@ from functools import cache, partial
 from unittest.mock import patch
 
 from tests.support import given
-from trunkline.alerts.compose import Situation, alerts_for
+from trunkline.alerts.compose import alerts_for
 from trunkline.alerts.gate import Gate
 from trunkline.alerts.grouping import Grouping
+from trunkline.alerts.impacts import Situation
 from trunkline.alerts.kept import Addressed
 from trunkline.alerts.limits import TextLimit
 from trunkline.alerts.text import message_of_all

@@ -10,8 +10,9 @@ from zoneinfo import ZoneInfo
 import pytest
 
 from tests.support import given
-from trunkline.alerts.compose import Situation, alerts_for
+from trunkline.alerts.compose import alerts_for
 from trunkline.alerts.gate import MAX_WAIT, Gate
+from trunkline.alerts.impacts import Situation
 from trunkline.alerts.limits import TextLimit
 from trunkline.alerts.text import Alert, message_of_all
 from trunkline.documents.access_domain import AccessDomain

@@ -3,8 +3,9 @@
 import pytest
 
 from tests.support import given
-from trunkline.alerts.compose import Situation, alerts_for
+from trunkline.alerts.compose import alerts_for
 from trunkline.alerts.gate import MAX_WAIT, Gate
+from trunkline.alerts.impacts import Situation
 from trunkline.alerts.limits import TextLimit
 from trunkline.alerts.text import message_of_all
 from trunkline.documents.contact_group import Event

@@ -7,8 +7,9 @@ from typing import Any
 import pytest
 
 from tests.support import given
-from trunkline.alerts.compose import Situation, alerts_for
+from trunkline.alerts.compose import alerts_for
 from trunkline.alerts.gate import MAX_WAIT, Gate
+from trunkline.alerts.impacts import Situation
 from trunkline.control.documents.plan import _warn_of_fallbacks
 from trunkline.documents.config import Config
 from trunkline.documents.document import Document

@@ -1,8 +1,9 @@
 """Stops servers of a site, and reads the problems, grids and messages that operators then get."""
 
 from tests.impact.history.site import CARRIERS
-from trunkline.alerts.compose import Situation, alerts_for
+from trunkline.alerts.compose import alerts_for
 from trunkline.alerts.gate import MAX_WAIT, Gate
+from trunkline.alerts.impacts import Situation
 from trunkline.alerts.limits import TextLimit
 from trunkline.alerts.text import message_of_all
 from trunkline.documents.contact_group import Event

@@ -5,7 +5,7 @@ from __future__ import annotations
 import time
 from collections.abc import Collection, Mapping, Set
 
-from trunkline.alerts.compose import Situation
+from trunkline.alerts.impacts import Situation
 from trunkline.health.by_line import lines_of_location
 from trunkline.health.observation import Report
 from trunkline.health.web.name_faults import NameFaults
