@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import csv
+import io
 import json
 import re
 import types
@@ -38,33 +40,21 @@ API_EXAMPLES = Path(__file__).with_name("api_examples.md")
 _STYLE = re.compile(r"(?<!{){(\w+):(?:[\w ]+\|)?([^}]*)}")
 WORDS = {str: "text", int: "whole number", float: "number", bool: "true or false", AwareDatetime: "date and time"}
 ABBREVIATIONS = ("Dns", "Tsig")
-CATEGORIES = {
-    Category.SEARCH: "Search engines",
-    Category.CLOUD: "Cloud providers",
-    Category.ISP: "Carriers",
-    Category.REGION: "Regions",
-    Category.DEFAULT: "All others",
-}
-LINES = """If several lines of an access domain match a client, a custom line takes precedence, then the categories in
-the order of this page, and within a category the narrowest line. The built-in line table has addresses for
-the lines that are marked as built-in, for some of them only a part; the others match no client until you
-import data. In the built-in table a cloud server whose network is announced by a carrier matches the line
-of the carrier."""
-WITHOUT_EFFECT = """These settings do not change answers, or not while they have the given value. Every other setting
-that [`trunkline import`](../move-a-zone.md) does not convert is listed in its messages."""
+IMPORT_RULES = {name: DOCS / name for name in ("reference/import-rules.md", "zh-CN/reference/import-rules.md")}
+"""Hand-written pages with one generated table."""
+_GENERATED_TABLE = re.compile(r"(?P<head><!-- `make docs` writes the next table\. -->\n\n.*\n.*\n)(?:\|.*\n)*")
+CATEGORIES = (Category.SEARCH, Category.CLOUD, Category.ISP, Category.REGION, Category.DEFAULT)
 COMMON_OF_SCENARIOS = "Every scenario has these options, except that `custom` has none about health checks and pools:"
 FREQUENT = 6
 """An option that so many commands have, with the same meaning, is described only once."""
 
 
 def main() -> None:
-    """Writes the pages, and the file of reasons."""
+    """Writes the pages, and the files of reasons and lines."""
     pages = {
         "reference/documents.md": documents(),
         "reference/api.md": api(),
         "reference/command-line.md": command_line(),
-        "reference/import.md": settings_without_effect(),
-        "reference/lines.md": lines(),
         "reference/sizes.md": limits(),
         "zh-CN/reference/documents.md": documents(in_chinese),
     }
@@ -73,21 +63,21 @@ def main() -> None:
         path.parent.mkdir(parents=True, exist_ok=True)
         path.write_text("\n".join([GENERATED, *text]).rstrip() + "\n", encoding="utf-8")
     (DOCS / "reference/reasons.json").write_text(reasons(), encoding="utf-8")
+    (DOCS / "reference/lines.csv").write_text(lines(), encoding="utf-8-sig")  # Excel needs the mark for Chinese
+    for name, source in IMPORT_RULES.items():
+        page = _GENERATED_TABLE.sub(lambda table: table["head"] + ignored_settings(), source.read_text("utf-8"))
+        (DOCS / name).write_text(page, encoding="utf-8")
 
 
-def settings_without_effect() -> Iterator[str]:
-    """For each provider, the settings that `trunkline import` neither converts nor lists."""
-    yield "# Settings that an import passes over\n"
-    yield f"{WITHOUT_EFFECT}\n"
+def ignored_settings() -> str:
+    """A row for each provider, with the settings that `trunkline import` neither converts nor lists."""
+    rows = []
     for provider in providers().values():
-        yield f"## {provider.title} (`{provider.name}`)\n"
-        keys_by_values: dict[str, list[str]] = {}
+        settings = []
         for key, values in provider.no_effect.items():
-            shown_values = "any" if values is ANY_VALUE else ", ".join(f"`{value!r}`" for value in values)
-            keys_by_values.setdefault(shown_values, []).append(f"`{key}`")
-        yield "| settings | value |\n|---|---|"
-        yield from (f"| {', '.join(keys)} | {values} |" for values, keys in keys_by_values.items())
-        yield ""
+            settings += [f"`{key}`"] if values is ANY_VALUE else [f"`{key}: {json.dumps(value)}`" for value in values]
+        rows.append(f"| `{provider.name}` | {', '.join(settings)} |\n")
+    return "".join(rows)
 
 
 def documents(t: Translate = in_english) -> Iterator[str]:
@@ -330,17 +320,16 @@ def _row(parameter: Any) -> str:
     return f"| `{_cell(title_of(parameter))}` | {_cell(meaning_of(parameter, quote='`'))} |"
 
 
-def lines() -> Iterator[str]:
-    """One table per category in order of precedence; each line is followed by its narrower lines."""
-    yield f"# Lines\n\n{LINES}\n"
+def lines() -> str:
+    """The built-in lines as CSV, by category in order of precedence. Each line is followed by its narrower lines."""
     known = {code for labels in embedded().classes for code in labels}
-    for category, title in CATEGORIES.items():
-        yield f"## {title}\n\n| code | name | in Chinese | under | built-in |\n|---|---|---|---|---|"
+    text = io.StringIO()
+    table = csv.writer(text, lineterminator="\n")
+    table.writerow(("code", "name", "chinese_name", "category", "parent", "has_built_in_networks", "other_spellings"))
+    for category in CATEGORIES:
         roots = (line for line in catalogue().values() if line.category is category and line.parent in (None, DEFAULT))
-        yield from (_line(line, known) for root in roots for line in _branch(root))
-        yield ""
-    yield "## Other spellings\n\n| code | means |\n|---|---|"
-    yield from (f"| `{alias}` | `{code}` |" for alias, code in ALIASES.items())
+        table.writerows(_line(line, known) for root in roots for line in _branch(root))
+    return text.getvalue()
 
 
 def reasons() -> str:
@@ -373,9 +362,10 @@ def _branch(line: Line) -> Iterator[Line]:
             yield from _branch(below)
 
 
-def _line(line: Line, known: Container[str]) -> str:
-    parent = f"`{line.parent}`" if line.parent else "nothing"
-    return f"| `{line.code}` | {line.name} | {line.zh} | {parent} | {'yes' if line.code in known else 'no'} |"
+def _line(line: Line, known: Container[str]) -> tuple[str, ...]:
+    has_networks = "yes" if line.code in known else "no"
+    spellings = " ".join(alias for alias, code in ALIASES.items() if code == line.code)
+    return line.code, line.name, line.zh, line.category.name.lower(), line.parent or "", has_networks, spellings
 
 
 def _first_paragraph(text: str | None) -> str:

@@ -122,7 +122,7 @@ SECOND_NODE = block("installing.md", "--name ns2")
 BACKUP_AND_RESTORE = block("installing.md", "backup -") + block("installing.md", "restore -")
 PUBLISHED_PORTS = block("installing.md", "--publish")
 COMPOSE = block("installing.md", "docker compose")
-AGENT = block("reference/health-checks.md", "--name agent")
+AGENT = block("installing.md", "--name agent")
 
 
 @contextmanager

@@ -19,7 +19,7 @@ DOCS = Path("docs")
 CHINESE_DOCS = DOCS / "zh-CN"
 CONTENTS = DOCS / "contents.md"
 REFERENCE = DOCS / "reference"
-COPIED = (".png", ".svg", ".json")
+COPIED = (".png", ".svg", ".json", ".csv")
 """Pictures and files for programs. They become no pages, so the search does not find them."""
 
 GENERATED = "<!-- Written by `make docs`; change the code, not this file. -->\n"

@@ -120,10 +120,7 @@ NOT_RUN = (
         instead="a node starts on port 53 with --user nobody; the stories of both pages run the commands as root",
     ),
     NotRun(
-        (
-            *commands_of_blocks("installing", "--volume ns", "backup -", "docker compose"),
-            *commands_of_blocks("health-checks", "--volume agent"),
-        ),
+        commands_of_blocks("installing", "--volume ns", "--volume agent", "backup -", "docker compose"),
         needs="a built image, and Docker or Podman",
         checked_by="make test-containers",
         instead="it pastes them on two machines that are namespaces",

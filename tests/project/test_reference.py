@@ -12,8 +12,12 @@ from reference_zh import CONSOLE_TEXTS, TEXTS, in_chinese
 
 ROOT = Path(__file__).parents[2]
 
-PAGES = ["documents.md", "api.md", "command-line.md", "lines.md", "sizes.md"]
-PATHS = [*(f"reference/{name}" for name in (*PAGES, "import.md", "reasons.json")), "zh-CN/reference/documents.md"]
+PAGES = ["documents.md", "api.md", "command-line.md", "sizes.md"]
+PATHS = [
+    *(f"reference/{name}" for name in (*PAGES, "lines.csv", "reasons.json")),
+    *write_reference.IMPORT_RULES,
+    "zh-CN/reference/documents.md",
+]
 
 
 @pytest.fixture(scope="module")
