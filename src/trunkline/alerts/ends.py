@@ -27,6 +27,8 @@ def as_withdrawn(end: Alert, *, exists: bool) -> Alert:
 def as_recovered(end: Alert, recovery: StatusChange, config: Config) -> Alert:
     """The end for a subject whose edit was undone, and that does not fail."""
     body = Reason("message", sentences=tuple(status_sentences(recovery)))
+    if recovery.is_moved:  # the status may still quote the last check of the former machine
+        body = Reason("no_recovery")
     members = addresses_of(recovery.subject, config) if end.kind == "pool" else ()
     return replace(end, parts=(), caused_by_addresses=tuple(members)).saying(AlertReasons(_title(recovery), body))
 
