@@ -16,7 +16,14 @@ from trunkline.health.resolution import NOTHING_RESOLVED
 from trunkline.health.web.name_faults import FAULT_TYPES, NameFault, NameFaults
 from trunkline.health.web.shared_names import acceptance_times
 from trunkline.health.web.visits import find_visits
-from trunkline.impact.problems.lost_pages import NO_LOST_PAGES, LostPage, LostPages, find_lost_pages, subject_of
+from trunkline.impact.problems.lost_pages import (
+    NO_LOST_PAGES,
+    LostPage,
+    LostPages,
+    find_lost_pages,
+    may_be_lost_still,
+    subject_of,
+)
 from trunkline.node.disk.name_faults_file import SavedFault, SavedFaults, read_name_faults, write_name_faults
 from trunkline.node.events.reporter import PROBLEM_DELAY
 from trunkline.node.loops.loop import Now
@@ -60,6 +67,7 @@ class NameRecord:
         self._worded_from: tuple[object, ...] = ()
         self._warnings: dict[ProblemType, Finding] = {}
         self._critical: dict[ProblemType, Finding] = {}
+        self._last_lost: dict[ProblemType, list[LostPage]] = {}
         self._hurt_teams: dict[ProblemType, set[str | None]] = {}
         """The teams that own the names or addresses of the last lost pages of each type."""
 
@@ -96,7 +104,7 @@ class NameRecord:
         self.faults.settle(now.monotonic)
         published = self._published()
         if published.config is self.config:
-            self._word(published, find_lost_pages(self.faults, published, now.monotonic, now.wall))
+            self._word(published, find_lost_pages(self.faults, published, now.monotonic, now.wall), now.monotonic)
         if not self._worded_from:  # the saved faults have not been resumed yet
             return []
         findings = []
@@ -110,7 +118,7 @@ class NameRecord:
         await self._save(now.wall)
         return findings
 
-    def _word(self, published: EngineState, lost: LostPages) -> None:
+    def _word(self, published: EngineState, lost: LostPages, now: float) -> None:
         """Words the faults if they may read differently now. Thousands may be tolerated for good."""
         faults = self.faults
         rows = {SavedFault.of(key[0], fault) for key, fault in (faults.ending | faults.faults).items() if fault.alert}
@@ -120,7 +128,9 @@ class NameRecord:
             changed |= _objects_of([*lost.pages, *self.lost.pages])
             self.lost = lost
         sizes = len(faults.faults), len(faults.ending), len(faults.results), len(faults.obstacles)
-        inputs = ref(published), *sizes
+        left = self._critical.keys() - {page.problem_type for page in lost.pages}
+        doubted = {type_ for type_ in left if may_be_lost_still(self._last_lost[type_], faults, published, now)}
+        inputs = ref(published), doubted, *sizes
         if changed:
             self._on_change(changed)
         elif inputs == self._worded_from:
@@ -128,20 +138,21 @@ class NameRecord:
         self._worded_from = inputs
         warnings = {type_: finding_of(type_, faults, self.config) for type_ in FAULT_TYPES}
         self._warnings = {type_: finding for type_, finding in warnings.items() if finding}
-        critical = {type_: self._critical_finding(type_) for type_ in self._warnings}
+        critical = {type_: self._critical_finding(type_, is_doubted=type_ in doubted) for type_ in self._warnings}
         self._critical = {type_: finding for type_, finding in critical.items() if finding}
 
-    def _critical_finding(self, problem_type: ProblemType) -> Finding | None:
+    def _critical_finding(self, problem_type: ProblemType, *, is_doubted: bool) -> Finding | None:
         """It stays critical while the other servers are asked, because the fault may have moved to them."""
         warning = self._warnings[problem_type]
         if pages := [page for page in self.lost.pages if page.problem_type is problem_type]:
+            self._last_lost[problem_type] = pages
             owned = (self.config.documents[key] for key in _objects_of(pages))
             self._hurt_teams[problem_type] = set(map(self.config.team_of, owned))
             return as_critical(warning, pages, self.faults, self.config)
         former = self._critical.get(problem_type)
         of_type = ((visit, fault) for (visit, type_), fault in self.faults.ending.items() if type_ is problem_type)
         ending = {subject_of(visit, fault.alert) for visit, fault in of_type}
-        if former is None or ending.isdisjoint(former.subjects):
+        if former is None or (ending.isdisjoint(former.subjects) and not is_doubted):
             return None
         names = dict(former.reason.parameters)["names"]
         return replace(former, reason=Reason("page_being_confirmed", names=names, cause=warning.reason))

@@ -242,3 +242,16 @@ async def test_verify_is_not_advised_for_a_private_ca(tmp_path):
     site.symptoms[CHECKED, SERVERS["a"], "here"] = "wrong name"
     await site.settled(1)
     assert re.findall("`trunkline (.*?)`", site.message) == ["drain --reason 'no page' a"]
+
+
+@pytest.mark.parametrize(("broken", "severities"), [("ab", {"critical"}), ("a", {"warning"})])
+async def test_a_lost_page_stays_critical_if_its_users_move_to_a_suspected_server(tmp_path, broken, severities):
+    site = WebSite(tmp_path)
+    await site.settled(2)
+    site.spoil(SHARED, 502, "a")
+    assert await site.settled() == {"shared_name_fails": "critical"}
+    site.spoil(SHARED, 502, broken)
+    site.record.faults.to_repeat.update(site.record.faults.visits_of_name[SHARED])
+    await site.settled(2)
+    site.configure(down=["a"])
+    assert {(await site.settled(1))["shared_name_fails"] for _ in range(6)} == severities

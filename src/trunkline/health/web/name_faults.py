@@ -229,6 +229,13 @@ class NameFaults:
         """Whether users get the server, and results can be expected."""
         return visit not in self.obstacles and self.is_in_service(visit.task.address)
 
+    def is_in_doubt(self, visit: Visit, problem_type: ProblemType, now: float) -> bool:
+        """Whether a shared name's first response is awaited, or its last one had no page."""
+        if not (visit.domain and self.is_in_view(visit)) or now >= self._known_at[visit] + MAX_ENDING_SECONDS:
+            return False
+        fault = self.faults.get((visit, problem_type))
+        return fault.takes_page if fault else visit not in self.results
+
     def proof_of(self, key: FaultKey, covered: Mapping[FaultKey, FaultKey]) -> NameFault | None:
         """The finding that makes a fault certain enough to page somebody, if there is one.
 

@@ -132,6 +132,16 @@ def find_lost_pages(faults: NameFaults, state: EngineState, now: float, wall: fl
     return LostPages(pages).within(state)
 
 
+def may_be_lost_still(pages: Iterable[LostPage], faults: NameFaults, state: EngineState, now: float) -> bool:
+    """Whether users of these names get a server that may be no better than the one that they have left."""
+    for name, problem_type in {(page.visit.name, page.problem_type) for page in pages}:
+        for visit in faults.visits_of_name.get(name, ()):
+            is_in_doubt = faults.is_in_doubt(visit, problem_type, now)
+            if is_in_doubt and visit.task.address in _answered_addresses(visit.domain, state):
+                return True
+    return False
+
+
 def subject_of(visit: Visit, alert: str) -> str:
     """Each new subject causes a critical alert, such as a second checked web site on the same address."""
     return f"{alert} {visit.host}"
