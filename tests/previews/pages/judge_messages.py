@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+import time
 from collections import defaultdict
 from collections.abc import Iterator
 from dataclasses import dataclass, field
@@ -33,19 +34,26 @@ class _OpenAlert:
 class MessageJudge:
     def __init__(self) -> None:
         self._open: defaultdict[str, _OpenAlert] = defaultdict(_OpenAlert)
+        self._worked_at: dict[Page, float] = {}
 
     def note_repairs(self, scene: Scene) -> None:
         used = {use.page for use in scene.uses()}
+        self._worked_at |= {page: time.time() for page in used if not scene.errors[page]}
         for key, alert in self._open.items():
             alert.repaired |= {page for page in used | alert.subjects if _is_repaired(key, scene.errors[page])}
 
     def judge(self, message: Message) -> Iterator[Verdict]:
+        """A message may tell of an earlier fault than the present one, or of an end and then of a new failure."""
+        last_states = {alert["id"]: alert["state"] for alert in message.alerts}
         for alert in message.alerts:
             if alert["state"] == "failing":
                 subjects = _subjects(alert, message)
                 self._open[alert["id"]].subjects |= subjects
                 self._open[alert["id"]].repaired -= subjects
-            else:
+                self._open[alert["id"]].repaired |= {
+                    page for page in subjects if self._worked_at.get(page, 0) > alert["at"]
+                }
+            elif last_states[alert["id"]] != "failing":
                 yield self._judge_end(alert, message)
         self.note_repairs(message.scene)
 
@@ -61,18 +69,27 @@ class MessageJudge:
         failing = unrepaired & scene.failing_visits()
         if not failing:
             return Verdict("excused: no user gets the broken page")
-        if not any(_claims_recovery(message.text, page) for page in failing):
+        if not any(_claims_recovery(alert, message, page) for page in failing):
             return Verdict("excused: the end claims no recovery")
         errors = "; ".join(f"{page}: {scene.errors[page]}" for page in sorted(failing))
         return Verdict("false recovery", f"{alert['id']} has ended, but users get {errors}\n{message.text}")
 
 
-def _claims_recovery(text: str, page: Page) -> bool:
+def _claims_recovery(alert: Json, message: Message, page: Page) -> bool:
     """A message may bring good news of other servers, if it warns of this one, and does not call the name back."""
-    title, _, body = text.partition("\n")
-    has_warning = any(page.ip in part and "may still fail" in part for part in body.split("\n\n"))
+    title, _, body = message.text.partition("\n")
+    has_warning = any(_warns_of(page, alert, message.scene, paragraph) for paragraph in body.split("\n\n"))
     is_back = f"{page.name} is back" in title or " are back" in title
-    return bool(GOOD_NEWS.search(text)) and (is_back or not has_warning)
+    return bool(GOOD_NEWS.search(message.text)) and (is_back or not has_warning)
+
+
+def _warns_of(page: Page, alert: Json, scene: Scene, paragraph: str) -> bool:
+    if page.ip in paragraph and "may still fail" in paragraph:
+        return True
+    if alert["kind"] not in ("address", "pool"):
+        return page.name in paragraph and "closed without a repair" in paragraph
+    is_named = any(_is_named(use.address, paragraph) for use in _uses_of(alert, scene) if use.page == page)
+    return is_named and "does not mean that it works" in paragraph
 
 
 def _is_repaired(alert_id: str, error: str) -> bool:

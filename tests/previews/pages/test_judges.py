@@ -1,5 +1,6 @@
 """The judges of pages notice each broken rule, and accept only their excuses."""
 
+import math
 from dataclasses import replace
 
 import pytest
@@ -15,6 +16,7 @@ from tests.previews.pages.scene import Message, Reply, Scene, User, Write
 OLD = Page(IPS[0], NAMES[0], 443)
 NEW = Page(IPS[1], NAMES[0], 443)
 MIXED = f"web-2 is up again\n\nthe site may still fail at {OLD.ip}"
+MOVED = "{} is up again\n\n{} has another endpoint now\nThis does not mean that it works again"
 
 
 def scene_at(page, error="", **settings):
@@ -139,6 +141,8 @@ def test_a_refusal_needs_a_cause(error, errors_of_checks, kind):
     [
         ("address/web-1", "status 502", "web-1 is up again", scene_at(OLD), False),
         ("address/web-1", "status 502", "web-1 is up again", scene_at(NEW, "status 404"), True),
+        ("address/web-1", "status 502", MOVED.format("web-2", "web-1"), scene_at(NEW, "status 404"), False),
+        ("address/web-1", "status 502", MOVED.format("web-1", "web-2"), scene_at(NEW, "status 404"), True),
         ("address/web-1", "status 502", MIXED, scene_at(OLD, "status 404"), False),
         ("address/web-1", "status 502", f"{OLD.name} is back: {MIXED}", scene_at(OLD, "status 404"), True),
         ("node/all/shared_name_fails", "status 502", "resolved", scene_at(OLD, "status 502"), True),
@@ -150,8 +154,24 @@ def test_a_refusal_needs_a_cause(error, errors_of_checks, kind):
 )
 def test_good_news_must_be_true(alert_id, error, text, later, is_false):
     kind, key, *_ = alert_id.split("/")
-    alert = {"id": alert_id, "kind": kind, "key": key}
+    alert = {"id": alert_id, "kind": kind, "key": key, "at": math.inf}
     judge = MessageJudge()
     assert not [*judge.judge(Message("web-1 fails", [alert | {"state": "failing"}], scene_at(OLD, error)))]
     [verdict] = judge.judge(Message(text, [alert | {"state": "resolved"}], later))
     assert bool(verdict.complaint) == is_false
+
+
+@pytest.mark.parametrize(
+    ("failed_at", "states", "is_false"),
+    [
+        (math.inf, ["failing", "resolved"], True),
+        (0, ["failing", "resolved"], False),
+        (math.inf, ["failing", "resolved", "failing"], False),
+    ],
+)
+def test_an_end_is_true_if_the_page_has_worked_since_the_failure_or_a_new_failure_follows(failed_at, states, is_false):
+    judge = MessageJudge()
+    judge.note_repairs(scene_at(OLD))
+    alert = {"id": "address/web-1", "kind": "address", "key": "web-1", "at": failed_at}
+    message = Message("web-1 is up again", [alert | {"state": state} for state in states], scene_at(OLD, "status 502"))
+    assert any(verdict.complaint for verdict in judge.judge(message)) == is_false
