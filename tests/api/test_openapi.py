@@ -67,6 +67,7 @@ OTHERS = {
     "/v1/logs/moments", "/v1/undo", "/v1/undrain", "/v1/plan/undrain",
     "/v1/servers", "/v1/servers/add", "/v1/servers/change", "/v1/servers/remove",
     "/v1/plan/servers/add", "/v1/plan/servers/change", "/v1/plan/servers/remove",
+    "/v1/servers/site", "/v1/servers/statuses", "/v1/servers/retire", "/v1/plan/servers/retire",
     "/v1/share", "/v1/plan/share", "/v1/unshare", "/v1/plan/unshare",
     "/sign_in", "/sign_in/start", "/sign_in/finish", "/sign_in/terminal", "/sign_in/terminal/status",
     "/v1/sign_in/confirm", "/v1/sign_out",

@@ -101,10 +101,11 @@ async def read_simulation(
     pool: Annotated[Names, Query(description="all addresses of these pools")] = None,
     line: Annotated[Names, Query(description="everything that serves these lines, or narrower ones")] = None,
     cut: Annotated[Names, Query(description="ADDRESS:LINE: the address fails only for locations on the line")] = None,
+    site: Annotated[Names, Query(description="all servers of these sites")] = None,
 ) -> Simulation:
     """The answers if these addresses failed, with the current configuration and health. Nothing is changed."""
-    failing = Failing(address or (), pool or (), line or (), cut or ())
-    if not (address or pool or line or cut):
+    failing = Failing(address or (), pool or (), line or (), cut or (), site or ())
+    if not (address or pool or line or cut or site):
         raise DocumentError([Problem("query", "", Reason("nothing_to_simulate"))])
     return await simulate(node, failing)
 

@@ -4,27 +4,34 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Callable, Collection
+from contextlib import suppress
 from typing import Annotated, Any, TypeVar
 
 from fastapi import Query, Request, Response
 
 from trunkline.api.access import Caller, ThisNode
-from trunkline.api.bodies import read_json, respond_in_parts
+from trunkline.api.bodies import encode, json_response, read_json, respond_in_parts
 from trunkline.api.change_request import Writing, wants_trial
 from trunkline.api.router import JSON, V1Router
 from trunkline.control.documents.add_server import add_server
 from trunkline.control.documents.change import ConfigChange
 from trunkline.control.documents.plan import plan
-from trunkline.control.documents.servers import change_server, remove_server
+from trunkline.control.documents.retire_site import retire_site
+from trunkline.control.documents.servers import change_server, remove_server, with_present_share
 from trunkline.control.lookup import find_server
+from trunkline.control.object_status import address
 from trunkline.control.roles import OPERATORS, VIEWERS
 from trunkline.control.server_status import server_statuses
+from trunkline.control.site_servers import site_servers
 from trunkline.control.traffic import present_loads
-from trunkline.documents.document import Part
-from trunkline.documents.editing.server_requests import SERVER, AddServer, ChangeServer, RemoveServer
+from trunkline.documents.document import Name, Part
+from trunkline.documents.editing.server_requests import SERVER, AddServer, ChangeServer, RemoveServer, RetireSite
 from trunkline.documents.reading.read import read_document
+from trunkline.errors import NotReady
+from trunkline.node.node import Node
 from trunkline.results.documents import ApplyResult, Plan
-from trunkline.results.servers import ServerStatus
+from trunkline.results.servers import ServerStatus, SiteServers
+from trunkline.results.status import AddressStatus
 
 router = V1Router("addresses")
 
@@ -49,30 +56,73 @@ async def read_servers(
     return await asyncio.to_thread(read)
 
 
-def _add_routes(verb: str, model: type[Body], make_change: Callable[[Body, Collection[str]], ConfigChange]) -> None:
+@router.add("GET /servers/site", VIEWERS, "The servers of a site")
+async def read_site(
+    node: ThisNode,
+    caller: Caller,
+    site: Annotated[str, Query(description="in any spelling")],
+    whole: Annotated[bool, Query(description="true: also what other teams own")] = False,
+) -> SiteServers:
+    """A server is at the site of its pools. If it also stands by for other sites, it counts only for its own."""
+    return await asyncio.to_thread(site_servers, node.stored, site, () if whole else caller.teams)
+
+
+class AddressNames(Part):
+    """Addresses by name. Unknown ones are skipped."""
+
+    addresses: tuple[Name, ...]
+
+
+@router.add(
+    "POST /servers/statuses",
+    VIEWERS,
+    "The status of the given addresses",
+    response_model=list[AddressStatus],
+    body=lambda: {JSON: AddressNames.model_json_schema()},
+)
+async def read_address_statuses(request: Request, node: ThisNode) -> Response:
+    """Nothing is written. The response has no pages."""
+    rows = []
+    for name in sorted(set(read_document(AddressNames, await read_json(request), lambda path: "").addresses)):
+        if name in node.published.compiled.config.addresses:
+            rows.append(encode(address(node, name), AddressStatus))
+            await asyncio.sleep(0)  # health checks must not wait for a long list
+    return json_response(b"[%b]" % b",\n".join(rows))
+
+
+def _add_routes(
+    verb: str, model: type[Body], make_change: Callable[[Body, Collection[str]], ConfigChange], noun: str = "server"
+) -> None:
     """Adds the route for a change, and the one for its plan."""
 
     def schema() -> dict[str, Any]:
         return {JSON: model.model_json_schema()}
 
-    async def read_change(request: Request, teams: Collection[str]) -> ConfigChange:
-        return make_change(read_document(model, await read_json(request), lambda path: ""), teams)
+    async def read_change(request: Request, node: Node, teams: Collection[str]) -> ConfigChange:
+        body = read_document(model, await read_json(request), lambda path: "")
+        change = make_change(body, teams)
+        if isinstance(body, AddServer | ChangeServer) and body.share:
+            with suppress(NotReady):
+                return with_present_share(change, body.name, teams, node.published.availability.addresses)
+        return change
 
-    summary = f"{verb.capitalize()} a server, for all its names"
+    summary = f"{verb.capitalize()} a {noun}, for all its names"
 
     @router.add(f"POST /servers/{verb}", OPERATORS, summary, teams=True, response_model=ApplyResult, body=schema)
-    async def write_server(request: Writing, caller: Caller) -> Response:
+    async def write_server(request: Writing, node: ThisNode, caller: Caller) -> Response:
         """It is one write, which one undo takes back."""
-        result = await request.submit(await read_change(request.http, caller.teams))
+        result = await request.submit(await read_change(request.http, node, caller.teams))
         return await respond_in_parts(result, etag=result.revision)
 
-    @router.add(f"POST /plan/servers/{verb}", VIEWERS, f"Plan to {verb} a server", response_model=Plan, body=schema)
+    @router.add(f"POST /plan/servers/{verb}", VIEWERS, f"Plan to {verb} a {noun}", response_model=Plan, body=schema)
     async def plan_server(request: Request, node: ThisNode, caller: Caller) -> Response:
         """Nothing is written. The ETag is the revision that the plan was compared with."""
-        result = await plan(node, await read_change(request, caller.teams), caller, is_tried=wants_trial(request))
+        change = await read_change(request, node, caller.teams)
+        result = await plan(node, change, caller, is_tried=wants_trial(request))
         return await respond_in_parts(result, etag=result.revision)
 
 
 _add_routes("add", AddServer, add_server)
 _add_routes("change", ChangeServer, change_server)
 _add_routes("remove", RemoveServer, remove_server)
+_add_routes("retire", RetireSite, retire_site, "site")

@@ -3,34 +3,42 @@
 from __future__ import annotations
 
 import time
+from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
+from dataclasses import replace
 from typing import TYPE_CHECKING, Annotated, TypeVar
 
 import typer
 
+from trunkline.cli.change_output import render_moves
 from trunkline.cli.errors import print_error
 from trunkline.cli.harm import print_harm, print_undo
 from trunkline.cli.kinds import LIKE_ENDPOINT, full_key, names_of
-from trunkline.cli.node_client import NodeClient
+from trunkline.cli.node_client import NodeClient, NodeTooOld
 from trunkline.cli.options import DURATION_EXAMPLES, read_duration
-from trunkline.cli.output import first_names
+from trunkline.cli.output import Output, count, first_names, with_count
 from trunkline.cli.spaced_names import address_names
 from trunkline.client import Client
-from trunkline.errors import DocumentError, NotFound, Problem
-from trunkline.reasons.reason import text
+from trunkline.documents.values.ip_text import is_address
+from trunkline.errors import DocumentError, NotFound, NotReady, Problem, TrunklineError
+from trunkline.reasons.reason import reason_of, text
 from trunkline.reasons.shell import shell_arguments, shell_word
 
 if TYPE_CHECKING:
     from trunkline.client.documents import Documents
     from trunkline.documents.pool import Override
     from trunkline.results.documents import ApplyResult, Plan
+    from trunkline.results.servers import ServerStatus, SiteServers
     from trunkline.results.status import AddressStatus
 
 T = TypeVar("T")
 
 MAX_NAMED = 3
 """The most addresses that a notice names."""
+
+MAX_LISTED = 10
+"""With more servers than this, output has examples and counts."""
 
 Address = Annotated[str, typer.Argument(help="Name of the address.", autocompletion=names_of("address"))]
 Addresses = Annotated[
@@ -45,6 +53,9 @@ Pools = Annotated[
     list[str] | None,
     typer.Option("--pool", help="All addresses of this pool; can be repeated.", autocompletion=names_of("pool")),
 ]
+Sites = Annotated[
+    list[str] | None, typer.Option("--site", help="All servers of this site, such as frankfurt; can be repeated.")
+]
 OverrideReason = Annotated[str, typer.Option("--reason", help="Why; shown wherever the address is shown.")]
 Duration = Annotated[str | None, typer.Option("--for", help=f"End after {DURATION_EXAMPLES}; default: never.")]
 
@@ -58,17 +69,7 @@ def read_tag(text: str) -> str:
 
 def plan_overrides(client: Client, addresses: Iterable[str], state: str, reason: str, duration: str | None) -> Plan:
     """What `put_overrides` would change. Raises the same errors as `put_overrides`."""
-    return client.plan(_checked_overrides(client, addresses, state, reason, duration))
-
-
-def _checked_overrides(
-    client: Client, addresses: Iterable[str], state: str, reason: str, duration: str | None
-) -> list[Override]:
-    overrides = []
-    for name in addresses:
-        overrides.append(_override_document(name, state, reason, duration, time.time()))
-        require_address(client, name)
-    return overrides
+    return client.plan([_override_document(name, state, reason, duration, time.time()) for name in addresses])
 
 
 def put_overrides(
@@ -81,10 +82,8 @@ def put_overrides(
     alert: bool = False,
     tag: str | None = None,
 ) -> ApplyResult:
-    """Writes the overrides of these addresses in one revision. Raises NotFound if an address does not exist."""
-    # This call only validates. Its overrides are not used, because their times come from this machine's clock.
-    _checked_overrides(client, addresses, state, reason, duration)
-    now = client.node_time()  # the client knows the node's time from the responses to the requests above
+    """Writes the overrides of these addresses in one revision."""
+    now = client.node_time()
     overrides = (_override_document(name, state, reason, duration, now) for name in addresses)
     documents = [override.model_copy(update={"alert": alert, "tag": tag}) for override in overrides]
     return apply_feature(client, documents, reason, "drains with a tag") if tag else client.apply(documents, why=reason)
@@ -139,6 +138,9 @@ def delete_each(client: NodeClient, kind: str, names: Sequence[str], reason: str
 
 def statuses_of(client: Client, names: Sequence[str]) -> Mapping[str, AddressStatus]:
     """The status of these addresses, by name."""
+    if len(names) > 1:
+        with suppress(NodeTooOld):
+            return {row.name: row for row in client.address_statuses(names)}
     filters = {"contains": names[0]} if len(names) == 1 else {}
     wanted_names = set(names)
     return {row.name: row for row in client.statuses("address", **filters) if row.name in wanted_names}
@@ -146,23 +148,41 @@ def statuses_of(client: Client, names: Sequence[str]) -> Mapping[str, AddressSta
 
 def title_of(names: Sequence[str]) -> str:
     """The name of a single address, or the number of addresses."""
-    return names[0] if len(names) == 1 else f"{len(names)} addresses"
+    return names[0] if len(names) == 1 else f"{len(names):,} addresses"
 
 
 class Selection:
     """The addresses that a command is about. Output names a server as the user did, and not by its addresses."""
 
-    def __init__(self, names_by_text: Mapping[str, Sequence[str]]) -> None:
-        self._names_by_text = names_by_text
-        self.names = list(dict.fromkeys(name for names in names_by_text.values() for name in names))
-        self.arguments = shell_arguments(*names_by_text)
+    def __init__(
+        self,
+        names_by_text: Mapping[str, Sequence[str]],
+        sites: Mapping[str, SiteServers],
+        all_servers: Iterable[ServerStatus],
+    ) -> None:
+        self._site_of = {name: server.site for server in all_servers if server.site for name in server.addresses}
+        self._sites = {_site_title(site): site.addresses for site in sites.values()}
+        servers = {server: names for site in sites.values() for server, names in site.servers.items()}
+        self._names_by_text = {**self._sites, **servers, **names_by_text}
+        self._texts_of: dict[str, list[tuple[int, str]]] = {}
+        for position, (given, names) in enumerate(self._names_by_text.items()):
+            for name in names:
+                self._texts_of.setdefault(name, []).append((position, given))
+        self.names = list(self._texts_of)
+        self.is_large = len(servers) + len(names_by_text) > MAX_LISTED
+        self.has_long_arguments = len(names_by_text) > MAX_LISTED
+        options = (f"--site {shell_word(text)}" for text in sites)
+        self.arguments = " ".join([*options, shell_arguments(*names_by_text)]).strip()
         """What means the same addresses in another command."""
 
     def titles(self, names: Collection[str]) -> list[str]:
         """Such as "mobile-1", or "3 addresses of mobile-1" if these are not all that were selected."""
         remaining = set(names)
         titles = []
-        for given, meant in self._names_by_text.items():
+        for _, given in sorted({entry for name in names for entry in self._texts_of.get(name, ())}):
+            meant = self._names_by_text[given]
+            if given in self._sites and not remaining.issuperset(meant):
+                continue
             found = [name for name in meant if name in remaining]
             remaining.difference_update(found)
             if len(found) == len(meant):
@@ -178,37 +198,87 @@ class Selection:
 
     def verb(self, title: str) -> str:
         """The form of "to be" that follows a title."""
-        return "is" if title in self._names_by_text or title in self.names else "are"
+        return "is" if title in self._names_by_text or title in self._texts_of else "are"
 
     def grouped(self, facts: Iterable[tuple[str, T]]) -> Iterator[tuple[str, T]]:
         """Turns facts about addresses into facts about `titles`, so that each is said once for a server."""
         names_by_fact: dict[T, list[str]] = {}
         for name, fact in facts:
             names_by_fact.setdefault(fact, []).append(name)
+        if self.is_large:
+            return ((self.title(names), fact) for fact, names in names_by_fact.items())
         return ((title, fact) for fact, names in names_by_fact.items() for title in self.titles(names))
 
+    def render_moves(self, plan: Plan) -> Output:
+        """The preview of a change of these addresses. If they are many, users move from site to site."""
+        if self.is_large:
+            plan = replace(plan, server_of={**plan.server_of, **self._site_of})
+        return render_moves(plan, is_large=self.is_large)
 
-def select_addresses(client: Client, names: Iterable[str] | None, pools: Iterable[str] | None) -> Selection:
-    """These addresses or servers, and the addresses in these pools.
+    def first_lines(self, lines: Iterable[str]) -> list[str]:
+        """These lines of one kind. For a large selection, only the first, which counts the others."""
+        listed = list(lines)
+        return [with_count(listed)] if self.is_large and listed else listed
 
-    Raises NotFound for an unknown pool, or a usage error if the result would be empty.
+
+def _site_title(site: SiteServers) -> str:
+    part = "part of " if site.left_out else ""
+    return f"{part}{site.name} ({count(len(site.servers), 'server')})"
+
+
+def select_addresses(
+    client: Client,
+    names: Iterable[str] | None,
+    pools: Iterable[str] | None,
+    sites: Iterable[str] | None = None,
+    *,
+    must_exist: bool = True,
+) -> Selection:
+    """These addresses or servers, and those in these pools and at these sites.
+
+    Raises NotFound, or a usage error if the result would be empty.
     """
+    words = list(names or ())
+    servers: Sequence[ServerStatus] = ()
+    if pools or sites or len(words) > MAX_LISTED or any(map(is_address, words)):
+        with suppress(NodeTooOld, NotReady):
+            servers = client.servers()
+    known = _known_names(client, servers) if words or pools else {}
     names_by_text = {}
-    for given in address_names(client, list(names or ())):
-        meant = _names_meant_by(client, given)
+    for given in address_names(client, words, known):
+        meant = known.get(given) or _names_meant_by(client, given)
+        if must_exist and given not in known and meant == [given]:
+            _require_address(client, given)
         is_one_address = len(meant) == 1 and LIKE_ENDPOINT.search(given)
         names_by_text[meant[0] if is_one_address else given] = meant
     for pool in pools or ():
         members = client.get("pool", pool).body.get("addresses", ())
         names_by_text |= {member["address"]: [member["address"]] for member in members}
-    if not names_by_text:
+    found_sites = {text: client.site(text) for text in sites or ()}
+    for reason in dict.fromkeys(reason for site in found_sites.values() for reason in site.left_out):
+        print_error(f"warning: {reason}")
+    if not (names_by_text or found_sites):
         raise typer.BadParameter("name an address, or a pool with addresses: --pool NAME")
-    return Selection(names_by_text)
+    titles = {tuple(meant): text for text, meant in known.items() if not is_address(text)}
+    names_by_title = {titles.get(tuple(meant), text): meant for text, meant in names_by_text.items()}
+    return Selection(names_by_title, found_sites, servers)
 
 
-def chosen_addresses(client: Client, names: Iterable[str] | None, pools: Iterable[str] | None) -> list[str]:
-    """The names of the addresses of `select_addresses`, without duplicates."""
-    return select_addresses(client, names, pools).names
+def _known_names(client: Client, servers: Sequence[ServerStatus]) -> dict[str, Sequence[str]]:
+    """The addresses that each name of an address or server means, and each endpoint that needs no notice. The names of
+    servers come last."""
+    teams = client.me().teams if any(server.teams for server in servers) else ()
+    own = {body["name"] for team in teams for body in client.list("address", team=team).body}
+    names = {name for server in servers for name in server.addresses}
+    endpoints = Counter(endpoint for server in servers for endpoint in server.endpoints)
+    known: dict[str, Sequence[str]] = {name: [name] for name in names if name not in endpoints}
+    for server in servers:
+        endpoint = server.endpoints[0]
+        if len(server.addresses) == endpoints[endpoint] == 1 and is_address(endpoint) and endpoint not in names:
+            known[endpoint] = server.addresses
+        if "/" not in server.name and server.name not in endpoints:
+            known.setdefault(server.name, [name for name in server.addresses if name in own] or server.addresses)
+    return known
 
 
 def _names_meant_by(client: Client, text: str) -> Sequence[str]:
@@ -239,7 +309,7 @@ def _warn_of_same_endpoint(client: Client, text: str, names: Sequence[str]) -> N
         print_error(f"warning: {text} means only {meant}, not {first_names(others, MAX_NAMED)}")
 
 
-def require_address(client: Client, name: str) -> None:
+def _require_address(client: Client, name: str) -> None:
     """Raises NotFound if there is no such address."""
     try:
         client.get("address", name)
@@ -248,4 +318,9 @@ def require_address(client: Client, name: str) -> None:
             client.get("pool", name)
             remedy = f"write --pool {shell_word(name)} for all of its addresses"
             raise typer.BadParameter(f"{name} is a pool: {remedy}") from None
+        try:
+            client.server(name)
+        except TrunklineError as error:
+            if reason_of(error).code == "server_is_site":
+                raise
         raise

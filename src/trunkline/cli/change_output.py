@@ -13,7 +13,7 @@ from trunkline.cli.errors import print_error
 from trunkline.cli.harm import print_harm, print_undo
 from trunkline.cli.hints import with_hints
 from trunkline.cli.moves import move_lines
-from trunkline.cli.output import MAX_ROWS, STYLES, Output, count, document_title, first_names, more, table
+from trunkline.cli.output import MAX_ROWS, STYLES, Output, count, document_title, first_names, more, table, with_count
 from trunkline.cli.session import Session
 from trunkline.cli.traffic import render_loads
 from trunkline.client.answer_groups import AnswerGroup, R, answer_text, group_answers
@@ -141,8 +141,9 @@ def render_price(plan: Plan) -> Output:
     yield from (Text(f"note: {note}") for note in plan.price.reasons)
 
 
-def render_moves(plan: Plan) -> Output:
-    """The preview of taking servers out or putting them back: where clients go, the traffic, and the warnings."""
+def render_moves(plan: Plan, *, is_large: bool = False) -> Output:
+    """The preview of taking servers out or putting them back: where clients go, the traffic, and the warnings.
+    For a large change, it has no table of the traffic, and one line for each kind of warning."""
     if plan.answers:
         yield from move_lines(plan.answers, plan)
     else:
@@ -150,20 +151,29 @@ def render_moves(plan: Plan) -> Output:
     if plan.answers_when_up:
         yield WHEN_UP
         yield from move_lines(plan.answers_when_up, plan)
-    yield from render_loads(plan.traffic)
-    yield from brief_warnings(plan.warnings)
+    loads = sorted(
+        (*plan.traffic.servers, *plan.traffic.distinct_addresses), key=lambda load: not load.is_over_capacity
+    )
+    if not is_large:
+        yield from render_loads(plan.traffic)
+    elif overloads := [load.warning for load in (*loads, *plan.traffic.distinct_pools) if load.warning]:
+        yield Text(f"warning: {with_count(overloads)}", "yellow")
+    yield from brief_warnings(plan.warnings, is_large=is_large)
     if plan.answers_after_rollout:
         yield from ("", f"{AFTER_ROLLOUT} {' → '.join(AFTER_ROLLOUT_TITLES)}")
         yield from move_lines(plan.answers_after_rollout, plan)
     yield ""
 
 
-def brief_warnings(warnings: Iterable[Problem]) -> Iterator[Text]:
+def brief_warnings(warnings: Iterable[Problem], *, is_large: bool = False) -> Iterator[Text]:
     """The warnings, without those that only repeat another for a further name or address."""
     by_code: dict[str, list[Problem]] = {}
     for warning in warnings:
         by_code.setdefault(warning.reason.code, []).append(warning)
     for similar in by_code.values():
+        if is_large:
+            yield Text(f"warning: {with_count(similar)}", "yellow")
+            continue
         shown = similar[:1] if len(similar) > MAX_SIMILAR else similar
         yield from _warnings(shown, list)
         yield from more(len(similar) - len(shown), "warnings of this kind")

@@ -61,6 +61,9 @@ HEALTH = {
 }
 """The word that users see for each health value of the API."""
 
+MAX_TABLE_ROWS = 1000
+"""The most rows in the table of one kind. Formatting more rows takes seconds."""
+
 MAX_ROWS = 40
 """The most changes or rows that are printed. A last line says how many more there are."""
 
@@ -192,6 +195,11 @@ def first_names(names: Sequence[str], limit: int = 1) -> str:
     listed = ", ".join(names[:limit])
     left_out = len(names) - limit
     return f"{listed} and {left_out:,} more" if left_out > 0 else listed
+
+
+def with_count(similar: Sequence[object]) -> str:
+    """The first of similar messages, and how many others there are."""
+    return f"{similar[0]} (and {len(similar) - 1:,} more of this kind)" if similar[1:] else str(similar[0])
 
 
 def singular(section: str) -> str:

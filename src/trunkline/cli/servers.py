@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from typing import TYPE_CHECKING
 
+import typer
 from rich.text import Text
 
 from trunkline.cli.kinds import full_key
-from trunkline.cli.output import first_names, format_time, grid, state_text, table
+from trunkline.cli.output import HEALTH, MAX_TABLE_ROWS, first_names, format_time, grid, more, state_text, table
 from trunkline.cli.session import Session
 from trunkline.client import Client
 from trunkline.documents.values.ip_text import is_address
@@ -22,23 +24,46 @@ if TYPE_CHECKING:
 MAX_NAMED = 20
 MAX_NAMED_ADDRESSES = 4
 
+RANKS = {"down": 0, "degraded": 1, "drained": 2, "up": 3, "not monitored": 3, "disabled": 4, "unused": 4}
+"""The states of servers, the most urgent first."""
+
 ORDER_TITLES = {"up": "forced up", "down": "forced down"}
 
 
-def show_servers(session: Session) -> None:
-    """Prints one row for each server."""
+def show_servers(session: Session, filters: Mapping[str, str | bool]) -> None:
+    """Prints one row for each server. If they are too many, those in trouble come first."""
     from trunkline.results.traffic import rate_text  # slow to import
 
-    servers = session.client.servers()
+    servers = _matching_servers(session.client, dict(filters))
+    left_out = len(servers) - MAX_TABLE_ROWS
+    shown = sorted(servers, key=lambda server: RANKS.get(server.state, 0)) if left_out > 0 else servers
     rows = table("server", "IP addresses", "state", "names", "queries/s", "notes")
-    for server in servers:
+    for server in shown[:MAX_TABLE_ROWS]:
         notes = [] if server.state in ("up", server.because) else [server.because]
         notes += [f"share {_shares(server)}"] if server.shares else []
         notes += [order.kind for order in server.orders if order.kind in ("maintenance", "silence")]
         figures = f"{server.name_count:,}", rate_text(server.rate)
         endpoints = Text(", ".join(server.endpoints))
         rows.add_row(Text(server.name), endpoints, state_text(server.state), *figures, Text("; ".join(notes)))
-    session.print(servers, [rows if servers else "no servers"])
+    rest = more(left_out, "servers; --json lists all")
+    session.print(servers, [rows if servers else "no servers", *rest])
+
+
+def _matching_servers(client: Client, filters: dict[str, str | bool]) -> Sequence[ServerStatus]:
+    """Health and site are those of the server. It passes the other filters if one of its addresses does."""
+    servers = client.servers()
+    if health := str(filters.pop("health", "")):
+        state = HEALTH.get(health, health.lower())
+        if state not in RANKS:
+            raise typer.BadParameter(f"a server has no state {health!r}: write one of {', '.join(RANKS)}")
+        servers = [server for server in servers if server.state == state]
+    if "site" in filters:
+        at_site = client.site(str(filters.pop("site")), whole=True).name
+        servers = [server for server in servers if server.site == at_site]
+    if filters:
+        names = {row.name for row in client.statuses("address", **filters)}
+        servers = [server for server in servers if not names.isdisjoint(server.addresses)]
+    return servers
 
 
 def show_server(session: Session, server: ServerStatus) -> None:
@@ -50,6 +75,7 @@ def show_server(session: Session, server: ServerStatus) -> None:
     rows = [
         ("server", server.name),
         ("IP addresses", ", ".join(server.endpoints)),
+        ("site", server.site or ""),
         ("state", server.state if server.state == server.because else f"{server.state}: {server.because}"),
         *((ORDER_TITLES.get(order.kind, order.kind), _order_text(order, server)) for order in server.orders),
         ("names", ", ".join(server.names[:MAX_NAMED]) + (f" and {left_out:,} more" if left_out > 0 else "")),

@@ -11,12 +11,14 @@ from trunkline.errors import DocumentError, NotFound
 from trunkline.reasons.shell import shell_arguments
 
 
-def address_names(client: Client, words: Sequence[str]) -> Sequence[str]:
+def address_names(client: Client, words: Sequence[str], known: Collection[str]) -> Sequence[str]:
     """The words, where those that form the name of an address are joined. If each word means an address by itself,
-    nothing is joined."""
+    nothing is joined. The node is not asked about the `known` names."""
     if len(words) < 2:
         return words
-    unknown_words = {word for word in words if not _means_address(client, word)}
+    unknown_words = {word for word in words if word not in known and not _means_address(client, word)}
+    if not unknown_words:
+        return words
     names = set(words) - unknown_words
     for word in unknown_words:
         for body in client.list("address", contains=word).body:
@@ -40,12 +42,13 @@ def join_words(words: Sequence[str], names: Collection[str]) -> Sequence[str]:
     If it is not possible, the result ends with an unknown name, which the caller reports.
     """
     readings: dict[int, list[list[str]]] = {0: [[]]}  # up to two ways to read the first words, by their number
+    max_words = max((name.count(" ") + 1 for name in names), default=1)
     for end in range(1, len(words) + 1):
         extended = []
-        for start, earlier_readings in readings.items():
+        for start in range(max(0, end - max_words), end):
             name = " ".join(words[start:end])
             if name in names:
-                extended += [[*earlier, name] for earlier in earlier_readings]
+                extended += [[*earlier, name] for earlier in readings.get(start, ())]
         if extended:
             readings[end] = extended[:2]
     words_read = max(readings)

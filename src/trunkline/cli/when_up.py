@@ -47,7 +47,8 @@ def plan_when_up(
     while True:
         is_last_try = time.monotonic() >= deadline
         pause = POLL_INTERVAL
-        causes = [f"{title}: {cause}" for title, cause in selection.grouped(_obstacles(client, names, known))]
+        obstacles = selection.grouped(_obstacles(client, names, known))
+        causes = selection.first_lines(f"{title}: {cause}" for title, cause in obstacles)
         if not causes:
             plan = make_plan()
             if is_last_try or not (refuse_harm and plan.harm):

@@ -63,12 +63,13 @@ class Client(DocumentClient, ServerClient, SignInClient, DoctorClient):
         pools: Sequence[str] = (),
         lines: Sequence[str] = (),
         cuts: Sequence[str] = (),
+        sites: Sequence[str] = (),
     ) -> results.diagnostics.Simulation:
-        """Which answers would change if these addresses, pools or lines failed. Nothing is changed.
+        """Which answers would change if these addresses, pools, lines or sites failed. Nothing is changed.
 
         Each item of `cuts` has the form ADDRESS:LINE, and means that the address fails only at that line's locations.
         """
-        query = {"address": [*addresses], "pool": [*pools], "line": [*lines], "cut": [*cuts]}
+        query = {"address": [*addresses], "pool": [*pools], "line": [*lines], "cut": [*cuts], "site": [*sites]}
         return self.read(results.diagnostics.Simulation, "GET", "/v1/simulate", query)
 
     def sites(self, name: str, type: str = "A", *, down: str = "") -> results.diagnostics.SiteMap:

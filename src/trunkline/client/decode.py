@@ -71,6 +71,8 @@ class _Schemas:
         """The schema of a type."""
         origin = get_origin(shape)
         arguments = get_args(shape)
+        if shape is Reason:
+            return core_schema.no_info_plain_validator_function(lambda body: read_reason(body, ""))
         if is_dataclass(shape):
             return self._reference(shape)
         if origin is UnionType and NoneType in arguments:

@@ -97,3 +97,23 @@ class ServerClient(HttpConnection):
     def plan_remove_server(self, name: str) -> results.documents.Plan:
         """What `remove_server` would change, without a write."""
         return self.read(results.documents.Plan, "POST", "/v1/plan/servers/remove", json={"name": name})
+
+    def site(self, name: str, *, whole: bool = False) -> results.servers.SiteServers:
+        """The servers of a site in any spelling; unless `whole`, only those of the caller's teams."""
+        response = self.request("GET", "/v1/servers/site", params={"site": name, "whole": whole})
+        return self.decode(response, results.servers.SiteServers)
+
+    def address_statuses(self, names: Sequence[str]) -> Sequence[results.status.AddressStatus]:
+        """The status of these addresses, in one request. Unknown names are skipped."""
+        body = {"addresses": [*names]}
+        return self.read(tuple[results.status.AddressStatus, ...], "POST", "/v1/servers/statuses", json=body)
+
+    def retire_site(self, name: str, *, servers: Sequence[str] = (), why: str = "") -> results.documents.ApplyResult:
+        """Removes the servers and pools of a site, or only these `servers`, in one write."""
+        body = {"site": name, "servers": servers}
+        return self.write(results.documents.ApplyResult, "POST", "/v1/servers/retire", {"why": why}, json=body)
+
+    def plan_retire_site(self, name: str, *, servers: Sequence[str] = ()) -> results.documents.Plan:
+        """What `retire_site` would change, without a write."""
+        body = {"site": name, "servers": servers}
+        return self.read(results.documents.Plan, "POST", "/v1/plan/servers/retire", json=body)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import deque
 from collections.abc import Callable, Collection, Iterable, Iterator
+from contextlib import suppress
 from typing import TypeVar
 
 from trunkline.documents.access_domain import ANSWERS_WITH, AccessDomain
@@ -11,12 +12,14 @@ from trunkline.documents.config import Config, Key
 from trunkline.documents.line_names import line_named, similar_line
 from trunkline.documents.pool import Address, Pool
 from trunkline.documents.servers import Server
+from trunkline.documents.sites import find_site
 from trunkline.documents.values.dns_name import normalize_name, with_parents
 from trunkline.documents.values.endpoint import normalize_endpoint
 from trunkline.errors import DocumentError, NotFound, Problem
 from trunkline.impact.typed_names import name_behind
 from trunkline.lines.catalogue import canonical, published_codes
 from trunkline.reasons.reason import Reason, reason_of
+from trunkline.reasons.shell import shell_word
 from trunkline.results.documents import References, Referrer
 
 T = TypeVar("T")
@@ -76,10 +79,18 @@ def find_server(config: Config, text: str, teams: Collection[str] = ()) -> Serve
         return server
     addresses = [name for name in find_keys(config, Address.kind, text, teams) if name in config.addresses]
     if not addresses:
-        raise NotFound(Reason("server_not_found", name=text))
+        raise NotFound(site_instead(config, text) or Reason("server_not_found", name=text))
     if len(names := config.servers.names(addresses)) > 1:
         raise DocumentError([Problem("", "", Reason("ambiguous", given=text, names=tuple(names)))])
     return config.servers.of(addresses[0])
+
+
+def site_instead(config: Config, text: str) -> Reason | None:
+    """The error for a text that names no server, if it names a site that is in use."""
+    with suppress(ValueError):
+        if config.sites.servers and find_site(text) in config.sites.servers:
+            return Reason("server_is_site", name=text, option=f"--site {shell_word(text)}")
+    return None
 
 
 def _matching_keys(config: Config, kind: str, text: str) -> list[str]:

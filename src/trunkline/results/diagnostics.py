@@ -195,6 +195,8 @@ class Simulation:
     `unnoticed`      the addresses that would stay in answers, because they have no monitor
     `brake`          why the brake would hold the changes until they are released; empty if it would not hold them
     `traffic`        the addresses and pools that would get more or fewer queries
+    `server_of`      the server of each address that fails with its whole server, and with the same result
+    `left_out`       the servers that do not fail with their site, because they are equally part of another
 
     Three fields describe addresses that fail only at the locations on one line (a cut):
 
@@ -217,6 +219,8 @@ class Simulation:
     down_for: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
     ignored_cuts: tuple[str, ...] = ()
     unchecked_for: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
+    server_of: Mapping[str, str] = field(default_factory=dict)
+    left_out: tuple[Reason, ...] = ()
 
 
 @dataclass(frozen=True)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import dataclass
 
 from trunkline.reasons.reason import Reason
@@ -49,3 +50,18 @@ class ServerStatus:
     orders: tuple[ServerOrder, ...] = ()
     teams: tuple[str, ...] = ()
     site: str | None = None
+
+
+@dataclass(frozen=True)
+class SiteServers:
+    """The `servers` of a site, each with the addresses that the caller's teams own, or with all for a caller without
+    teams. `left_out` says which others are in its pools, apart from standbys of other sites."""
+
+    name: str
+    servers: Mapping[str, tuple[str, ...]]
+    left_out: tuple[Reason, ...] = ()
+
+    @property
+    def addresses(self) -> list[str]:
+        """The addresses of all `servers`."""
+        return [name for names in self.servers.values() for name in names]

@@ -86,8 +86,7 @@ def test_a_probe_lists_every_configured_line_with_clients(run: Run, gtm: Client)
     gtm.put(CustomLine(name="floor", networks=("198.18.0.0/16",)))
     gtm.put(CustomLine(name="whole-floor", networks=("198.18.0.0/16",)))
     gtm.patch("pool", "Mobile", {"policy": "source_nearest", "addresses": [SERVED]})
-    rows = [row.split() for row in run("probe", "www.example.com").stdout.splitlines()]
-    clients = {row[0]: row[1] for row in rows}
+    clients = {row["line"]: row["asker"] for row in json.loads(run("probe", "www.example.com", "--json").stdout)}
     assert {"lab", "floor", "whole-floor", "cn_region_huanan", "default"} <= clients.keys()
     assert clients["lab"].startswith("2001:db8:77:")
 

@@ -189,3 +189,28 @@ def test_deleting_the_name_that_shared_checks_ask_for_warns(do):
 def test_a_ttl_is_set_for_the_names_on_the_same_pools(do, gtm):
     do("set domain www.example.com ttl=7 --with-shared")
     assert [gtm.get("access_domain", f"{name}/A").body["ttl"] for name in NAMES] == [7, 7, 15]
+
+
+def test_a_carrier_with_only_a_standby_gets_a_server_back(do, gtm):
+    do("set pool 'www Unicom' policy=sequence 'addresses=[www Unicom 1, www Telecom 1]'")
+    do("server remove unicom-1")
+    do(f"server add unicom-2 {NEW} --beside telecom-1 --line unicom")
+    for name in NAMES:
+        assert [row.answer for row in gtm.probe(name, lines=["unicom", "telecom"])] == [(NEW,), (TELECOM,)]
+    do("drain unicom-2 --reason test")
+    assert gtm.probe(NAMES[0], lines=["unicom"])[0].answer == (TELECOM,)
+
+
+def test_a_new_server_is_warned_only_of_what_is_new_and_is_told_its_present_share(do, gtm):
+    gtm.apply({"settings": [{"name": "global", "by_line": True}]})
+    add = f"server add new {NEW} --beside unicom-1 --dry-run"
+    assert "warning" not in do(f"{add} --share 10")
+    assert "no location on oversea" in do(f"{add} --line oversea")
+    do("override unicom-1 down --reason test")
+    assert "for now new gets 100 % of the users" in do(f"{add} --share 10")
+
+
+def test_a_probe_has_one_row_for_each_reason(do, run, gtm):
+    for name in (NAMES[0], "unknown.example.org"):
+        rows = run("probe", name, COLUMNS="300").stdout.splitlines()[1:]
+        assert len(rows) == len({row.because for row in gtm.probe(name)}) <= 5

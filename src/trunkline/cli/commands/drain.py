@@ -17,20 +17,20 @@ from trunkline.cli.addresses import (
     OverrideReason,
     Pools,
     Selection,
+    Sites,
     apply_feature,
     put_overrides,
     read_tag,
-    require_address,
     select_addresses,
     statuses_of,
 )
-from trunkline.cli.change_output import print_warnings, render_moves
+from trunkline.cli.change_output import print_warnings
 from trunkline.cli.errors import DRAIN_UNCERTAIN, print_error
 from trunkline.cli.harm import RefuseHarm, Yes, confirm_harm, previewing, print_harm
 from trunkline.cli.hints import hint
 from trunkline.cli.node_client import NodeClient
 from trunkline.cli.options import DryRun, read_duration
-from trunkline.cli.output import Output, first_names, format_time, more
+from trunkline.cli.output import Output, first_names, format_time, more, with_count
 from trunkline.cli.schedule import At, Repeats, TimeZone, describe_schedule, read_schedule
 from trunkline.cli.session import Session
 from trunkline.cli.tables import describe_other_drain
@@ -89,6 +89,7 @@ def drain(
     *,
     reason: OverrideReason = "",
     pools: Pools = None,
+    sites: Sites = None,
     duration: Duration = None,
     tag: Tag = None,
     at: At = None,
@@ -121,10 +122,8 @@ def drain(
         raise typer.BadParameter("--repeat and --time-zone need a start: add --at 02:00 --for 2h")
     seconds = read_duration(duration) if duration is not None else 0
     browser_seconds = 0 if browser_cache in ("0", "0s") else read_duration(browser_cache)
-    selection = select_addresses(session.client, addresses, pools)
+    selection = select_addresses(session.client, addresses, pools, sites)
     names = selection.names
-    for name in names:
-        require_address(session.client, name)
     schedule = None
     if at is not None:
         fields = {"name": names[0], "reason": reason.strip() or "dry run", "alert": alert}
@@ -132,7 +131,7 @@ def drain(
     if dry_run:
         _print_dry_run(session, selection, schedule)
         return
-    with _previewed(session, names, schedule, yes=yes, refuse=refuse_harm) as (shown_harm, shown_warnings):
+    with _previewed(session, selection, schedule, yes=yes, refuse=refuse_harm) as (shown_harm, shown_warnings):
         if schedule:
             _plan_maintenance(session, selection, schedule, shown_warnings, refuse=refuse_harm)
             return
@@ -144,9 +143,11 @@ def drain(
         change.key: earlier_overrides[change.key] for change in result.documents if change.key in earlier_overrides
     }
     present = _overrides(session.client, names) if replaced else {}
-    for title, (noun, details) in selection.grouped(_replaced_drains(replaced, present, tag)):
-        print_error(f"this replaces the {noun} of {title} {details}")
-    _print_drains(session, selection, tag, browser_seconds, wait=wait, is_single_address=len(names) == 1 and not pools)
+    drains = selection.grouped(_replaced_drains(replaced, present, tag))
+    for line in selection.first_lines(f"this replaces the {noun} of {title} {text}" for title, (noun, text) in drains):
+        print_error(line)
+    is_single_address = len(names) == 1 and not (pools or sites)
+    _print_drains(session, selection, result, tag, browser_seconds, wait=wait, is_single_address=is_single_address)
 
 
 def _print_dry_run(session: Session, selection: Selection, schedule: Maintenance | None) -> None:
@@ -155,18 +156,19 @@ def _print_dry_run(session: Session, selection: Selection, schedule: Maintenance
     times = f" {describe_schedule(schedule)}" if schedule else ""
     summary = f"dry run: {selection.title(names)} would be drained{times}; nothing was changed"
     print_harm(preview.plan.harm)
-    session.print(preview.plan, [*_render_preview(preview, schedule), summary])
+    session.print(preview.plan, [*_render_preview(preview, selection, schedule), summary])
 
 
 @contextmanager
 def _previewed(
-    session: Session, names: Sequence[str], schedule: Maintenance | None, *, yes: bool, refuse: bool
+    session: Session, selection: Selection, schedule: Maintenance | None, *, yes: bool, refuse: bool
 ) -> Iterator[tuple[Harm | None, Sequence[Problem]]]:
     """Prints what the drain changes; with --json, only its warnings. On a terminal, a harmful drain must be confirmed.
 
     Yields the harm and the warnings that were printed, to a block that writes as in `confirm_harm`. If the node cannot
     make a preview, the drain still goes ahead, unless harm is to be refused.
     """
+    names = selection.names
     try:
         with previewing(yes=yes, refuse=refuse):
             preview = preview_drain(session.client, names, schedule)
@@ -181,7 +183,7 @@ def _previewed(
         for warning in (*preview.plan.warnings, *overloads):
             print_error(f"warning: {warning}")
     else:
-        session.print(None, _render_preview(preview, schedule))
+        session.print(None, _render_preview(preview, selection, schedule))
 
     def make_plan() -> Plan:
         return preview_drain(session.client, names, schedule).plan
@@ -192,17 +194,18 @@ def _previewed(
         yield confirmed or preview.plan.harm, preview.plan.warnings
 
 
-def _render_preview(preview: DrainPreview, schedule: Maintenance | None) -> Output:
+def _render_preview(preview: DrainPreview, selection: Selection, schedule: Maintenance | None) -> Output:
     if servers := dict.fromkeys(preview.plan.server_of.get(name, name) for name in preview.overlapping):
         yield Text(f"also drained at that time: {first_names(list(servers), limit=3)}", "yellow")
     if schedule:
         yield "with the present health and traffic:"
-    yield from render_moves(preview.plan)
+    yield from selection.render_moves(preview.plan)
 
 
 def _print_drains(
     session: Session,
     selection: Selection,
+    result: ApplyResult,
     tag: str | None,
     browser_seconds: float,
     *,
@@ -212,7 +215,7 @@ def _print_drains(
     """Prints when the addresses expire from caches, and how to put them back. With `wait`, first awaits the expiry."""
     names = selection.names
     if wait:  # printed before the wait too, because the wait may fail or be interrupted
-        print_error(_way_back(selection, tag, _overrides(session.client, names)))
+        print_error(_way_back(selection, result, tag, _overrides(session.client, names)))
     drains = _confirmed_drains(session.client, names, MAX_CONFIRM_TIMEOUT if wait else CONFIRM_TIMEOUT)
     clock_offset = session.client.node_time() - time.time()
     included = f", including {browser_seconds:g} s for browsers (--browser-cache)" if browser_seconds else ""
@@ -232,14 +235,16 @@ def _print_drains(
         lines.append(f"the drain ends at {format_time(expires)}")
     others = ((name, drain) for name, override in drains.items() for drain in _all_of(override) if drain.tag != tag)
     described = selection.grouped((name, describe_other_drain(drain)) for name, drain in others)
-    lines += (f"{title} {selection.verb(title)} {description}" for title, description in described)
-    session.print(bodies[0] if is_single_address else bodies, [*lines, _way_back(selection, tag, drains)])
+    lines += selection.first_lines(f"{title} {selection.verb(title)} {description}" for title, description in described)
+    session.print(bodies[0] if is_single_address else bodies, [*lines, _way_back(selection, result, tag, drains)])
     if wait and any(gap.kind == "uncertain" for override in drains.values() for gap in override.gaps):
         raise typer.Exit(DRAIN_UNCERTAIN)
 
 
-def _way_back(selection: Selection, tag: str | None, drains: Mapping[str, OverrideStatus]) -> str:
+def _way_back(selection: Selection, result: ApplyResult, tag: str | None, drains: Mapping[str, OverrideStatus]) -> str:
     """The hint for ending this drain, and no other."""
+    if selection.has_long_arguments and result.undoable and result.documents:
+        return "to undo it: " + hint(f"trunkline undo {result.revision}")
     option = f"--tag {shell_word(tag)} " if tag else ""
     if not tag and any(given_tag(drain.tag) for override in drains.values() for drain in _all_of(override)):
         option = "--untagged "
@@ -307,7 +312,7 @@ def _plan_maintenance(
     result = _write_maintenance(session.client, names, schedule, refuse=refuse)
     print_warnings(result, shown)
     lines: list[Text | str] = [f"{selection.title(names)} will be drained {describe_schedule(schedule)}"]
-    for title in selection.titles([change.key for change in result.documents if change.what == "changed"]):
+    for title, _ in selection.grouped((change.key, None) for change in result.documents if change.what == "changed"):
         lines.append(Text(f"this replaces the maintenance that was planned for {title}", "yellow"))
     arguments = selection.arguments
     if schedule.repeat:
@@ -360,6 +365,10 @@ def _render_exceptions(selection: Selection, drains: Mapping[str, OverrideStatus
         for gap in override.gaps:
             gaps_by_code.setdefault(gap.reason.code, {}).setdefault(gap.because, []).append(name)
     for similar in gaps_by_code.values():
+        if selection.is_large:
+            names = next(iter(similar.values()))
+            yield Text(f"{selection.title(names)}: {with_count(list(similar))}", "yellow")
+            continue
         for because, names in list(similar.items())[:MAX_SIMILAR_GAPS]:
             yield Text(f"{selection.title(names)}: {because}", "yellow")
         yield from more(len(similar) - MAX_SIMILAR_GAPS, "of this kind; --json lists all")

@@ -13,7 +13,7 @@ import typer
 from rich.console import RenderableType
 from rich.text import Text
 
-from trunkline.cli.addresses import Address, chosen_addresses, put_overrides
+from trunkline.cli.addresses import Address, put_overrides, select_addresses
 from trunkline.cli.change_output import print_warnings
 from trunkline.cli.errors import TEST_FAILED, print_error
 from trunkline.cli.hints import hint
@@ -114,7 +114,7 @@ def drill(
     For example: trunkline drill server-mobile --for 2m
     """
     seconds = read_duration(duration)
-    names = chosen_addresses(session.client, [address], pools=None)
+    names = select_addresses(session.client, [address], pools=None, must_exist=False).names
     server = names[0] if len(names) == 1 else address
     session.client.get("address", names[0])  # raises NotFound
     before = _read_situation(session.client, names)

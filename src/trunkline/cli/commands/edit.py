@@ -16,10 +16,10 @@ from trunkline.cli.addresses import (
     Duration,
     OverrideReason,
     Pools,
-    chosen_addresses,
     delete_each,
     plan_overrides,
     put_overrides,
+    select_addresses,
 )
 from trunkline.cli.change_output import effect_of, print_change, print_plan, print_warnings, render_applied
 from trunkline.cli.commands.server import carry_out
@@ -126,7 +126,7 @@ def override(
 
     For example: trunkline override server-mobile down --reason 'new disks' --for 2h
     """
-    names = chosen_addresses(session.client, addresses, pools)
+    names = select_addresses(session.client, addresses, pools, must_exist=action is not Action.CLEAR).names
     if action is Action.CLEAR:
         warn_of_unused("with clear", {"--for": duration})
         with confirm_harm(lambda: session.client.plan_undrain(names), yes=yes, refuse=refuse_harm) as confirmed:

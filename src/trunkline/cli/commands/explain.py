@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from typing import TYPE_CHECKING, Annotated
 
@@ -11,6 +11,7 @@ import typer
 from rich.text import Text
 from rich.tree import Tree
 
+from trunkline.cli.addresses import MAX_LISTED, Sites
 from trunkline.cli.change_output import ListAll, changed_answers, groups_of
 from trunkline.cli.commands.weak_points import Check, Each, Only, Pairs, show_weak_points
 from trunkline.cli.kinds import names_of
@@ -71,9 +72,9 @@ def probe(
     For example: trunkline probe www.example.com --line telecom --line mobile
     """
     answers = session.client.probe(name, type or "A", lines or ())
-    parts = list(_render_probe(answers))
+    parts = list(_render_probe(answers, each_line=bool(lines)))
     if type is None and answers and _explain_ipv6(session, name, answers[0].asker):
-        parts += ["", *_render_probe(session.client.probe(name, "AAAA", lines or ()))]
+        parts += ["", *_render_probe(session.client.probe(name, "AAAA", lines or ()), each_line=bool(lines))]
     session.print(answers, parts)
 
 
@@ -87,13 +88,18 @@ def _explain_ipv6(session: Session, name: str, client: str, at: float | None = N
     return None
 
 
-def _render_probe(answers: Sequence[ProbeRow]) -> Output:
+def _render_probe(answers: Sequence[ProbeRow], *, each_line: bool) -> Output:
+    """Lines with the same answer for the same reason share a row, which has the client of the first."""
     rows = table("line", "client", "answer", "ttl", "scope", "reason")
     reason_above = ""
-    first_rows: dict[str, ProbeRow] = {}
+    groups: dict[object, list[ProbeRow]] = {}
     for row in answers:
-        first_rows.setdefault(str(row.regions or row.line), row)
-    for clients, row in first_rows.items():
+        key = row.line if each_line else row.regions or (row.because, frozenset(row.answer))
+        groups.setdefault(key, []).append(row)
+    for alike in groups.values():
+        alike.sort(key=lambda row: row.line != "default")
+        row = alike[0]
+        clients = str(row.regions or first_names([other.line for other in alike]))
         scope = "" if row.scope is None else f"/{row.scope}"
         reason = ditto(row.because, reason_above)
         rows.add_row(clients, row.asker, _answer(row), format_seconds(row.ttl), scope, reason)
@@ -203,6 +209,7 @@ def simulate(
     pools: Pools = None,
     lines: Lines = None,
     cuts: Cuts = None,
+    sites: Sites = None,
     tries_all: Each = False,
     pairs: Pairs = False,
     only: Only = None,
@@ -214,18 +221,23 @@ def simulate(
     For example: trunkline simulate --line telecom --address server-mobile
     """
     if tries_all or pairs:
-        if addresses or pools or lines or cuts:
-            raise typer.BadParameter("--each and --pairs try all failures: leave out --address, --pool, --line, --cut")
+        if addresses or pools or lines or cuts or sites:
+            raise typer.BadParameter(
+                "--each and --pairs try all failures: leave out --address, --pool, --line, --cut, --site"
+            )
         show_weak_points(session, only or (), pairs=pairs, check=check, list_all=list_all)
         return
     if only or check:
         raise typer.BadParameter("--only and --check need --each or --pairs")
-    result = session.client.simulate(addresses or (), pools or (), lines or (), cuts or ())
+    for site in sites or ():
+        session.client.site(site, whole=True)  # says so if the node is too old
+    result = session.client.simulate(addresses or (), pools or (), lines or (), cuts or (), sites or ())
     session.print(result, _render_simulation(result, list_all=list_all))
 
 
 def _render_simulation(result: Simulation, *, list_all: bool) -> Output:
-    yield grid(_failures(result))
+    yield from (Text(f"warning: {reason}", "yellow") for reason in result.left_out)
+    yield grid(_failures(result, list_all=list_all))
     yield from changed_answers(result.answers, list_all=list_all)
     max_rows = None if list_all else MAX_ROWS
     for group in groups_of(result.own_lines_lost, list_all=list_all)[:max_rows]:
@@ -245,21 +257,27 @@ def _render_simulation(result: Simulation, *, list_all: bool) -> Output:
     yield Text(f"with revision {result.revision} and the present health, {changes} would change")
 
 
-def _failures(result: Simulation) -> Iterator[tuple[str, str | Text]]:
-    yield "addresses down", ", ".join(result.addresses_out) or Text("none", "dim")
-    for name, lines in result.down_for.items():
+def _failures(result: Simulation, *, list_all: bool) -> Iterator[tuple[str, str | Text]]:
+    def listed(names: Sequence[str]) -> str:
+        return first_names(names, len(names) if list_all else MAX_LISTED)
+
+    def servers(addresses: Iterable[str]) -> str:
+        return listed([*dict.fromkeys(result.server_of.get(name, name) for name in addresses)])
+
+    yield "servers down", servers(result.addresses_out) or Text("none", "dim")
+    for name, lines in dict.fromkeys((servers([name]), lines) for name, lines in result.down_for.items()):
         yield "cut", f"{name} is down for {', '.join(lines)}"
-    for name, lines in result.unchecked_for.items():
+    for name, lines in dict.fromkeys((servers([name]), lines) for name, lines in result.unchecked_for.items()):
         yield "undetected", Text(f"{name}: no location on {', '.join(lines)} checks it", "yellow")
     if ignored_cuts := [name for name in result.ignored_cuts if name not in result.unchecked_for]:
         reason = "too few of the locations that decide would notice; see by_line in the settings"
-        yield "still answered", Text(f"{', '.join(ignored_cuts)}: {reason}", "yellow")
+        yield "still answered", Text(f"{servers(ignored_cuts)}: {reason}", "yellow")
     if result.pools_out:
-        yield "pools down", Text(", ".join(result.pools_out), "red")
+        yield "pools down", Text(listed(result.pools_out), "red")
     if result.kept_by_hand:
-        yield "forced up", ", ".join(result.kept_by_hand)
+        yield "forced up", servers(result.kept_by_hand)
     if result.unnoticed:
-        yield "undetected", Text(f"{', '.join(result.unnoticed)}: no monitor would notice", "yellow")
+        yield "undetected", Text(f"{servers(result.unnoticed)}: no monitor would notice", "yellow")
     if result.brake:
         yield "brake", Text(f"would hold the changes until it is released: {result.brake}", "yellow")
         yield "", "checks detect failures one after the other, so the first answers may still change"

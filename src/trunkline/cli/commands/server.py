@@ -11,10 +11,11 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 from rich.text import Text
 
+from trunkline.cli.addresses import MAX_LISTED
 from trunkline.cli.change_output import effect_of, print_change, print_warnings, render_moves
 from trunkline.cli.harm import RefuseHarm, Yes, confirm_harm, previewing, print_harm
 from trunkline.cli.options import AllNodes, DryRun, Reason
-from trunkline.cli.output import Output, count
+from trunkline.cli.output import MAX_ROWS, Output, count, first_names
 from trunkline.cli.servers import show_servers
 from trunkline.cli.session import Session, create_group
 from trunkline.documents.values.ip_text import is_address
@@ -34,11 +35,11 @@ Share = Annotated[
 
 
 def list_servers(session: Session) -> None:
-    """List the servers, as `trunkline show servers` does. `trunkline show NAME` shows one.
+    """List the servers, as `trunkline show servers` does. That command also has filters.
 
     For example: trunkline server list
     """
-    show_servers(session)
+    show_servers(session, {})
 
 
 def add(
@@ -124,7 +125,10 @@ def change(
 
 def remove(
     session: Session,
-    name: Server,
+    name: Annotated[
+        str | None, typer.Argument(metavar="[SERVER]", help="Its name, or one of its IP addresses.")
+    ] = None,
+    site: Annotated[str | None, typer.Option(help="Retire this site instead, with all its servers and pools.")] = None,
     dry_run: DryRun = False,
     reason: Reason = "",
     wait: AllNodes = False,
@@ -137,10 +141,19 @@ def remove(
 
     For example: trunkline server remove mobile-2 --dry-run
     """
-    server = session.client.server(name)
-    make_plan = partial(session.client.plan_remove_server, name)
-    write = partial(session.client.remove_server, name, why=reason)
-    title = f"- server {server.name}: {', '.join(server.endpoints)} ({count(server.name_count, 'name')})"
+    client = session.client
+    if site is not None and name is None:
+        found = client.site(site)
+        make_plan = partial(client.plan_retire_site, site)
+        write = partial(client.retire_site, site, why=reason)
+        title = f"- site {found.name}: {first_names(list(found.servers), MAX_LISTED)}"
+    elif name is not None and site is None:
+        server = client.server(name)
+        make_plan = partial(client.plan_remove_server, name)
+        write = partial(client.remove_server, name, why=reason)
+        title = f"- server {server.name}: {', '.join(server.endpoints)} ({count(server.name_count, 'name')})"
+    else:
+        raise typer.BadParameter("name either a server, or a site with --site")
     carry_out(session, title, make_plan, None if dry_run else write, wait=wait, yes=yes, refuse=refuse_harm)
 
 
@@ -157,7 +170,8 @@ def carry_out(
     """Prints the preview of a change of a server, and then writes it. Without `write`, it is a dry run."""
     with previewing(yes=yes, refuse=refuse, dry_run=write is None):
         plan = make_plan()
-    preview = [Text(title), *_render_sites(plan), *render_moves(plan)] if plan.documents else []
+    moves = render_moves(plan, is_large=len(plan.traffic.addresses) > MAX_ROWS)
+    preview = [Text(title), *_render_sites(plan), *moves] if plan.documents else []
     if write is None:
         print_harm(plan.harm)
         summary = f"compared with revision {plan.revision}: {count(len(plan.documents), 'object')} would change"

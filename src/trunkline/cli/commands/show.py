@@ -17,7 +17,7 @@ from trunkline.cli.commands.references import references
 from trunkline.cli.commands.status import document_counts, readiness, summary
 from trunkline.cli.hints import hint
 from trunkline.cli.node_client import NodeClient
-from trunkline.cli.output import MAX_ROWS, Output, format_time, grid, state_text
+from trunkline.cli.output import MAX_ROWS, MAX_TABLE_ROWS, Output, format_time, grid, state_text
 from trunkline.cli.servers import server_meant, show_server, show_servers
 from trunkline.cli.session import Session
 from trunkline.cli.tables import TABLES, health_filter, resolved_hosts, results_by_location
@@ -37,9 +37,6 @@ from trunkline.results.status import (
     ZoneStatus,
 )
 from trunkline.results.traffic import Loads
-
-MAX_TABLE_ROWS = 1000
-"""The most rows in the table of one kind. Formatting more rows takes seconds."""
 
 Filters = Mapping[str, str | bool]
 """Filters of the API, by name."""
@@ -81,6 +78,7 @@ def show(
     address: Annotated[str | None, typer.Option(help="Only pools that contain this address.")] = None,
     monitor: Annotated[str | None, typer.Option(help="Only addresses that this monitor checks.")] = None,
     team: Annotated[str | None, typer.Option(help="Only those of this team.")] = None,
+    site: Annotated[str | None, typer.Option(help="Only servers at this site.")] = None,
     with_references: Annotated[
         bool, typer.Option("--references", help="Show which objects depend on the named one, instead of that object.")
     ] = False,
@@ -104,6 +102,7 @@ def show(
         "address": address,
         "monitor": monitor,
         "team": team,
+        "site": site,
     }
     filters = {name: value for name, value in options.items() if value is not None}
     if filters and (kind is None or key is not None):
@@ -131,8 +130,8 @@ def _named_object(client: Client, kind: str | None, key: str | None, filters: Fi
 def _show(session: Session, kind: str | None, key: str | None, filters: Filters) -> None:
     if kind in kinds.SERVERS and key is not None:
         show_server(session, session.client.server(key))
-    elif kind == "servers" and not filters:
-        show_servers(session)
+    elif kind == "servers":
+        show_servers(session, filters)
     else:
         try:
             _show_objects(session, kind, key, filters)

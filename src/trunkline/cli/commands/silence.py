@@ -11,9 +11,8 @@ from trunkline.cli.addresses import (
     OverrideReason,
     Pools,
     apply_feature,
-    chosen_addresses,
     delete_each,
-    require_address,
+    select_addresses,
     title_of,
 )
 from trunkline.cli.change_output import print_change, print_warnings
@@ -45,9 +44,7 @@ def silence(
 
     client = session.client
     seconds = read_duration(duration)
-    names = chosen_addresses(client, addresses, pools)
-    for name in names:
-        require_address(client, name)
+    names = select_addresses(client, addresses, pools).names
     expires = client.node_time() + seconds
     fields = {"reason": reason, "expires": expires}
     silences = [read_document(Silence, {"name": name, **fields}, lambda path: Silence.kind) for name in names]
@@ -67,7 +64,7 @@ def unsilence(session: Session, addresses: Addresses = None, *, pools: Pools = N
 
     For example: trunkline unsilence server-mobile
     """
-    names = chosen_addresses(session.client, addresses, pools)
+    names = select_addresses(session.client, addresses, pools, must_exist=False).names
     try:
         result = session.client.unsilence(names, why=reason)
     except DocumentError:  # an older node ends only one silence at a time

@@ -13,14 +13,14 @@ from trunkline.cli.addresses import (
     Addresses,
     Pools,
     Selection,
+    Sites,
     delete_each,
     read_tag,
-    require_address,
     select_addresses,
     statuses_of,
     title_of,
 )
-from trunkline.cli.change_output import brief_warnings, effect_of, print_change, render_moves
+from trunkline.cli.change_output import brief_warnings, effect_of, print_change
 from trunkline.cli.harm import RefuseHarm, Yes, confirm_harm, previewing, print_harm
 from trunkline.cli.node_client import NodeTooOld
 from trunkline.cli.options import AllNodes, DryRun, read_duration
@@ -47,6 +47,7 @@ def undrain(
     addresses: Addresses = None,
     *,
     pools: Pools = None,
+    sites: Sites = None,
     planned: Annotated[
         bool, typer.Option("--planned", help="Cancel the next planned maintenance; a present drain continues.")
     ] = False,
@@ -79,10 +80,8 @@ def undrain(
         raise typer.BadParameter("--timeout is the time limit of --when-up: add that option")
     seconds = read_duration(DEFAULT_TIMEOUT if timeout is None else timeout)
     client = session.client
-    selection = select_addresses(client, addresses, pools)
+    selection = select_addresses(client, addresses, pools, sites)
     names = selection.names
-    for name in names:
-        require_address(client, name)
     make_plan = partial(client.plan_undrain, names, planned=planned, series=series, tag=tag, untagged=untagged)
     try:
         if when_up:
@@ -102,11 +101,11 @@ def undrain(
     if dry_run:
         print_harm(plan.harm)
         lines = [f"would end: {subject}" for subject in _subjects(plan.documents, selection)]
-        session.print(plan, [*_render_preview(plan), *lines, "dry run: nothing was changed"])
+        session.print(plan, [*_render_preview(plan, selection), *lines, "dry run: nothing was changed"])
         return
 
     def render(result: ApplyResult) -> Output:
-        yield from _render_preview(plan)
+        yield from _render_preview(plan, selection)
         yield from (f"ended: {subject}" for subject in _subjects(result.documents, selection))
         new_warnings = [warning for warning in result.warnings if warning not in plan.warnings]
         yield from brief_warnings(new_warnings)
@@ -140,9 +139,9 @@ def _undrain_on_older_node(
     session.print(client.replace(plans[0], documents=changes), [*lines, "dry run: nothing was changed"])
 
 
-def _render_preview(plan: Plan) -> Output:
+def _render_preview(plan: Plan, selection: Selection) -> Output:
     if any(change.kind == "override" for change in plan.documents):
-        yield from render_moves(plan)
+        yield from selection.render_moves(plan)
 
 
 def _subjects(changes: Sequence[DocumentChange], selection: Selection) -> list[str]:
@@ -166,12 +165,12 @@ def _render_remaining(client: Client, selection: Selection, *, is_in_effect: boo
     causes: dict[str, str] = {}  # the checks of a server fail in different words, so the first speaks for the others
     unavailable = (status for status in statuses.values() if not status.available)
     facts = ((status.name, causes.setdefault(status.endpoint, status.because)) for status in unavailable)
-    for title, cause in selection.grouped(facts):
-        yield Text(f"{title} {selection.verb(title)} still not available: {cause}", "yellow")
-    planned = _planned_for(client, selection.names).items()
-    for title, times in selection.grouped((name, describe_schedule(maintenance)) for name, maintenance in planned):
-        yield f"{title} will be drained {times}"
+    lines = (f"{title} {selection.verb(title)} still not available: {why}" for title, why in selection.grouped(facts))
+    yield from (Text(line, "yellow") for line in selection.first_lines(lines))
+    planned = _planned_for(client, set(selection.names)).items()
+    schedules = selection.grouped((name, describe_schedule(maintenance)) for name, maintenance in planned)
+    yield from selection.first_lines(f"{title} will be drained {times}" for title, times in schedules)
 
 
-def _planned_for(client: Client, names: Sequence[str]) -> Mapping[str, Maintenance]:
+def _planned_for(client: Client, names: set[str]) -> Mapping[str, Maintenance]:
     return {planned.name: planned for planned in planned_maintenance(client) if planned.name in names}

@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import dataclass
+from collections.abc import Collection, Iterable, Iterator, Sequence
+from dataclasses import dataclass, replace
 from difflib import get_close_matches
 
-from trunkline.control.lookup import find_keys, find_line_code
+from trunkline.control.lookup import find_keys, find_line_code, site_instead
 from trunkline.control.present import read_present
+from trunkline.control.site_servers import site_servers
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.documents.line_names import similar_line
@@ -36,6 +37,7 @@ class Failing:
     pools: Sequence[str] = ()
     lines: Sequence[str] = ()
     cuts: Sequence[str] = ()
+    sites: Sequence[str] = ()
 
 
 async def simulate(node: Node, failing: Failing) -> Simulation:
@@ -45,11 +47,22 @@ async def simulate(node: Node, failing: Failing) -> Simulation:
     """
     present = await read_present(node)
     config = present.state.config
-    names = failing_addresses(failing, config)
+    sites = [await asyncio.to_thread(site_servers, config, text) for text in failing.sites]
+    addresses = [*failing.addresses, *(name for site in sites for name in site.addresses)]
+    names = await asyncio.to_thread(failing_addresses, replace(failing, addresses=addresses), config)
     cuts = _cuts_by_address(present.checks, [cut for text in failing.cuts for cut in _read_cuts(text, config)])
     reports = {task: by_location for cut in cuts.values() for task, by_location in cut.reports.items()}
     ranker = node.watches.rankings.ranker(present.monotonic, reports) if cuts else None
-    return await asyncio.to_thread(simulate_failures, present, names, cuts, ranker)
+    result = await asyncio.to_thread(simulate_failures, present, names, cuts, ranker)
+    server_of = await asyncio.to_thread(dict, _whole_servers(result, config))
+    return replace(result, server_of=server_of, left_out=tuple(reason for site in sites for reason in site.left_out))
+
+
+def _whole_servers(result: Simulation, config: Config) -> Iterator[tuple[str, str]]:
+    for alike in (result.addresses_out, result.kept_by_hand, result.unnoticed, result.down_for, result.ignored_cuts):
+        for server, names in config.servers.grouped(alike).items():
+            if server.is_named and server.titles(names) == [server.name]:
+                yield from ((name, server.name) for name in names)
 
 
 def failing_addresses(failing: Failing, config: Config) -> tuple[str, ...]:
@@ -59,6 +72,9 @@ def failing_addresses(failing: Failing, config: Config) -> tuple[str, ...]:
         pools=failing.pools,
         lines=[find_line_code(config, line) or line for line in failing.lines],
     )
+    for name in failing.addresses:
+        if name not in config.addresses and (reason := site_instead(config, name)):
+            raise DocumentError([Problem("query", "address", reason)])
     problems = [
         *_unknown("address", failing.addresses, config.addresses),
         *_unknown("pool", failing.pools, config.pools),
@@ -121,12 +137,11 @@ def _nearest_pools(domain: AccessDomain, config: Config, line: str) -> list[str]
     return [pools[order[0]].name for code, order in orders.items() if code == own_line or line in chain(code)]
 
 
-def _unknown(kind: str, names: Iterable[str], known_names: Iterable[str]) -> Iterator[Problem]:
-    known_names = tuple(known_names)
+def _unknown(kind: str, names: Iterable[str], known_names: Collection[str]) -> Iterator[Problem]:
     for name in names:
         if name not in known_names:
             if kind == "line":
-                similar = similar_line(name, known_names)
+                similar = similar_line(name, tuple(known_names))
             else:
                 similar = next(iter(get_close_matches(name, known_names, n=1)), None)
             command = "lines tree" if kind == "line" else f"show {kind}"

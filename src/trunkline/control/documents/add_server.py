@@ -59,7 +59,7 @@ def _adds_version(request: AddServer, existing: Sequence[Address], config: Confi
 
 def _with_room(places: Places, config: Config) -> list[Document]:
     """The changes with which the server comes before the standbys from other lines or sites."""
-    return separate_standbys(places.pools_to_join(config), places.models.issuperset, config)
+    return [] if places.lines else separate_standbys(places.pools_to_join(config), places.models.issuperset, config)
 
 
 def _addresses_meant(text: str, config: Config, teams: Collection[str]) -> list[str]:
@@ -83,7 +83,7 @@ class _NewServer:
         self._taken = {*config.addresses, *config.pools}
 
     def join(self) -> Sequence[Document]:
-        """The existing pools with the server as their last member."""
+        """The existing pools with the server as their last member, or with lines as their first."""
         joined = [self._joined(pool) for pool in self.places.pools_to_join(self.config)]
         if not (self.request.share or self.request.weight):
             return joined
@@ -95,9 +95,14 @@ class _NewServer:
 
     def _joined(self, pool: Pool) -> Pool:
         models = [ref for ref in pool.addresses if ref.address in self.places.models]
-        if self.request.site:  # its servers may be checked in different ways, and the new one needs only one
+        if self.request.site or self.places.lines:  # its servers may be checked in different ways, and one is enough
             _, model = best_model([pool], self.places.beside & self.places.models, self.config)
             models = [ref for ref in pool.addresses if ref.address == model]
+        if self.places.lines:
+            name = self._address_like(models[0].address, pool, f"{pool.name} ").name
+            first = models[0].model_copy(update={"address": name, "serial": 1})
+            standbys = (ref.model_copy(update={"serial": ref.serial + 1}) for ref in pool.addresses)
+            return pool.model_copy(update={"addresses": (first, *standbys)})
         added = {self._address_like(ref.address, pool).name: ref for ref in models}
         serials = count(max(ref.serial for ref in pool.addresses) + 1)
         members = (ref.model_copy(update={"address": name, "serial": next(serials)}) for name, ref in added.items())

@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 
 from trunkline.control.documents.servers import domains_using, pools_using, refusal
 from trunkline.control.documents.site_pools import disabled_pool_of, pools_by_site
-from trunkline.control.documents.standby_pools import own_addresses
+from trunkline.control.documents.standby_pools import own_addresses, pool_of_standbys
 from trunkline.control.lookup import line_code
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
@@ -36,7 +36,7 @@ class Places:
     new_pools: dict[str, tuple[Pool, str]] = field(default_factory=dict)
     """For each access domain that gets a new pool: the pool and the address to imitate."""
     only_pools: set[str] | None = None
-    """With a site: the pools of that site. The models may also be in others, which the server does not join."""
+    """With a site or lines: their pools. The models may also be in others, which the server does not join."""
     warnings: list[Reason] = field(default_factory=list)
 
     def pools_to_join(self, config: Config) -> list[Pool]:
@@ -67,11 +67,15 @@ def find_places(request: AddServer, beside: set[str], config: Config, teams: Col
 
 
 def _place_in(domains: Sequence[AccessDomain], places: Places, request: AddServer, config: Config) -> None:
-    """Each access domain gets the server in its pool at the site, or else in a new pool."""
+    """Each access domain gets the server at its site, before the standbys of its lines, or else in a new pool."""
     left: dict[str, Reason] = {}
     places.only_pools = set()
     for domain in domains:
-        if cause := next(_obstacles(domain, request, places.lines, config), None):
+        vacant = None if find_policy(domain.policy).by_distance else pool_of_standbys(places.lines, domain, config)
+        if vacant and vacant.type in places.endpoints:
+            places.only_pools.add(vacant.name)
+            places.models.update(ref.address for ref in vacant.addresses)
+        elif cause := next(_obstacles(domain, request, places.lines, config), None):
             left[domain.key] = cause
         elif at_site := [pool for pool in _pools_at_site(domain, request, config) if pool.type in places.endpoints]:
             named = (pool for pool in at_site if places.beside & own_addresses(pool, domain, config))

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
 
 from trunkline.control.documents.change import ConfigChange, Draft
 from trunkline.control.documents.standby_pools import first_pools, pools_of_retired_sites, separate_standbys
@@ -18,8 +19,10 @@ from trunkline.documents.kind_names import OPERATIONS
 from trunkline.documents.node_documents import ActiveMember, Ranking, list_name
 from trunkline.documents.pool import Address, Pool
 from trunkline.documents.servers import Server
+from trunkline.documents.sites import Site
 from trunkline.documents.values.endpoint import endpoint_type
 from trunkline.errors import DocumentError, Problem
+from trunkline.health.status import Status
 from trunkline.policies import find_policy
 from trunkline.reasons.reason import Reason
 
@@ -121,6 +124,27 @@ def check_share(server: str, addresses: Collection[str], lists: Sequence[Documen
         yield listing("pools_take_no_share", left, name=server)
 
 
+def with_present_share(
+    change: ConfigChange, server: str, teams: Collection[str], statuses: Mapping[str, Status]
+) -> ConfigChange:
+    """The change of a share, with a warning if the server gets more because others of a pool are unavailable."""
+
+    def derive(present: Config) -> Draft:
+        draft = change.derive(present)
+        own = {address.name for address in draft.put or find_server(present, server, teams).addresses}
+        for pool in (pool for pool in draft.written if isinstance(pool, Pool) and find_policy(pool.policy).by_weight):
+            weights = {ref.address: ref.weight for ref in pool.addresses}
+            out = {name for name in weights.keys() - own if name in statuses and not statuses[name].anywhere.available}
+            if others := present.servers.names(name for name in out if present.addresses[name].enabled):
+                total = sum(weights[name] for name in weights.keys() - out)
+                percent = round(100 * sum(weights.get(name, 0) for name in own) / total)
+                reason = listing("share_is_larger", others, name=server, pool=pool.name, percent=percent)
+                return replace(draft, warnings=(Problem("", "", reason), *draft.warnings))
+        return draft
+
+    return replace(change, derive=derive)
+
+
 def _lists_with_share(names: Collection[str], per_cent: int, config: Config) -> Iterator[Document]:
     """The pools that the server shares with others, and the access domains that weigh pools with only this server."""
     pools = pools_using(names, config)
@@ -137,19 +161,34 @@ def remove_server(request: RemoveServer, teams: Collection[str]) -> ConfigChange
 
     def derive(present: Config) -> Draft:
         server = find_server(present, request.name, teams)
-        names = {address.name for address in server.addresses}
-        domains = domains_using((pool.name for pool in pools_using(names, present)), present)
-        retired = pools_of_retired_sites(names, domains, present)
-        changed, deleted = without_addresses(names, server.name, present, retired)
-        deleted += left_unused(present, changed, deleted)
-        warnings = _warn_of_records({address.endpoint for address in server.addresses}, present)
-        return Draft(carried_over=changed, deleted=deleted, warnings=tuple(warnings))
+        return removal({address.name for address in server.addresses}, server.name, present)
 
     return ConfigChange(derive, reason=str(Reason("change_server_removed", name=request.name)), covers_all=True)
 
 
+def removal(names: Collection[str], subject: str | Site, present: Config, pools: Iterable[str] = ()) -> Draft:
+    """Deletes these addresses and pools of a server or site, and what is then empty or unused."""
+    domains = domains_using((pool.name for pool in pools_using(names, present)), present)
+    retired = pools_of_retired_sites(names, domains, present).union(pools)
+    changed, deleted = without_addresses(names, subject, present, retired)
+    deleted += left_unused(present, changed, deleted)
+    warnings = [*_warn_of_records({present.addresses[name].endpoint for name in names}, present)]
+    if even := [pool.name for pool in changed if isinstance(pool, Pool) and _ends_share(pool, present)]:
+        warnings.append(Problem("", "", listing("weights_stay", even)))
+    return Draft(carried_over=changed, deleted=deleted, warnings=tuple(warnings))
+
+
+def _ends_share(pool: Pool, before: Config) -> bool:
+    """Whether its weights were per cents, and those that remain differ only by rounding."""
+    weights = [ref.weight for ref in pool.addresses]
+    had_share = (
+        find_policy(pool.policy).by_weight and sum(ref.weight for ref in before.pools[pool.name].addresses) == 100
+    )
+    return had_share and len(weights) > 1 and max(weights) - min(weights) <= 1
+
+
 def without_addresses(
-    names: Collection[str], server: str, present: Config, retired: Collection[str] = ()
+    names: Collection[str], subject: str | Site, present: Config, retired: Collection[str] = ()
 ) -> tuple[list[Document], list[Key]]:
     """What changes and what is deleted if these addresses and the `retired` pools go. Raises DocumentError."""
     pools = [
@@ -162,7 +201,9 @@ def without_addresses(
         for domain in domains_using(emptied, present)
     ]
     if keys := [domain.key for domain in domains if not domain.pools]:
-        raise refusal(Reason("last_server", name=server, domain=keys[0], more=len(keys) - 1 or None))
+        if isinstance(subject, Site):
+            raise refusal(Reason("last_site", site=subject.name, domain=keys[0], more=len(keys) - 1 or None))
+        raise refusal(Reason("last_server", name=subject, domain=keys[0], more=len(keys) - 1 or None))
     changed: list[Document] = [*(pool for pool in pools if pool.name not in emptied), *domains]
     deleted = sorted(key for key in _with_states(names, emptied) if key in present.documents)
     return changed, deleted
@@ -170,9 +211,12 @@ def without_addresses(
 
 def _warn_of_records(endpoints: Iterable[str], config: Config) -> Iterator[Problem]:
     """Names the static records and the fallbacks that keep these endpoints."""
+    fallbacks = {
+        key: domain.all_down_records for key, domain in config.access_domains.items() if domain.all_down_records
+    }
     for endpoint in sorted(endpoints):
         names = [name for zone in config.zones.values() for name in records_with(zone, {endpoint})]
-        names += [key for key, domain in config.access_domains.items() if endpoint in domain.all_down_records]
+        names += [key for key, records in fallbacks.items() if endpoint in records]
         if names:
             named = tuple(names[:MAX_NAMED_RECORDS])
             more = len(names) - len(named) or None
@@ -204,7 +248,7 @@ def latest(documents: Iterable[Document]) -> list[Document]:
     return [*{(document.kind, document.key): document for document in documents}.values()]
 
 
-def listing(code: str, names: Collection[str], **parameters: str) -> Reason:
+def listing(code: str, names: Collection[str], **parameters: str | int) -> Reason:
     """A reason that has the first of the names, and counts the others."""
     named = tuple(sorted(names)[:MAX_NAMED])
     return Reason(code, names=named, more=len(names) - len(named) or None, **parameters)

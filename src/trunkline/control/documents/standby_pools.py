@@ -11,7 +11,7 @@ from trunkline.documents.config import Config
 from trunkline.documents.document import Document
 from trunkline.documents.pool import Pool
 from trunkline.documents.reference import AddressReference, Judgement
-from trunkline.lines.catalogue import DEFAULT
+from trunkline.lines.catalogue import DEFAULT, canonical
 from trunkline.policies import find_policy
 
 MAX_STEM_LENGTH = 110
@@ -54,6 +54,18 @@ def own_addresses(pool: Pool, domain: AccessDomain, config: Config) -> set[str]:
     """The addresses of a pool, without its standbys from other lines or sites."""
     own = _own_members(pool, [domain], config) if _is_sequence(pool) else ()
     return {ref.address for ref in own or pool.addresses}
+
+
+def pool_of_standbys(lines: Collection[str], domain: AccessDomain, config: Config) -> Pool | None:
+    """The first pool of exactly these lines, if it is a sequence that begins with a server of another line."""
+    firsts = first_pools(domain, config) if lines else set()
+    for ref in domain.pools:
+        pool = config.pools[ref.pool]
+        if pool.name in firsts and _is_sequence(pool) and {*map(canonical, ref.lines)} == {*map(canonical, lines)}:
+            others = (own_addresses(config.pools[name], domain, config) for name in firsts - {pool.name})
+            if pool.addresses and _ordered(pool)[0].address in chain.from_iterable(others):
+                return pool
+    return None
 
 
 def pools_of_retired_sites(removed: Collection[str], domains: Iterable[AccessDomain], config: Config) -> set[str]:

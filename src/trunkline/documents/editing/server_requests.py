@@ -73,3 +73,12 @@ class RemoveServer(Part):
     """Deletes a server's addresses with their drains, maintenance and silences, and what is then empty or unused."""
 
     name: ServerText = Field(description=SERVER)
+
+
+class RetireSite(Part):
+    """Removes the servers and the pools of a site. Servers of other sites that stand by in these pools stay."""
+
+    site: SiteName = Field(description="in any spelling")
+    servers: tuple[ServerText, ...] = Field(
+        (), max_length=MAX_ITEMS, description="remove these servers instead, such as those that one name has there"
+    )

@@ -106,12 +106,12 @@ def _tallies(search: Search) -> dict[Group, _Tally]:
 def _created_for_domains(old: Search, new: Search) -> Iterator[_Created]:
     old_tallies = _tallies(old)
     new_tallies = _tallies(new)
-    known = {(finding.effect, finding.failures, group) for finding in old.findings for group in finding.groups}
+    known = {(finding.effect, _subject(finding), group) for finding in old.findings for group in finding.groups}
 
     def is_new(finding: Finding, old_group: Group | None, group: Group) -> bool:
         if old_group is None or old_group.layout.healthy.lacks_servers:
             return _is_surprising(finding, group)
-        if (finding.effect, finding.failures, old_group) in known:
+        if (finding.effect, _subject(finding), old_group) in known:
             return False
         return _is_weaker(finding, old_tallies.get(old_group, Counter()), new_tallies[group])
 
@@ -122,6 +122,12 @@ def _created_for_domains(old: Search, new: Search) -> Iterator[_Created]:
         keys = [key for group in finding.groups for key in group.keys if is_new(finding, old_group_of(key), group)]
         if keys:
             yield _Created(finding, keys)
+
+
+def _subject(finding: Finding) -> object:
+    """A line that no location watches is one weak point, however many servers it has."""
+    line = finding.failures[0].line
+    return line if line and finding.effect == "unnoticed" else finding.failures
 
 
 def _is_surprising(finding: Finding, group: Group) -> bool:

@@ -24,6 +24,7 @@ TEXTS = {
     "change_server_added": Text("add server {name}", "添加服务器 {name}"),
     "change_server_changed": Text("change server {name}", "修改服务器 {name}"),
     "change_server_removed": Text("remove server {name}", "删除服务器 {name}"),
+    "change_site_retired": Text("retire site {name}", "撤除站点 {name}"),
     "change_undone": Text("undo of revision {revision}", "撤销配置版本 {revision}"),
     "change_move_progress": Text("progress of a move", "迁移进度"),
     "change_zone_transferred": Text("serial {serial} from {server}", "来自 {server} 的序列号 {serial}"),

@@ -7,6 +7,42 @@ TEXTS = {
         "there is no server {name} | `trunkline show servers` lists them",
         "没有服务器 {name} | 可用 `trunkline show servers` 列出",
     ),
+    "server_is_site": Text(
+        "{name} is a site, not a server | drain, undrain, simulate and server remove take it as {option}",
+        "{name} 是站点，不是服务器 | 在 drain、undrain、simulate 和 server remove 中请写 {option}",
+    ),
+    "site_not_used": Text(
+        "no pool has the site {site}[; your sites are {names:; }] | `trunkline set pool NAME site=SITE` gives it one",
+        "没有地址池位于站点{site}[；现有站点：{names:、}] | 可用 `trunkline set pool NAME site=SITE` 为地址池指定站点",
+    ),
+    "site_without_servers": Text(
+        "the pools of {site} have no server of their own | `trunkline show pools` lists them",
+        "{site}的地址池没有自己的服务器 | 可用 `trunkline show pools` 列出这些地址池",
+    ),
+    "site_of_others": Text(
+        "left out at {site}, as not owned by your teams: {names:, }[ and {more} more] | ask the owners or an admin",
+        "已跳过{site}中不属于您团队的 {names:、}[ 及另外 {more} 个] | 请联系其所有者或管理员",
+    ),
+    "site_shares_servers": Text(
+        "left out at {site}, as equally part of another site: {names:, }[ and {more} more] | name such servers one "
+        "by one",
+        "已跳过{site}中同时属于其他站点的 {names:、}[ 及另外 {more} 台] | 这类服务器请逐台指定",
+    ),
+    "last_site": Text(
+        "{site} has all servers of {domain}[ and {more} more] | add a site or delete the access domain first",
+        "{domain}[ 及另外 {more} 个]的服务器全部位于{site} | 请先添加其他站点，或删除接入域名",
+    ),
+    "weights_stay": Text(
+        "the policy weight stays in {names:, }[ and {more} more], so each answer has one address | to let browsers "
+        "retry at a second one: `trunkline set pool NAME policy=round_robin`",
+        "{names:、}[ 及另外 {more} 个地址池] 仍使用 weight 策略，每个应答只含一个地址 | 如需让浏览器能改用第二个地址："
+        "`trunkline set pool NAME policy=round_robin`",
+    ),
+    "share_is_larger": Text(
+        "for now {name} gets {percent} % of the users of {pool}, because of unavailable servers: {names:, }"
+        "[ and {more} more]",
+        "由于 {names:、}[ 及另外 {more} 台] 不可用，{name} 目前会分到 {pool} 的 {percent} % 用户",
+    ),
     "server_unused": Text("no name uses it", "没有域名使用该服务器"),
     "server_impaired": Text("{names:, }[ and {more} more]: {cause}", "{names:、}[ 及另外 {more} 个]：{cause}"),
     "server_is_no_address": Text(

@@ -1,0 +1,143 @@
+"""A site is drained, put back, simulated and retired in one step, whatever its size."""
+
+import json
+import shlex
+
+import pytest
+
+from tests.support import given
+from trunkline.cli import servers
+from trunkline.cli.node_client import NodeClient
+
+SITES = "frankfurt", "virginia", "singapore"
+TEAMS = "shop", "video"
+
+
+def install(gtm, count):
+    """Each name has a server at each site, and that of the next site stands by. The teams take turns."""
+    gtm.apply({"teams": [{"name": team, "names": [f"{team}.example.com"]} for team in TEAMS]})
+    documents = [given.zone()]
+    for number in range(count):
+        team = TEAMS[number % 2]
+        names = [f"n{number} {site}" for site in SITES]
+        for index, site in enumerate(SITES):
+            ip = f"127.{96 + index}.{number // 250}.{number % 250 + 1}"
+            documents.append(given.address(names[index], ip, server=f"{site}-{number}", team=team))
+            members = names[index], names[(index + 1) % 3]
+            documents.append(given.pool(names[index], members, site=site, policy="sequence", team=team))
+        documents.append(given.domain(f"n{number}.{team}.example.com", names, policy="proximity"))
+    gtm.apply(documents)
+
+
+@pytest.fixture
+def do(run):
+    def execute(command, exit_code=0, **environment):
+        done = run(*shlex.split(command), COLUMNS="400", **environment)
+        assert done.exit_code == exit_code, done.output
+        return done.output
+
+    return execute
+
+
+@pytest.fixture
+def requests(monkeypatch):
+    sent = []
+    send = NodeClient.request
+
+    def request(self, method, path, **options):
+        sent.append(path)
+        return send(self, method, path, **options)
+
+    monkeypatch.setattr(NodeClient, "request", request)
+    return sent
+
+
+def drained(gtm):
+    return {body["name"] for body in gtm.list("override").body}
+
+
+@pytest.mark.parametrize("count", [12, pytest.param(1000, marks=pytest.mark.slow)])
+def test_the_drain_of_a_site_takes_six_requests_and_a_few_lines(do, gtm, requests, count):
+    install(gtm, count)
+    lines = do("drain --site eu-central-1 --reason power").splitlines()
+    assert len(requests) == 6
+    assert len(lines) <= 15
+    assert lines[0].startswith(f"Frankfurt, Germany → Virginia, United States, {count:,} names")
+    assert lines[-1] == "to end the drain: trunkline undrain --site eu-central-1"
+    assert drained(gtm) == {f"n{number} frankfurt" for number in range(count)}
+    assert len(do("undrain --site 法兰克福").splitlines()) <= 15
+    assert not drained(gtm)
+
+
+def test_many_servers_by_name_take_a_few_requests_and_a_short_way_back(do, gtm, requests):
+    install(gtm, 20)
+    names = " ".join(f"frankfurt-{number}" for number in range(2, 20))
+    output = do(f"drain {names} 127.96.0.1 'n1 frankfurt' --reason power")
+    assert len(requests) == 6
+    assert len(output.splitlines()) <= 15
+    assert len(drained(gtm)) == 20
+    assert "typo" in do(f"undrain {names} typo", 4)
+    do("undo " + output.rpartition("trunkline undo ")[2])
+    assert not drained(gtm)
+
+
+def test_a_member_changes_only_the_part_of_the_team_and_is_told_the_rest(do, run, gtm):
+    install(gtm, 2)
+    gtm.put(given.address("video too", "127.96.0.1", team="video"))
+    token = run("token", "create", "of-sites", "--team", "shop").stdout.strip()
+    rest = "not owned by your teams: frankfurt-1, video too"
+    assert rest in do("drain --site frankfurt --reason power", TRUNKLINE_TOKEN=token)
+    assert drained(gtm) == {"n0 frankfurt"}
+    assert rest in do("server remove --site frankfurt", TRUNKLINE_TOKEN=token)
+    assert [body["name"] for body in gtm.list("pool", contains="frankfurt").body] == ["n1 frankfurt"]
+    assert "frankfurt-1" in do("drain --site frankfurt --reason power", 12, TRUNKLINE_TOKEN=token)
+    assert "frankfurt-1: no monitor" in do("simulate --site frankfurt", TRUNKLINE_TOKEN=token)
+    do("token revoke of-sites")
+
+
+def test_a_site_is_retired_in_one_write(do, gtm):
+    install(gtm, 2)
+    before = gtm.documents().body
+    output = do("server remove --site Frankfurt")
+    assert "frankfurt" not in json.dumps(gtm.documents().body)
+    assert len(gtm.servers()) == 4
+    do(output.rpartition("trunkline ")[2])
+    assert gtm.documents().body == before
+    gtm.retire_site("frankfurt", servers=["frankfurt-0"])
+    assert [body["name"] for body in gtm.list("pool", contains="frankfurt").body] == ["n1 frankfurt"]
+    do("server remove --site virginia")
+    assert "Singapore has all servers of n0.shop" in do("server remove --site singapore", 3)
+
+
+def test_mistakes_get_a_remedy(do, gtm):
+    install(gtm, 1)
+    for command, exit_code, expected in [
+        ("drain frankfurt --dry-run", 4, "--site frankfurt"),
+        ("server remove frankfurt", 4, "--site frankfurt"),
+        ("simulate --address frankfurt", 3, "--site frankfurt"),
+        ("drain --site frankfrut --dry-run", 3, "did you mean Frankfurt"),
+        ("drain --site '' --dry-run", 3, "not a known site"),
+        ("undrain --site germany", 4, "your sites are Frankfurt"),
+        ("server remove frankfurt-0 --site virginia", 2, "either a server"),
+        ("show servers --health sick", 2, "degraded"),
+    ]:
+        assert expected in do(command, exit_code)
+
+
+def test_the_list_of_servers_has_filters_and_a_limit(do, gtm, monkeypatch):
+    install(gtm, 2)
+    assert "virginia-1 is no longer in any answer" in do("drain 127.97.0.2 --reason disks")
+    for options in ("--health drained", "--site us-east-1 --team video", "--contains IA-1", "--unavailable"):
+        assert [row["name"] for row in json.loads(do(f"show servers --json {options}"))] == ["virginia-1"]
+    monkeypatch.setattr(servers, "MAX_TABLE_ROWS", 1)
+    _, row, rest = do("show servers").splitlines()
+    assert row.startswith("virginia-1")
+    assert "and 5 more" in rest
+    assert len(json.loads(do("show servers --json"))) == 6
+
+
+def test_the_end_of_a_canary_says_that_answers_keep_one_address(do, gtm):
+    install(gtm, 1)
+    do("server add second 127.96.1.1 --site frankfurt")
+    do("server add canary 127.96.1.2 --site frankfurt --share 15")
+    assert "policy=round_robin" in do("server remove canary")
