@@ -240,7 +240,7 @@ def select_addresses(
     """
     words = list(names or ())
     servers: Sequence[ServerStatus] = ()
-    if pools or sites or len(words) > MAX_LISTED or any(map(is_address, words)):
+    if pools or sites or len(words) > MAX_LISTED or any(is_address(word) or "/" in word for word in words):
         with suppress(NodeTooOld, NotReady):
             servers = client.servers()
     known = _known_names(client, servers) if words or pools else {}
@@ -276,7 +276,7 @@ def _known_names(client: Client, servers: Sequence[ServerStatus]) -> dict[str, S
         endpoint = server.endpoints[0]
         if len(server.addresses) == endpoints[endpoint] == 1 and is_address(endpoint) and endpoint not in names:
             known[endpoint] = server.addresses
-        if "/" not in server.name and server.name not in endpoints:
+        if server.name not in endpoints:
             known.setdefault(server.name, [name for name in server.addresses if name in own] or server.addresses)
     return known
 
@@ -310,7 +310,9 @@ def _warn_of_same_endpoint(client: Client, text: str, names: Sequence[str]) -> N
 
 
 def _require_address(client: Client, name: str) -> None:
-    """Raises NotFound if there is no such address."""
+    """Raises NotFound if there is no such address, DocumentError if none can have this name."""
+    if "/" in name:  # it would change the route
+        _override_document(name, "drain", "…", None, 0.0)
     try:
         client.get("address", name)
     except NotFound:
