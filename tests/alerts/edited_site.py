@@ -23,7 +23,8 @@ from trunkline.impact.problems.object_problems import find_effects
 from trunkline.node.engine_update import EngineUpdate
 from trunkline.node.events.incidents import IncidentRecord
 from trunkline.node.events.status_tracker import StatusTracker
-from trunkline.reasons.reason import text
+from trunkline.node.problem_list import ProblemLister, ProblemSources
+from trunkline.reasons.reason import Reason, text
 from trunkline.snapshot.advance import advance, advance_health
 from trunkline.snapshot.state import EngineState
 from trunkline.snapshot.step import Inputs
@@ -45,6 +46,10 @@ class EditedSite:
     def __init__(self, documents, *, by_line=False, table=None):
         self.now = 1_800_000_000.0
         self.dead = set()
+        self.failure = text("no answer")
+        self.blind_locations = set()
+        """All checks fail at these."""
+        self.language = "en"
         self.messages = []
         self.gate = Gate()
         locations = [Location(name=name, lines=(name,)) for name in LOCATIONS]
@@ -89,6 +94,10 @@ class EditedSite:
         with patch("time.time", lambda: self.now):
             return list(filter(None, map(self._record.describe, self._record.tracker.incidents.all())))
 
+    def problems(self):
+        sources = ProblemSources(self._state, self.config, None, (), (), {}, open_incidents=self._record.open)
+        return ProblemLister().list(sources)
+
     def open_alerts(self):
         """The IDs that a program behind a webhook has open."""
         states = {alert["id"]: alert["state"] for message in self.messages for alert in message.alerts}
@@ -97,8 +106,8 @@ class EditedSite:
     def _check(self, task, place):
         inherited = self._health.reports.get(task, {}).get(place)
         first = Tally(inherited.state, since=inherited.since) if inherited else Tally()
-        works = self.config.addresses[task.address].endpoint not in self.dead
-        observation = Observation(works, text("connected" if works else "no answer"))
+        works = self.config.addresses[task.address].endpoint not in self.dead and place not in self.blind_locations
+        observation = Observation(works, Reason("http_ok", status=200, milliseconds=1) if works else self.failure)
         tally = self._tallies.get((task, place), first).add(observation, Rules(2), self.now)
         self._tallies[task, place] = tally
         return Report(task, place, tally.state, tally.reason, tally.since, self.now + 15, checked=self.now)
@@ -127,4 +136,4 @@ class EditedSite:
             else:
                 self._grouping.note_unsent(alert, self.now)
         if due := self._grouping.take_due(self.now, self.config.settings.alerts.flapping_seconds):
-            self.messages.append(message_of_all([alert for alert, _ in due], TextLimit(250, 32_768)))
+            self.messages.append(message_of_all([alert for alert, _ in due], TextLimit(250, 32_768), self.language))

@@ -53,10 +53,9 @@ def test_many_alerts_are_sent_as_titles() -> None:
     assert message.body.splitlines()[10:] == [FOOTER]
 
 
-def test_alerts_that_do_not_fit_are_counted() -> None:
+def test_alerts_beyond_the_first_twelve_are_counted() -> None:
     lines = message_of_all([alert(number) for number in range(500)], WECOM).body.splitlines()
-    assert lines[-1] == f"and {500 - len(lines) + 1} more in the alert log"
-    assert len(lines) > 30
+    assert lines[12:] == ["and 488 more in the alert log", FOOTER]
 
 
 def about(number: int, event: Event, key: str) -> Alert:
@@ -88,7 +87,7 @@ def test_problems_come_before_recoveries_and_only_programs_get_what_no_longer_ho
         ("zh", "www.example.com 对所有用户不可用（a0、a1、a2 及另外 97 台服务器异常）"),
     ],
 )
-def test_the_servers_of_an_incident_have_one_title_and_a_line_each(language: LanguageCode, title: str) -> None:
+def test_many_servers_of_an_incident_have_one_title_and_an_example(language: LanguageCode, title: str) -> None:
     headline = Reason("down_for_users", name="www.example.com", users=Reason("all_users"))
     alerts = []
     for number in range(100):
@@ -96,9 +95,8 @@ def test_the_servers_of_an_incident_have_one_title_and_a_line_each(language: Lan
         reasons = AlertReasons(Reason("users_first", headline=headline, title=fault), Reason("unused"))
         alerts.append(replace(alert(number), reasons=reasons, incident=IncidentTitle("1", headline)))
     message = message_of_all(alerts, ROOMY, language)
-    first, others = message.body.split("\n\n")
     assert message.title == f"trunkline: {title}"
-    assert (len(first.splitlines()), len(others.splitlines()), len(message.alerts)) == (3, 99 + 1, 100)
+    assert (len(message.body.splitlines()), len(message.alerts)) == (4, 100)
     assert "www" not in message.body
 
 

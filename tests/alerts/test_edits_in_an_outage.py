@@ -175,7 +175,7 @@ def test_a_recovery_has_the_results_of_the_time_at_which_it_is_sent():
     site.dead = set()
     site.run(60)
     _, recovery = site.messages
-    assert "connected" in recovery.body
+    assert "HTTP 200" in recovery.body
     assert "no answer" not in recovery.body
 
 

@@ -1,13 +1,15 @@
 """What operators read when a site of the policy proximity fails."""
 
+from random import Random
+
 import pytest
 
 from tests.alerts.edited_site import EditedSite, monitor
 from tests.support import given
-from trunkline.client.incident_report import merged_timelines
+from trunkline.client.incident_report import merged_timelines, report_of
 from trunkline.lines.embedded import embedded
 
-SITES = ("Frankfurt", "Washington", "Singapore")
+SITES = ("Frankfurt", "Virginia", "Singapore")
 
 
 def documents(servers, versions):
@@ -34,12 +36,107 @@ def test_the_failure_of_a_site_sends_one_message_of_a_few_lines(servers, version
     site.run(120)
 
     (message,) = site.messages
-    assert "users in most of Asia, mainland China and most of Oceania are moved" in message.title
+    assert message.title == "trunkline: Singapore is down: its users get Frankfurt and Virginia"
     assert message.body.count("now get fra-0") == 1
-    assert len(message.body.splitlines()) <= 7
+    assert len(message.body.splitlines()) <= 8
     assert len(message.body) < 900
     assert "os_" not in message.body
     (incident,) = site.incidents()
     if not by_line:  # or else the carriers have their own times
         (timeline,) = merged_timelines(incident)
         assert str(timeline.regions) == "most of Asia, mainland China and most of Oceania"
+
+
+def stop(site, *servers, seconds=30):
+    site.dead |= {address.endpoint for address in site.config.addresses.values() if address.server in servers}
+    site.run(seconds)
+
+
+def titles(site):
+    return [message.title.removeprefix("trunkline: ") for message in site.messages]
+
+
+@pytest.mark.slow_cases
+@pytest.mark.parametrize(("pause", "incident_count"), [(30, 1), (400, 2)])
+def test_a_site_is_down_when_its_last_server_is(pause, incident_count) -> None:
+    site = EditedSite(list(documents(2, 1)), table=embedded())
+    stop(site, "fra-0", seconds=pause)
+    stop(site, "fra-1")
+    (problem,) = site.problems().problems
+    site.dead = set()
+    site.run(60)
+
+    assert titles(site)[:2] == [
+        "fra-0 is down: its users get other servers in Frankfurt",
+        "Frankfurt is down: its users get Virginia and Singapore",
+    ]
+    assert incident_count > 1 or titles(site)[2:] == ["Frankfurt is up again"]
+    assert problem.fault == titles(site)[1]
+    assert problem.summary == f"{problem.fault} (20 names)"
+    assert problem.cause == "fra-0, fra-1 down (no answer, fails at 3 of 3 locations)"
+    assert len(site.incidents()) == incident_count
+    reports = [str(report_of(incident)) for incident in site.incidents()]
+    assert ("failure of Frankfurt" in reports[0]) == (incident_count == 1)
+    assert "IPv4" not in str([*reports, problem.because, *(message.body for message in site.messages)])
+
+
+@pytest.mark.slow_cases
+@pytest.mark.parametrize(
+    ("servers", "language", "title"),
+    [
+        (["fra-0"], "zh", "德国法兰克福异常：其用户已切换到美国弗吉尼亚和新加坡"),
+        (["fra-0", "vir-0"], "en", "Frankfurt and Virginia are down: their users get Singapore"),
+        (
+            ["fra-0", "vir-0", "sin-0"],
+            "en",
+            "w0.example.com and 19 more names are down for all users (failure of Frankfurt, Singapore and Virginia)",
+        ),
+    ],
+)
+def test_the_title_names_the_sites(servers, language, title) -> None:
+    site = EditedSite(list(documents(1, 1)), table=embedded())
+    site.language = language
+    stop(site, *servers)
+    assert titles(site) == [title]
+    assert all(server in site.messages[0].body for server in servers)
+
+
+def test_a_site_that_has_lost_only_ipv6_is_not_called_down() -> None:
+    site = EditedSite(list(documents(1, 2)), table=embedded())
+    site.dead = {site.config.addresses["fra-0 IPv6"].endpoint}
+    site.run(30)
+    assert titles(site) == ["w0.example.com and 19 more names: some users are moved (IPv6 of fra-0 is down)"]
+    assert "Frankfurt" not in site.problems().problems[0].summary
+
+
+def large_site(servers):
+    yield from (document for document in documents(1, 1) if document.name[:3].lower() in ("web", "vir", "sin"))
+    for number, server in enumerate(servers):
+        yield given.address(server, f"127.1.{number // 250}.{number % 250}", monitors=["web"], server=server)
+    for number in range(50):
+        yield given.pool(f"p{number}", servers[number::50], site="Frankfurt")
+        pools = [f"p{number}", "Virginia IPv4", "Singapore IPv4"]
+        yield given.domain(f"w{number}.example.com", pools, policy="proximity")
+
+
+@pytest.mark.slow
+def test_a_lost_site_with_1000_servers_is_one_incident_with_short_messages() -> None:
+    servers = [f"fra-{number}" for number in range(1000)]
+    site = EditedSite(list(large_site(servers)), table=embedded())
+    Random(1).shuffle(servers)
+    for wave in range(4):
+        stop(site, *servers[wave::4], seconds=10)
+    site.run(30)
+    (problem,) = site.problems().problems
+    site.dead = set()
+    site.run(45)
+
+    (incident,) = site.incidents()
+    assert (incident.cause, incident.cause_count, problem.address_count) == ("failure of Frankfurt", 1000, 1000)
+    assert str(report_of(incident)).count("Cause:") == 5
+    assert titles(site)[0].startswith("250 servers in Frankfurt are down")
+    assert titles(site)[-2:] == ["Frankfurt is down: its users get Virginia and Singapore", "Frankfurt is up again"]
+    for message in site.messages:
+        assert len(message.title) <= 100
+        assert len(message.body.splitlines()) < 15
+    assert {alert["key"] for message in site.messages for alert in message.alerts} >= set(servers)

@@ -204,7 +204,7 @@ def test_the_load_of_a_failed_server_is_followed(pools: tuple[str, ...], expecte
     compiler = Compiler(carriers())
     counts = {("n0.example.com/A", ("default",)): (300,)}
     load = moved_load(counts, 60.0, compiler.compile(documents, statuses), statuses, compiler.table, {"u"})
-    assert str(load.reason(["u"], "tud")) == expected
+    assert str(load.reason(["u"], "tud", documents.servers)) == expected
 
 
 @pytest.mark.slow

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterator, Mapping, Sequence, Set
+from collections.abc import Callable, Collection, Mapping, Sequence, Set
 from dataclasses import dataclass, field
 from functools import cache, cached_property, partial
 
@@ -12,7 +12,7 @@ from trunkline.documents.access_domain import SteeringSettings
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import BAD, Event
 from trunkline.documents.line_names import lines_in
-from trunkline.documents.servers import Server, Servers
+from trunkline.documents.servers import Server
 from trunkline.health.availability import Availability, missed_pools
 from trunkline.health.by_line import main_lines
 from trunkline.health.events import (
@@ -26,12 +26,15 @@ from trunkline.health.events import (
 )
 from trunkline.health.status import Health
 from trunkline.health.utilisation import Overload
+from trunkline.impact.history.incident import Incident
 from trunkline.impact.history.news import IncidentNews, UserNews
 from trunkline.impact.history.parts import Parts, Readers
 from trunkline.impact.load.moved_load import MovedLoad
+from trunkline.impact.problems.effect_names import replacements_in, with_servers
 from trunkline.impact.problems.faults import Faults
+from trunkline.impact.problems.lost_sites import is_dead, lost_sites, site_failure, site_of
 from trunkline.lines.catalogue import DEFAULT, chain
-from trunkline.reasons.reason import Reason, reasons_among
+from trunkline.reasons.reason import Reason
 
 Events = Set[tuple[SubjectKey, Event]]
 """Simultaneous events, each with its subject. A subject has two if its failure was short."""
@@ -132,25 +135,24 @@ class Impacts:
         if not is_problem:
             return Impact(names_without_server, None, ())
         effects = {self._effects[name] for name in changed_addresses(change, situation.config) if name in self._effects}
-        common_effect = effects.pop() if len(effects) == 1 else None
+        common_effect = with_servers(effects.pop(), situation.config.servers) if len(effects) == 1 else None
         loads = (*self._moved(change, users), *_overloads(users, situation))
         return Impact(names_without_server, common_effect, loads)
 
     def server_parts(self, change: StatusChange, users: Users, impact: Impact) -> tuple[ServerPart, ...]:
-        """What the alert adds to the paragraph of its server; empty unless that has a name or several addresses."""
+        """What the alert adds to the paragraph of its server, if that has a name, a site or several addresses."""
         config = self._situation.config
         kind, name = change.subject
         server = config.servers.of(name) if kind == "address" else None
-        if server is None or not (server.is_named or len(server.types) > 1):
+        if server is None or not (server.is_named or len(server.types) > 1 or site_of(name, config)):
             return ()
-        effect = _with_servers(impact.effect, config.servers) if impact.effect else None
         rates = (self._loads.usual.get(name, 0.0), self._loads.now.get(name, 0.0)) if impact.loads else (0.0, 0.0)
         warnings = _overloads(users, self._situation) if impact.loads else ()
         if doubtful := self.doubtful_replacements(change):
-            warnings += (Reason("replacement_in_doubt", names=tuple(config.servers.names(doubtful))),)
+            warnings += (Reason("replacement_in_doubt", names=doubtful),)
         endpoint = config.addresses[name].endpoint
         is_down = change.event in BAD and self._is_server_down(server)
-        impacts = effect, warnings, impact.without_server, *rates
+        impacts = impact.effect, warnings, impact.without_server, *rates
         return (ServerPart(server, name, endpoint, users.first, *impacts, self._faults, is_down),)
 
     def failing_endpoints(self, change: StatusChange) -> frozenset[str]:
@@ -201,7 +203,21 @@ class Impacts:
             return IncidentTitle(id)
         headline = news.headline_of(id, is_in_doubt=self._is_incident_in_doubt(id))
         whole = None if part is incident else self._titles(id, self._parts.readers_of_incident(incident))
-        return IncidentTitle(id, headline, part.cause(self._situation.config).reason, readers, whole)
+        cause = part.cause(self._situation.config).reason
+        return IncidentTitle(id, headline, cause, readers, whole, self._site_failure(part, headline))
+
+    def _site_failure(self, incident: Incident, headline: Reason | None) -> Reason | None:
+        """The title for servers of sites. None if users have no working server, because that must come first."""
+        config = self._situation.config
+        if not (config.sites.site_of and headline and headline.code in ("users_are_moved", "users_lost_server")):
+            return None
+        statuses = self._situation.availability.addresses
+        dead = {name for name in incident.servers if is_dead(statuses.get(name))}
+        effects: dict[str, Reason] = {}
+        if headline.code == "users_are_moved":  # a standby that fails last has no effect of its own
+            effects |= {name: self._effects[name] for name in sorted(dead & self._effects.keys())}
+            effects |= self._situation.effects(sorted(dead - effects.keys())[:MAX_LISTED_NAMES])
+        return site_failure(sorted(dead.union(*lost_sites(dead, statuses, config))), effects.values(), config)
 
     def doubtful_replacements(self, change: StatusChange) -> tuple[str, ...]:
         """The servers that clients get in place of a failed address, and whose last check has failed too."""
@@ -225,9 +241,9 @@ class Impacts:
     def _doubtful(self) -> Mapping[str, tuple[str, ...]]:
         doubtful = {}
         for name, effect in self._effects.items():
-            replacements = dict.fromkeys(server for server in _servers_in(effect) if server not in self._effects)
+            replacements = dict.fromkeys(server for server in replacements_in(effect) if server not in self._effects)
             if servers := tuple(filter(self._is_in_doubt, replacements)):
-                doubtful[name] = servers
+                doubtful[name] = tuple(self._situation.config.servers.names(servers))
         return doubtful
 
     def reaches_users(self, change: StatusChange) -> bool:
@@ -255,7 +271,7 @@ class Impacts:
         pools = self._situation.config.pools
         used_pools = {pool for settings in users.settings for pool in settings.pool_names if pool in pools}
         replacements = {ref.address for pool in used_pools for ref in pools[pool].addresses}
-        reason = self._loads.reason(failed, replacements)
+        reason = self._loads.reason(failed, replacements, self._situation.config.servers)
         return (reason,) if reason else ()
 
     @cached_property
@@ -293,23 +309,6 @@ class Impacts:
             return frozenset()
         missed_before = missed_pools(settings, config, available - recovered)
         return missed_before if recovered == available else missed_before & recovered
-
-
-def _servers_in(effect: Reason) -> Iterator[str]:
-    """The servers that clients get according to an effect of `impact.problems.object_problems`."""
-    for change in reasons_among([dict(effect.parameters).get("changes")]):
-        for server in dict(change.parameters).get("after", ()):
-            yield dict(server.parameters)["name"] if isinstance(server, Reason) else server
-
-
-def _with_servers(effect: Reason, servers: Servers) -> Reason:
-    """An effect of `impact.problems.object_problems` in which clients get servers in place of addresses."""
-    changes = []
-    for change in reasons_among([dict(effect.parameters).get("changes")]):
-        parameters = dict(change.parameters)
-        after = (servers.of(title).name if isinstance(title, str) else title for title in parameters["after"])
-        changes.append(Reason(change.code, **parameters | {"after": tuple(dict.fromkeys(after))}))
-    return Reason(effect.code, **dict(effect.parameters) | {"changes": tuple(changes) or None})
 
 
 def _overloads(users: Users, situation: Situation) -> tuple[Reason, ...]:

@@ -79,7 +79,8 @@ def paragraph(reasons: AlertReasons, parts: Sequence[ServerPart], headline: Reas
         return AlertReasons(title, reasons.body)
     warnings = dict.fromkeys(warning for part in parts for warning in part.warnings)
     usual_rates = {part.address: part.usual_rate for part in parts}
-    load = MovedLoad(usual_rates, {part.address: part.present_rate for part in parts}).reason(usual_rates, ())
+    present_rates = {part.address: part.present_rate for part in parts}
+    load = MovedLoad(usual_rates, present_rates).reason(usual_rates, (), parts[0].faults.config.servers)
     for_all = {
         "drain_passes_brake": Reason("drain_passes_brake", address=parts[0].server.name),
         "with_server_again": Reason("with_server_again", count=without_server),
@@ -97,19 +98,11 @@ def paragraph(reasons: AlertReasons, parts: Sequence[ServerPart], headline: Reas
     return AlertReasons(title, Reason("message", sentences=tuple(sentences)))
 
 
-def move_to_other_sites(reasons: AlertReasons) -> Hashable:
-    """Equal for the servers of a site that has failed: which regions get which servers now. None for other alerts."""
-    effect = next((sentence for sentence in sentences_of(reasons.body) if sentence.code == "effect"), None)
-    is_move = effect is not None and "regions_now_get" in effect.codes
-    return effect if is_move and fault_of(reasons.title) == ("address_fails", None) else None
-
-
-def common_body(bodies: Sequence[Reason]) -> Reason:
-    """What the paragraphs of several servers say, each sentence once, without the load and endpoint of each."""
-    sentences = dict.fromkeys(sentence for body in bodies for sentence in sentences_of(body))
-    common = [sentence for sentence in sentences if sentence.code not in (*_LOADS, "endpoint_is")]
-    common.sort(key=lambda sentence: sentence.code in _DETAILS)
-    return Reason("message", sentences=tuple(common))
+def example_sentences(body: Reason, parts: Sequence[ServerPart]) -> list[Reason]:
+    """The main sentences about one of several servers, and the first warnings that the `parts` of the others add."""
+    sentences = [sentence for sentence in sentences_of(body) if sentence.code not in _DETAILS]
+    warnings = dict.fromkeys(warning for part in parts for warning in part.warnings if warning not in sentences)
+    return [*sentences, *list(warnings)[:MAX_EFFECTS]]
 
 
 def _retitled(title: Reason, parts: Sequence[ServerPart], headline: Reason | None, without_server: int) -> Reason:

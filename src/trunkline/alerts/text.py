@@ -18,15 +18,15 @@ from trunkline.alerts.language import alert_language
 from trunkline.alerts.limits import TextLimit
 from trunkline.alerts.servers import (
     ServerPart,
-    common_body,
+    example_sentences,
     fault_of,
-    move_to_other_sites,
     name_fault_of,
     paragraph,
     subject_of,
 )
 from trunkline.documents.contact_group import BAD, Event, LanguageCode, Severity
 from trunkline.health.events import AlertReasons, Message, StatusChange
+from trunkline.impact.problems.lost_sites import site_recovery
 from trunkline.reasons.reason import Language, Reason
 from trunkline.results.incidents import LoggedIncident
 from trunkline.runtime.logs import log
@@ -56,6 +56,7 @@ class IncidentTitle(NamedTuple):
     """For the title of a message about several servers: what it means for users, and what the failures share.
 
     If the incident also concerns others than the `readers` of the alert, that is left out here, and is in `whole`.
+    If the servers are at sites, `site` is the whole title.
     """
 
     id: str
@@ -63,6 +64,7 @@ class IncidentTitle(NamedTuple):
     cause: Reason | None = None
     readers: frozenset[Hashable] = frozenset()
     whole: IncidentTitle | None = None
+    site: Reason | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -241,6 +243,12 @@ _RANK = {
 MAX_IN_FULL = 3
 """If more servers of an incident have failed, a message has details only for its busiest name."""
 
+MAX_SERVER_LINES = 5
+"""If more servers of an incident have failed or recovered, a message has their count and one example."""
+
+MAX_ALERTS = 12
+"""A message with more alerts has only the titles of this many."""
+
 MAX_IN_TITLE = 3
 """The number of servers that a title names."""
 
@@ -281,12 +289,15 @@ def _text_of_all(alerts: Sequence[Alert], limit: TextLimit, language_code: Langu
     servers = _servers_of_first_incident(alerts)
     others = alerts[1:]
     title = alerts[0].written_in(language).title
-    if len(servers) > 1:
-        common_title = _title_of_servers(servers)
+    site_title = _title_of_site(servers)
+    if site_title or len(servers) > 1:
+        common_title = site_title or _title_of_servers(servers)
         title = language(common_title)
         server_ids = {alert.id for alert in servers}
         others = [alert for alert in alerts if alert.id not in server_ids]
-        alerts = [*_as_details(_by_site(servers), common_title), *others]
+        details = _as_details(servers, common_title)
+        is_summed_up = site_title or len(servers) > MAX_SERVER_LINES
+        alerts = [_summed_up(details, common_title), *others] if is_summed_up else [*details, *others]
     if alerts[0].is_end and not alerts[0].is_unchecked and _begins_failure(first_by_id[alerts[0].id]):
         title = language(Reason("failure_came_and_went", title=title))
     alerts = [alert.written_in(language) for alert in alerts]
@@ -379,7 +390,37 @@ def _title_of_servers(servers: Sequence[Alert]) -> Reason:
     incidents = _incidents_of(servers)
     headline = next((incident.headline for incident in incidents if incident.headline), None)
     title = next((incident.cause for incident in incidents if incident.cause), _listed(servers))
+    if len(servers) > MAX_SERVER_LINES and "cause_site" in title.codes:  # the body has examples
+        title = _counted(title)
     return Reason("users_first", headline=headline, title=title) if headline else title
+
+
+def _counted(cause: Reason) -> Reason:
+    parameters = dict(cause.parameters)
+    if "cause" in parameters:
+        return _counted(parameters["cause"])
+    return Reason("many_servers_fail", count=len(parameters["servers"]) + parameters.get("more", 0))
+
+
+def _title_of_site(servers: Sequence[Alert]) -> Reason | None:
+    """Such as "Frankfurt is down: its users get Virginia", or "Frankfurt is up again"."""
+    plain = [alert for alert in servers if _is_plain(alert)]
+    parts = _parts_of(plain)
+    if not parts:
+        return None
+    incidents = _incidents_of(servers)
+    if servers[0].event in BAD:
+        return incidents[0].site if incidents and any(part.is_server_down for part in parts) else None
+    title = site_recovery([part.address for part in parts], parts[-1].faults.config)
+    headline = next((incident.headline for incident in incidents if incident.headline), None)
+    return Reason("users_first", headline=headline, title=title) if title and headline else title
+
+
+def _is_plain(alert: Alert) -> bool:
+    """Whether the alert says no more than that a server is down, or up again."""
+    codes = alert.reasons.title.codes if alert.reasons else frozenset()
+    is_qualified = not codes.isdisjoint({"in_drill", "and_stable"})
+    return not (is_qualified or codes.isdisjoint({"address_fails", "server_is_down", "address_passes"}))
 
 
 def _listed(servers: Sequence[Alert]) -> Reason:
@@ -388,18 +429,35 @@ def _listed(servers: Sequence[Alert]) -> Reason:
     return Reason(code, names=tuple(names[:MAX_IN_TITLE]), more=len(names[MAX_IN_TITLE:]) or None)
 
 
-def _by_site(servers: Sequence[Alert]) -> list[Alert]:
-    """Joins the alerts about the servers of one site, which would each list the same regions."""
-    groups: dict[Hashable, list[Alert]] = {}
+def _summed_up(servers: Sequence[Alert], title: Reason) -> Alert:
+    """One alert for the servers: a line for each kind of fault, and the details of the first server."""
+    first = servers[0]
+    if first.reasons is None:
+        return first
+    if len(servers) == 1:
+        sentences = [first.reasons.title, first.reasons.body]
+    else:
+        example = Reason("server_as_example", title=first.reasons.title)
+        details = example_sentences(first.reasons.body, _parts_of(servers))
+        sentences = [*_names_of_incident(servers), *_counts(servers), example, *details]
+    severity = Severity.CRITICAL if any(alert.is_critical for alert in servers) else first.severity
+    return replace(first, reasons=AlertReasons(title, Reason("message", sentences=tuple(sentences))), severity=severity)
+
+
+def _names_of_incident(servers: Sequence[Alert]) -> list[Reason]:
+    """The headline, if the title has a site in its place."""
+    return [incident.headline for incident in _incidents_of(servers)[:1] if incident.site and incident.headline]
+
+
+def _counts(servers: Sequence[Alert]) -> Iterator[Reason]:
+    if plain := list(filter(_is_plain, servers)):
+        yield _listed(plain)
+    titles: dict[Hashable, list[Reason]] = {}
     for alert in servers:
-        move = move_to_other_sites(alert.reasons) if alert.reasons else None
-        groups.setdefault(move or alert.id, []).append(alert)
-    return [_of_site(group) if len(group) > 1 else group[0] for group in groups.values()]
-
-
-def _of_site(servers: Sequence[Alert]) -> Alert:
-    body = common_body([alert.reasons.body for alert in servers if alert.reasons])
-    return replace(servers[0], reasons=AlertReasons(_listed(servers), body))
+        if alert.reasons and not _is_plain(alert):
+            titles.setdefault(fault_of(alert.reasons.title), []).append(alert.reasons.title)
+    for first, *others in titles.values():
+        yield Reason("title_of_several", title=first, count=len(others)) if others else first
 
 
 def _incidents_of(alerts: Sequence[Alert]) -> list[IncidentTitle]:
@@ -411,7 +469,9 @@ def _incidents_of(alerts: Sequence[Alert]) -> list[IncidentTitle]:
     wholes = [incident.whole for incident in incidents if incident.whole and incident.whole.readers <= readers]
     if wholes:
         return wholes
-    return [incident if incident.readers == readers else incident._replace(cause=None) for incident in incidents]
+    return [
+        incident if incident.readers == readers else incident._replace(cause=None, site=None) for incident in incidents
+    ]
 
 
 def _as_details(servers: Sequence[Alert], title: Reason) -> list[Alert]:
@@ -516,7 +576,7 @@ def _fit_lines(full_text: str, lines: Sequence[str], language: Language, fits: F
 def _fit_alerts(alerts: Sequence[Alert], language: Language, fits: Fits) -> str:
     """The body for several alerts.
 
-    The body has all alerts in full if they fit. Otherwise it has one line per alert, for as many alerts as fit. If not
+    The body has all alerts in full if they are few and fit. Otherwise it has one line each for the first. If not
     even one line fits, the body is the title of the first alert.
     """
 
@@ -529,9 +589,9 @@ def _fit_alerts(alerts: Sequence[Alert], language: Language, fits: Fits) -> str:
     short_lines = [line for alert, line in zip(alerts, lines, strict=True) if not alert.body]
     full_text = "\n\n".join(filter(None, [*blocks, "\n".join(short_lines)]))
     for text in (full_text, "\n".join(lines)):
-        if fits(text):
+        if len(alerts) <= MAX_ALERTS and fits(text):
             return text
-    line_count = _largest_fitting(len(lines) - 1, lambda line_count: fits(first_lines(line_count)))
+    line_count = _largest_fitting(min(len(lines) - 1, MAX_ALERTS), lambda line_count: fits(first_lines(line_count)))
     return first_lines(line_count) if line_count else _without_middle(alerts[0].title, fits)
 
 

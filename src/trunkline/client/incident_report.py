@@ -31,7 +31,8 @@ def report_of(incident: LoggedIncident) -> Reason:
 def causes_of(incident: LoggedIncident) -> Iterator[Reason]:
     """What the failures share, unless it is just one server, and a sentence for each of them."""
     is_single = incident.cause_kind == "server" and len(incident.shown_causes) == 1
-    if incident.cause_reason and not is_single and incident.cause_kind != "configuration":
+    is_site = incident.cause_reason is not None and incident.cause_reason.code == "cause_lost_site"
+    if incident.cause_reason and (is_site or not is_single) and incident.cause_kind != "configuration":
         yield Reason("report_shared_cause", cause=incident.cause_reason)
     for cause in incident.shown_causes:
         kind = None if cause.title else cause.kind.replace("_", " ")

@@ -15,8 +15,15 @@ from trunkline.impact.analyses import object_problems_of, outages_of, spills_of
 from trunkline.impact.changes.maintenance import outage_while_drained
 from trunkline.impact.history.incident import Incident
 from trunkline.impact.problems.lost_pages import NO_LOST_PAGES, LostPages
+from trunkline.impact.problems.lost_sites import lost_sites
 from trunkline.impact.problems.object_problems import MAX_EXAMPLES
-from trunkline.impact.problems.server_problems import OpenIncident, first_names, headline, server_problems
+from trunkline.impact.problems.server_problems import (
+    OpenIncident,
+    first_names,
+    headline,
+    newest_incident,
+    server_problems,
+)
 from trunkline.node.problems import NodeProblem
 from trunkline.reasons.flapping import Flaps
 from trunkline.reasons.reason import Reason, several
@@ -109,6 +116,7 @@ def _examine(sources: ProblemSources) -> _ServerProblems:
     published = sources.published
     outages = outages_of(published)
     recorded = _just_failed(published) | _by_failing_object(sources.open_incidents.values(), published.config)
+    recorded |= _of_lost_sites(recorded, published)
     problems = server_problems(
         outages, object_problems_of(published), sources.flapping, published.compiled.config, recorded
     )
@@ -126,6 +134,17 @@ def _just_failed(published: EngineState) -> dict[Key, OpenIncident]:
     )
     names = [failure.name for failure in failures if not statuses[failure.name].is_available_everywhere]
     return dict.fromkeys((("address", name) for name in names), OpenIncident(""))
+
+
+def _of_lost_sites(recorded: Mapping[Key, OpenIncident], published: EngineState) -> dict[Key, OpenIncident]:
+    """A lost site is one problem, with its newest incident, even if some of its servers have failed long before."""
+    joined: dict[Key, OpenIncident] = {}
+    failed = (name for kind, name in recorded if kind == "address")
+    for addresses in lost_sites(failed, published.current.addresses, published.config):
+        keys = [("address", name) for name in addresses]
+        if newest := newest_incident(keys, recorded):
+            joined |= dict.fromkeys(keys, newest)
+    return joined
 
 
 def _by_failing_object(incidents: Iterable[Incident], config: Config) -> dict[Key, OpenIncident]:

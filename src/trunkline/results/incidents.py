@@ -17,6 +17,8 @@ Level = Literal["down", "failing", "failover"]
 LEVELS: tuple[Level, ...] = ("down", "failing", "failover")
 """From the worst to the mildest."""
 
+MAX_SHOWN_CAUSES = 5
+
 CauseKind = Literal["server", "ip", "carrier", "site", "revision", "configuration"]
 
 
@@ -119,8 +121,8 @@ class LoggedIncident:
     `partial_reason`  what the checks saw, if any server failed only some. Upper bounds and lines are then estimates
     `clock_step`      the seconds by which the node's clock was set meanwhile; all times follow the new clock
 
-    `names` has the busiest few of `name_count`, and `causes` the first few of `cause_count`. If several of them are
-    addresses of one server, `server_causes` has the same with one cause for each server.
+    `names` has the busiest few of `name_count`, and `causes` the first few of `cause_count`. If their servers have
+    other names or several addresses, `server_causes` has the same with one cause for each server.
     """
 
     id: str
@@ -160,7 +162,7 @@ class LoggedIncident:
     @property
     def shown_causes(self) -> tuple[Cause, ...]:
         """The first causes, with one for each server."""
-        return self.server_causes or self.causes
+        return (self.server_causes or self.causes)[:MAX_SHOWN_CAUSES]
 
     @property
     def further_causes(self) -> int:

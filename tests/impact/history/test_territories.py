@@ -80,8 +80,8 @@ def test_a_region_with_a_carrier_on_another_site_is_affected_only_in_part(by_lin
     site = site_with(nearest("fra", pinned("iad", "telecom"), "sin"), by_line=by_line)
     stop(site, "sin")
 
-    (message,) = site.messages
-    assert "users in most of Oceania, and some users in most of Asia and mainland China" in message.title
+    (incident,) = site.incidents()
+    assert "users in most of Oceania, and some users in most of Asia and mainland China" in incident.summary
 
 
 def test_failovers_of_two_record_types_overlap_only_in_their_common_regions() -> None:

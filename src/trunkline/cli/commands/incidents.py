@@ -103,7 +103,7 @@ def _render(
     rows = output.table("id", output.time_column("began"), "incident", "cause", "ended")
     rows.columns[0].no_wrap = True
     for incident in listed:
-        causes = [cause.name for cause in incident.causes]
+        causes = [write(cause.title) if cause.title else cause.name for cause in incident.shown_causes]
         ended = output.time_cell(incident.ended.high) if incident.ended else Text("not yet", "red")
         more = incident.cause_count - len(causes[:3])
         cause_text = ", ".join(causes[:3]) + (f" and {more:,} more" if more else "")

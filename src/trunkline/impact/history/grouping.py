@@ -6,6 +6,8 @@ continues a recent one:
 - that incident still lasts, and has all servers of the episode. The failure has spread or returned; or
 - the same users have lost the same servers in it.
 
+The servers of a site may fail one after the other, so their failures are one episode within SITE_SPREAD.
+
 A failure that an edit has only interrupted or renamed stays in its episode.
 
 Locations report one after the other, so this is decided again whenever an episode grows.
@@ -20,6 +22,7 @@ from itertools import count, islice
 
 from trunkline.documents.config import Key
 from trunkline.documents.containers.copy_on_write import with_changes
+from trunkline.documents.sites import Site
 from trunkline.health.by_line import main_lines
 from trunkline.impact.history.failures import Failure, FailureId
 from trunkline.impact.history.incident import Incident
@@ -32,6 +35,9 @@ ID_FORMAT = "%Y%m%d-%H%M%S"
 
 MAX_COMPARED = 10
 """The number of recent episodes that a new failure is compared with."""
+
+SITE_SPREAD = 300.0
+"""Seconds after a failure in which the next one at its site belongs to it."""
 
 
 @dataclass(eq=False, slots=True)
@@ -88,6 +94,7 @@ class Incidents:
         self._lasting: dict[Key, dict[FailureId, Failure]] = {}
         self._of_endpoint: dict[str, _Episode] = {}
         """The episode of the newest failure at each endpoint."""
+        self._last_at_site: dict[Site, FailureId] = {}
         self._grown: dict[_Episode, None] = {}
         self._unpublished: dict[str, None] = {}
         self._changed: dict[FailureId, Failure] = {}
@@ -131,9 +138,12 @@ class Incidents:
         episode = self._episode_of.get(failure.id)
         return bool(episode and episode.lines)
 
-    def add(self, failure: Failure, recent_seconds: float) -> Failure:
+    def add(self, failure: Failure, recent_seconds: float, site: Site | None) -> Failure:
         """Adds a new failure, and gives it its incident. It may continue one that has changed that recently."""
         episode = self._episode_continued_by(failure) or self._episode_within(failure)
+        if site:
+            episode = episode or self._episode_at_site(site, failure)
+            self._last_at_site[site] = failure.id
         episode = episode or self._episode_at(failure.began)
         episode = episode or self._new_episode(failure, recent_seconds)
         if failure.revision:
@@ -236,6 +246,14 @@ class Incidents:
         if last and failure.failed_percent and failure.began.low <= last.detected <= failure.detected:
             return self._episode_of[last.id]
         return None
+
+    def _episode_at_site(self, site: Site, failure: Failure) -> _Episode | None:
+        """The lasting episode of a recent failure at this site."""
+        id = self._last_at_site.get(site)
+        if id is None or id not in self._episode_of:
+            return None
+        episode = self._episode_of[id]
+        return episode if episode.lasting and abs(failure.detected - self[id].detected) <= SITE_SPREAD else None
 
     def _episode_at(self, began: Bounds) -> _Episode | None:
         """A lasting episode that may have begun at the same moment."""

@@ -9,8 +9,10 @@ from itertools import chain
 from typing import NamedTuple
 
 from trunkline.documents.config import Config, Key
+from trunkline.documents.servers import Title
 from trunkline.impact.history.failures import Failure, Interruption
 from trunkline.impact.problems.faults import Faults
+from trunkline.impact.problems.lost_sites import as_sites
 from trunkline.impact.problems.object_problems import ANY, MAX_IN_SENTENCE, widest_lines
 from trunkline.reasons.reason import Reason
 from trunkline.results.incidents import LEVELS, Bounds, CauseKind, Level
@@ -139,7 +141,9 @@ class Incident:
 
     def _shared_by(self, config: Config) -> SharedCause:
         servers = config.servers
-        names = Faults(config).subjects(self.servers) or sorted(name for _, name in self.objects)
+        sites = as_sites(self.servers, config)
+        subjects: Sequence[Title] = [sites] if sites else Faults(config).subjects(self.servers)
+        names = subjects or sorted(name for _, name in self.objects)
         listed = tuple(names[:MAX_IN_SENTENCE])
         more = len(names) - len(listed) or None
         if all(not failure.is_checked for failure in self.failures):
@@ -153,7 +157,7 @@ class Incident:
             return SharedCause("ip", Reason("cause_ip", endpoint=endpoint, count=len(self.servers)))
         if len(names) == 1:
             kind: CauseKind = "site" if len(servers.names(self.servers)) > 1 else "server"
-            return SharedCause(kind, Reason("cause_server", name=names[0]))
+            return SharedCause(kind, Reason("cause_lost_site" if sites else "cause_server", name=names[0]))
         if len(machines := servers.names(self.servers)) == 1:  # it may have got its other addresses later
             addresses = Reason("first_names", names=listed, more=more)
             return SharedCause("server", Reason("cause_on_server", name=machines[0], names=addresses))

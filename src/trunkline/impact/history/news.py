@@ -121,6 +121,8 @@ class IncidentNews:
         level = affected[0].audience.level
         code = "users_lost_server" if level == "failover" and is_in_doubt else _HEADLINES[level]
         users = users_in_words(group.audience for group in affected)
+        if level != "down" and users.code in ("users_in", "some_users_in"):  # the regions would fill the title
+            users = Reason("some_users")
         return self._about(code, [group.names for group in affected], users=users)
 
     def _about(self, code: str, groups: Sequence[frozenset[str]], **parameters: object) -> Reason:

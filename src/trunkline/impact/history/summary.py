@@ -71,6 +71,7 @@ def described(incident: Incident, gaps: Iterable[ReportGap], now: float, naming:
     until = incident.ended.high if incident.ended else now
     overlapping = [gap for gap in gaps if gap.since < until and incident.began.low < (gap.until or now)]
     cause = incident.cause(naming.config)
+    (half_dead,) = naming.config.servers.titles([partial.cause[1]]) if partial else [None]
     return LoggedIncident(
         id=incident.id,
         level=min((period.audience.level for period in interruptions), key=LEVELS.index),
@@ -100,7 +101,7 @@ def described(incident: Incident, gaps: Iterable[ReportGap], now: float, naming:
         revision=incident.revision,
         failed_percent=incident.failed_percent,
         clock_step=max((failure.clock_step for failure in failures), key=abs),
-        partial_reason=_about_checks("report_partial", partial, name=partial.cause[1]) if partial else None,
+        partial_reason=_about_checks("report_partial", partial, name=half_dead) if partial else None,
     )
 
 
@@ -358,15 +359,16 @@ def _server_causes(incident: Incident, config: Config) -> tuple[Cause, ...]:
     """The causes, in which the first failed address of a server stands for its others."""
     groups = {names[0]: names for names in config.servers.grouped(incident.servers).values()}
     followers = {("address", name) for names in groups.values() for name in names[1:]}
-    if not followers:
+    if not followers and all(config.servers.titles([name]) == [name] for name in groups):
         return ()
     faults = Faults(config)
     causes = []
     for cause in _causes([failure for failure in incident.failures if failure.cause not in followers]):
         names = groups[cause.name] if cause.kind == "address" else [cause.name]
-        title = first_names(faults.subjects(names))
-        beside = tuple(name for name in cause.beside if ("address", name) not in followers)
-        causes.append(replace(cause, beside=beside, title=title if len(names) > 1 else None, count=len(names)))
+        subjects = faults.subjects(names)
+        title = first_names(subjects) if cause.kind == "address" and subjects != [cause.name] else None
+        beside = config.servers.names(name for name in cause.beside if ("address", name) not in followers)
+        causes.append(replace(cause, beside=tuple(beside), title=title, count=len(names)))
     return tuple(causes)
 
 

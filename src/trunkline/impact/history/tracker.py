@@ -34,6 +34,7 @@ from trunkline.impact.history.failures import Failure, FailureId, Interruption, 
 from trunkline.impact.history.following import Difference, Follower
 from trunkline.impact.history.grouping import Incidents
 from trunkline.impact.problems.lost_pages import NO_LOST_PAGES, LostPages
+from trunkline.impact.problems.lost_sites import site_of
 from trunkline.impact.problems.object_problems import ANY, MAX_IN_SENTENCE
 from trunkline.results.incidents import Bounds
 from trunkline.snapshot.state import EngineState
@@ -485,7 +486,8 @@ class IncidentTracker:
             locations=onset.locations,
             is_continued=is_continued,
         )
-        return self.incidents.add(failure, config.settings.alerts.flapping_seconds)
+        site = site_of(name, config) if is_checked else None
+        return self.incidents.add(failure, config.settings.alerts.flapping_seconds, site)
 
     def _had_lost_page(self, address: str, step: _Step) -> bool:
         """Whether the failure of a page merely continues: in further names, or in a check that has become stricter."""

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field, replace
 
+from trunkline.documents.servers import Servers
 from trunkline.health.availability import Availability
 from trunkline.health.demand import Counts
 from trunkline.impact.load.traffic import divide
@@ -27,7 +28,7 @@ class MovedLoad:
     usual: Mapping[str, float] = field(default_factory=dict)
     now: Mapping[str, float] = field(default_factory=dict)
 
-    def reason(self, failed: Collection[str], replacements: Collection[str]) -> Reason | None:
+    def reason(self, failed: Collection[str], replacements: Collection[str], servers: Servers) -> Reason | None:
         """What became of the queries of the `failed` addresses, which may have moved to `replacements`. None if they
         had no queries."""
         remaining = sum(self.now.get(name, 0) for name in failed)
@@ -35,10 +36,10 @@ class MovedLoad:
         if moved >= MIN_RATE:
             gains = {name: self.now.get(name, 0) - self.usual.get(name, 0) for name in replacements}
             receivers = sorted((name for name in gains if gains[name] > 0), key=lambda name: (-gains[name], name))
-            return Reason("load_moved", rate=rate_text(moved), servers=first_names(receivers))
+            return Reason("load_moved", rate=rate_text(moved), servers=first_names(servers.names(receivers)))
         if remaining >= MIN_RATE:
             still_used = sorted(name for name in failed if self.now.get(name))
-            return Reason("load_stays", rate=rate_text(remaining), servers=first_names(still_used))
+            return Reason("load_stays", rate=rate_text(remaining), servers=first_names(servers.names(still_used)))
         return None
 
 

@@ -30,7 +30,7 @@ class Faults:
     """Describes failed addresses at one moment. `works` says whether an address is known to work."""
 
     def __init__(self, config: Config, works: Callable[[str], bool] = lambda address: False) -> None:
-        self._config = config
+        self.config = config
         self._works = works
         self._names_in = cache(self._find_names_in)
 
@@ -57,7 +57,7 @@ class Faults:
         """What it means that these addresses are down; None unless that is one fault of servers with several names."""
         if fault := self.of_names(addresses):
             return fault.sentence
-        (server, failed), *others = self._config.servers.grouped(addresses).items()
+        (server, failed), *others = self.config.servers.grouped(addresses).items()
         if others or not (server.is_named or len(failed) > 1) or not server.types.keys() <= set(failed):
             return None
         count = len(self.names_on(failed))
@@ -68,14 +68,14 @@ class Faults:
         if fault := self.of_names(addresses):
             return [fault.subject]
         subjects: list[Title] = []
-        for server, failed in self._config.servers.grouped(addresses).items():
+        for server, failed in self.config.servers.grouped(addresses).items():
             fault = self.of_names(failed)
             subjects += [fault.subject] if fault else server.titles(failed)
         return subjects
 
     def of_names(self, addresses: Collection[str]) -> NameFault | None:
         """None unless these are the addresses of the same names on each of their servers, and each has other names."""
-        groups = self._config.servers.grouped(addresses)
+        groups = self.config.servers.grouped(addresses)
         parts = (self._part_of(server, failed) for server, failed in groups.items())
         first = next(parts, None)
         if first is None or any(part != first for part in parts):
@@ -85,7 +85,7 @@ class Faults:
         titles = tuple(server.name for server in groups)
         listed = Reason("first_names", names=titles[:MAX_IN_SENTENCE], more=len(titles[MAX_IN_SENTENCE:]) or None)
         where = Reason("on_all_servers") if is_everywhere else Reason("on_servers", servers=listed)
-        name = typed_name(min(names), self._config)
+        name = typed_name(min(names), self.config)
         more = len(names) - 1 or None
         working = 0 if is_everywhere else min(map(self.working_names, groups))
         code = "names_fail_on" if more else "name_fails_on"
@@ -108,15 +108,15 @@ class Faults:
         return names, None if names.isdisjoint(self.names_on(remaining)) else min(types)
 
     def _leave_no_other(self, addresses: Collection[str]) -> bool:
-        domains = (self._config.access_domains[key] for key in self._keys_in(self._pools_of(addresses)))
-        return {address.name for address in self._config.addresses_of(domains) if address.enabled} <= set(addresses)
+        domains = (self.config.access_domains[key] for key in self._keys_in(self._pools_of(addresses)))
+        return {address.name for address in self.config.addresses_of(domains) if address.enabled} <= set(addresses)
 
     def _pools_of(self, addresses: Iterable[str]) -> frozenset[str]:
-        return frozenset(pool for name in addresses for pool in self._config.pools_of_address.get(name, ()))
+        return frozenset(pool for name in addresses for pool in self.config.pools_of_address.get(name, ()))
 
     def _keys_in(self, pools: Iterable[str]) -> set[str]:
-        keys = (key for pool in pools for key in self._config.domains_of_pool.get(pool, ()))
-        return {key for key in keys if self._config.access_domains[key].enabled}
+        keys = (key for pool in pools for key in self.config.domains_of_pool.get(pool, ()))
+        return {key for key in keys if self.config.access_domains[key].enabled}
 
     def _find_names_in(self, pools: frozenset[str]) -> frozenset[str]:
         return frozenset(names_of(self._keys_in(pools)))

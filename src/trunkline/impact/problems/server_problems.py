@@ -15,7 +15,9 @@ from trunkline.documents.servers import Title
 from trunkline.health.by_line import main_lines
 from trunkline.impact.name_counts import is_ipv6, names_of
 from trunkline.impact.problems.checked_pages import only_checked
+from trunkline.impact.problems.effect_names import with_servers
 from trunkline.impact.problems.faults import Faults
+from trunkline.impact.problems.lost_sites import as_sites, site_failure
 from trunkline.impact.problems.object_problems import MAX_EXAMPLES, MAX_IN_SENTENCE, ObjectProblem
 from trunkline.impact.problems.outages import Outage, only_version
 from trunkline.impact.typed_names import typed_name
@@ -305,18 +307,31 @@ class _Rows:
         groups = [problems] if is_one_fault else islice(_grouped(problems, self._state_key), MAX_IN_SENTENCE)
         return [_state(alike, self._config, self._faults) for alike in groups]
 
+    def _site_failure(self, kind: Kind, problems: Sequence[ObjectProblem]) -> Reason | None:
+        """None unless a site is down, or several of its servers."""
+        dead = [problem for problem in problems if problem.kind == "address" and _are_down([problem])]
+        if kind.severity == "planned" or not as_sites(_addresses(dead), self._config):
+            return None
+        effects = [problem.effect_reason for problem in dead] if kind is kinds.FAILOVER else []
+        return site_failure(_addresses(dead), effects, self._config)
+
     def _row(
         self, kind: Kind, subject: str, summary: Reason, problems: Sequence[ObjectProblem], extent: _Extent
     ) -> ListedProblem:
         addresses = _addresses(problems)
-        details = tuple(map(_details, problems[:MAX_DETAILED]))
+        details = tuple(_details(problem, self._config) for problem in problems[:MAX_DETAILED])
         is_failure = kind.severity != "planned"
         keys = ((problem.kind, problem.name) for problem in problems)
-        recorded = _newest(keys, self._recorded) if is_failure else None
+        recorded = newest_incident(keys, self._recorded) if is_failure else None
         causes = (*self._states(problems), *self._flaps(addresses)) if is_failure and addresses else ()
         if causes and recorded and recorded.cause:
             causes = recorded.cause, *_result_of_check(problems[0])
         cause = several(causes) if causes else None
+        site = self._site_failure(kind, problems) if "only_page_checked" not in summary.codes else None
+        if site and kind is kinds.FAILOVER and _are_down(problems):
+            summary = Reason("with_name_count", title=site, count=extent.name_count)
+        elif site and summary.codes.isdisjoint({"site_is_down", "sites_are_down"}):  # or else a joined row has it
+            summary = several([site, summary])
         row = kind.problem(
             subject,
             summary,
@@ -329,7 +344,7 @@ class _Rows:
             cause=cause,
         )
         whole = self._extent_of(problems)
-        fault = self._faults.title(addresses) if _are_down(problems) else None
+        fault = site or (self._faults.title(addresses) if _are_down(problems) else None)
         return replace(
             row,
             incident=recorded.id if recorded else "",
@@ -343,14 +358,14 @@ class _Rows:
 
 def _joined_outages(outages: Iterable[Outage], recorded: Mapping[Key, OpenIncident]) -> Iterator[Outage]:
     """Joins the outages that one recorded incident has caused."""
-    for related in _grouped(outages, lambda outage: _newest(outage.causes, recorded) or id(outage)):
+    for related in _grouped(outages, lambda outage: newest_incident(outage.causes, recorded) or id(outage)):
         joined = Outage(set())
         for outage in related:
             joined.absorb(outage)
         yield joined
 
 
-def _newest(causes: Iterable[Key], recorded: Mapping[Key, OpenIncident]) -> OpenIncident | None:
+def newest_incident(causes: Iterable[Key], recorded: Mapping[Key, OpenIncident]) -> OpenIncident | None:
     """The last incident among these causes. If a standby fails long after its primary, that has caused the outage."""
     incidents = (recorded[cause] for cause in causes if cause in recorded)
     return max(incidents, key=lambda incident: incident.id, default=None)
@@ -423,7 +438,9 @@ def _state(problems: Sequence[ObjectProblem], config: Config, faults: Faults) ->
     if first.state == "empty":
         return Reason("pools_empty", pools=names, cause=cause) if first.kind == "pool" else first.reason
     if first.state == "drain":
-        return Reason("servers_drained", cause=cause, servers=names)
+        sites = as_sites(addresses, config) if len(titles) > 1 else None
+        is_whole = sites is not None and "servers_at_site" not in sites.codes
+        return Reason("servers_drained", cause=cause, servers=sites if is_whole else names)
     if first.state == "forced_down":
         return Reason("servers_forced_down", cause=cause, servers=names)
     if first.state == "degraded":
@@ -458,13 +475,13 @@ def _result_of_check(problem: ObjectProblem) -> Iterator[Reason]:
     return islice((cause for cause in causes_in(problem.reason) if isinstance(cause, Reason)), 1)
 
 
-def _details(problem: ObjectProblem) -> Reason:
+def _details(problem: ObjectProblem, config: Config) -> Reason:
     return Reason(
         "incident",
-        name=problem.name,
+        name=config.servers.titles([problem.name])[0] if problem.kind == "address" else problem.name,
         endpoint=problem.endpoint,
         cause=problem.reason,
-        effect=problem.effect_reason,
+        effect=with_servers(problem.effect_reason, config.servers),
     )
 
 

@@ -7,6 +7,8 @@ TEXTS = {
     "address_passes": Text("{address}[ ({endpoint})] is up again", "{address}[（{endpoint}）] 已恢复"),
     "failure_came_and_went": Text("a failure came and went: {title}", "曾发生故障：{title}"),
     "servers_fail": Text("{names:, }[ and {more:,} more] fail", "{names:、} [及另外 {more:,} 台服务器]异常"),
+    "many_servers_fail": Text("{count:,} servers fail", "{count:,} 台服务器异常"),
+    "server_as_example": Text("For example, {title}:", "例如，{title}："),
     "servers_pass": Text("{names:, }[ and {more:,} more] are up again", "{names:、} [及另外 {more:,} 台服务器]已恢复"),
     "users_lost_server": Text(
         "[{name}][{names}]: {users} have lost their server",

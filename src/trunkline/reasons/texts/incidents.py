@@ -46,6 +46,7 @@ TEXTS = {
         "从{lines:、}对 {servers:、}[ 及另外 {more:,} 个地址] 的部分检查失败",
     ),
     "cause_server": Text("failure of {name}", "{name} 故障"),
+    "cause_lost_site": Text("failure of {name}", "{name}故障"),
     "cause_on_server": Text("failure of {names} on {name}", "{name} 上的 {names} 故障"),
     "cause_ip": Text(
         "failure of {endpoint}, which {count:,} addresses share", "{count:,} 个地址共用的 {endpoint} 故障"
