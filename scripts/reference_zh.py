@@ -14,6 +14,8 @@ TEXTS = {
     "| field | type | default | meaning |": "| 字段 | 类型 | 默认值 | 含义 |",
     "monitor: {protocol}": "监控：{protocol}",
     "It also has all fields of `http`.": "此外还有 `http` 的全部字段。",
+    "It also has these fields of `https`: {fields}.": "此外还有 `https` 的以下字段：{fields}。",
+    "Every object can also have a `remark`: {meaning}.": "每个对象还可以有 `remark`：{meaning}。",
     "required": "必填",
     "text": "文本",
     "whole number": "整数",

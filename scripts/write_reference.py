@@ -39,6 +39,7 @@ DOCS = Path(__file__).parent.parent / "docs"
 API_EXAMPLES = Path(__file__).with_name("api_examples.md")
 _STYLE = re.compile(r"(?<!{){(\w+):(?:[\w ]+\|)?([^}]*)}")
 WORDS = {str: "text", int: "whole number", float: "number", bool: "true or false", AwareDatetime: "date and time"}
+TLS_FIELDS = ("verify", "tls_name", "ca_certificate", "client_certificate", "client_key")
 ABBREVIATIONS = ("Dns", "Tsig")
 IMPORT_RULES = {name: DOCS / name for name in ("reference/import-rules.md", "zh-CN/reference/import-rules.md")}
 """Hand-written pages with one generated table."""
@@ -85,8 +86,10 @@ def documents(t: Translate = in_english) -> Iterator[str]:
     yield f"# {t('Configuration')}\n"
     yield t("English | [简体中文](../zh-CN/reference/documents.md)") + "\n"
     yield t("A file maps these sections to lists of objects. [Sizes and numbers](sizes.md) has further limits.") + "\n"
+    remark = t(_first_paragraph(Monitor.model_fields["remark"].description))
+    yield t("Every object can also have a `remark`: {meaning}.").format(meaning=remark) + "\n"
     for section, model in SECTIONS.items():
-        yield from _model(f"## `{section}`", model, t)
+        yield from _model(f"## `{section}`", model, t, without=("remark",))
         for part in dict.fromkeys(_parts(model)):
             yield from _model(f"### {_capitalized(t(_title(part)))}", part, t)
         if model is Monitor:
@@ -100,6 +103,9 @@ def _protocols(t: Translate) -> Iterator[str]:
         if protocol == "https":
             yield from _model(f"### {title}", model, t, without=PROTOCOLS["http"].model_fields)
             yield t("It also has all fields of `http`.") + "\n"
+        elif "tls" in model.model_fields:
+            yield from _model(f"### {title}", model, t, without=(*Monitor.model_fields, *TLS_FIELDS))
+            yield t("It also has these fields of `https`: {fields}.").format(fields=_values(TLS_FIELDS, t)) + "\n"
         else:
             yield from _model(f"### {title}", model, t, without=Monitor.model_fields)
 
@@ -198,11 +204,13 @@ def api() -> Iterator[str]:
     routes = {(method, path): route for path, methods in paths.items() for method, route in methods.items()}
     yield from _object_routes(routes)
     yield "## Other routes\n"
+    yield "A node's `/openapi.json` describes each of them, with its parameters, limits and responses.\n"
     yield "| method | path | what | who |\n|---|---|---|---|"
     listed = {key for section in SECTIONS for key in _routes_of(section)}
     for (method, path), route in routes.items():
         if (method, path) not in listed:
-            yield f"| {method.upper()} | `{path}` | {_description(route)} | {_roles(route)} |"
+            what = _cell(route["summary"]) if path.startswith("/v1/") else _description(route)
+            yield f"| {method.upper()} | `{path}` | {what} | {_roles(route)} |"
 
 
 def _object_routes(routes: Mapping[tuple[str, str], Any]) -> Iterator[str]:
