@@ -47,9 +47,18 @@ def sites_of(pools: Sequence[Pool]) -> Sites:
 def orders_by_line(sites: Sites) -> Mapping[str, Order]:
     """The orders of the continents and mainland China, and of each line whose order differs from the next wider one.
 
-    A continent or an area of China has the order that most of its people have.
+    Clients who are only known to be abroad get the sites as listed, but those in mainland China last.
     """
-    orders = dict(orders_of_centres(sites))
+    orders = with_wider_lines(orders_of_centres(sites))
+    in_mainland = [find_site(site).country == "CN" for site in sites]
+    if in_mainland != sorted(in_mainland):
+        orders["oversea"] = tuple(sorted(range(len(sites)), key=in_mainland.__getitem__))
+    return orders
+
+
+def with_wider_lines(of_centres: Mapping[str, Order]) -> dict[str, Order]:
+    """Gives each continent and area of China the order of most of its people, and omits the lines that agree."""
+    orders = dict(of_centres)
     people_by_order: dict[str, Counter[Order]] = {}
     for line, order in orders.items():
         parent, *wider = ancestors(line)
