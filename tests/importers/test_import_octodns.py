@@ -15,7 +15,7 @@ from octodns.zone import Zone
 from tests.importers.imported import imported
 from trunkline.errors import DocumentError
 from trunkline.importers.conversion import Seen
-from trunkline.importers.octodns.dynamic import convert
+from trunkline.importers.octodns.dynamic import WESTERN_STATES, convert
 
 WWW = "www.example.com"
 A = "{type: A, value: 192.0.2.1}"
@@ -379,3 +379,12 @@ def test_the_configuration_says_which_folders_are_split_zones(option):
 def test_the_export_of_another_source_is_refused(key):
     with pytest.raises(DocumentError, match="name that provider in place of octodns"):
         imported("octodns", {"records.json": f'{{"{key}": [{{"Name": "www"}}]}}'}, ["example.com"])
+
+
+@pytest.mark.parametrize(("states", "expected"), [(WESTERN_STATES, "192.0.2.2"), (WESTERN_STATES[1:], "192.0.2.3")])
+def test_only_all_western_states_become_a_line(states, expected):
+    geos = ", ".join(f"NA-US-{state}" for state in states)
+    result = zone(f"www: {dynamic(f'geos: [{geos}]')}")
+    assert result.answers(WWW, client=("os_namerica_us_west",)) == {frozenset([expected]): 1}
+    assert result.answers(WWW, client=("os_namerica_us",)) == {frozenset(["192.0.2.3"]): 1}
+    assert ("os_namerica_us_west" in str(result.differences)) == (states != WESTERN_STATES)

@@ -7,6 +7,7 @@ import pytest
 from tests.importers.imported import imported, same_answers
 from tests.importers.route53_records import SOA, alias, check, records, response
 from trunkline.documents.validation.warn import warn
+from trunkline.importers.octodns.dynamic import WESTERN_STATES
 
 ONE, TWO, THREE, FOUR = (f"192.0.2.{number}" for number in range(1, 5))
 WWW = "www.example.com"
@@ -229,7 +230,9 @@ def test_what_differs_is_listed_and_the_other_names_are_converted(case):
     [
         ("os_euro_fr", (), {ONE: 1}),
         ("os_euro_fr", (ONE,), {TWO: 1}),
-        ("os_namerica_us", (), {TWO: 0.5, THREE: 0.5}),
+        ("os_namerica_us", (), {TWO: 1}),
+        ("os_namerica_us_west", (), {THREE: 1}),
+        ("os_namerica_us_west", (ONE, TWO, THREE, FOUR), {THREE: 1}),
         ("os_samerica_br", (), {TWO: 1}),
         ("os_oceanica_nz", (), {FOUR: 1}),
         ("cn_region_guangdong", (), {FOUR: 1}),
@@ -241,7 +244,41 @@ def test_latency_and_geoproximity_become_the_nearest_regions(policy, client, dow
     places = {ip: region if policy == "Region" else {"AWSRegion": region} for ip, region in regions.items()}
     result = convert(*(checked("www", ip, **{policy: place}) for ip, place in places.items()))
     assert answers(result, down, client=(client,)) == expected
-    assert "routing became lines" in result.differences[WWW][0]
+    assert ("became the policy proximity" if policy == "Region" else "became lines") in result.differences[WWW][0]
+
+
+def test_weights_within_a_region_become_the_pool_of_its_site():
+    regions = alias("near", "pool", Region="eu-west-1"), checked("near", THREE, Region="us-gov-west-1")
+    result = convert(*POOL, *regions, alias("www", "near"))
+    pools = result.config.pools_of(result.config.domains_named(WWW))
+    assert [pool.site for pool in pools] == ["Dublin", "Oregon"]
+    assert answers(result, client=GERMANY) == {ONE: 0.75, TWO: 0.25}
+    assert answers(result, (ONE, TWO), client=GERMANY) == {THREE: 1}
+
+
+def test_latency_within_a_failover_becomes_lines_with_the_same_distances():
+    regions = checked("near", ONE, Region="ap-southeast-1"), checked("near", TWO, Region="ap-northeast-1")
+    result = convert(*regions, alias("www", "near", Failover="PRIMARY"), STANDBY)
+    for down, expected in {(): TWO, (TWO,): ONE, (ONE, TWO): THREE}.items():
+        assert answers(result, down, client=("os_asia_kr",)) == {expected: 1}
+
+
+def test_an_unknown_region_is_listed_and_comes_last():
+    result = convert(checked("www", ONE, Region="xx-north-9"), checked("www", TWO, Region="us-east-1"))
+    assert [answers(result, down, client=GERMANY) for down in ((), (TWO,))] == [{TWO: 1}, {ONE: 1}]
+    assert "is unknown" in result.differences[WWW][1]
+
+
+@pytest.mark.parametrize(("ips", "expected"), [([ONE] * 13, ONE), ([ONE] * 12, TWO), ([*[ONE] * 12, FOUR], TWO)])
+def test_the_western_states_become_a_line_if_all_have_one_answer(ips, expected):
+    places = [{"CountryCode": "US", "SubdivisionCode": state} for state in WESTERN_STATES]
+    west = [checked("www", ip, GeoLocation=place) for ip, place in zip(ips, places, strict=False)]
+    others = checked("www", TWO, GeoLocation={"CountryCode": "US"}), checked("www", THREE, GeoLocation=DEFAULT)
+    result = convert(*west, *others)
+    assert answers(result, client=("os_namerica_us_west",)) == {expected: 1}
+    assert answers(result, (ONE,), client=("os_namerica_us_west",)) == {TWO: 1}
+    assert answers(result, client=("os_namerica_us",)) == {TWO: 1}
+    assert ("os_namerica_us_west" in str(result.differences)) == (expected == TWO)
 
 
 @pytest.mark.parametrize(("bias", "expected"), [(0, ONE), (90, TWO)])

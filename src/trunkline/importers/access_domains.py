@@ -115,6 +115,8 @@ class AccessDomainWriter:
         servers = self._distinct_servers(name, group)
         references: list[Body] = [{"address": self._address(name, server)} for server in servers]
         body: Body = {"type": group.type, "addresses": references}
+        if group.site:
+            body["site"] = group.site
         if len(servers) == 1:
             return self._add("pools", group.name or _label_of_pool(group), body)
         body["policy"] = group.policy

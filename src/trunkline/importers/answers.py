@@ -94,6 +94,7 @@ class Group:
     name: str = ""
     sticky: bool = False
     judgement: str = "any_ok"
+    site: str = ""
 
     @property
     def type(self) -> str:

@@ -123,7 +123,7 @@ lines:
 # written: 10 record sets, 3 access domains, 7 lines
 # differences:
 #   blog.example.com  clients get this server itself, and no longer Cloudflare's proxy (proxied); check that it can serve them, or point the name to a CDN
-#   download.example.com  states and provinces have no lines (NA-US-CA): their clients get the answer for their country; if they need their own answer, name their networks under `subnets`
+#   download.example.com  states and provinces have no lines (NA-US-CA): their clients get the answer for their country; if they need their own answer, name their networks under `subnets`; AK, AZ, CA, CO, HI, ID, MT, NM, NV, OR, UT, WA, WY become the line os_namerica_us_west if all have the same answer
 # notes:
 #   example.com  records without ttl get 3,600: for another default_ttl, also name the configuration of octoDNS
 #   example.com  its NS record is ns1.example.net.: name your own name servers with --nameserver

@@ -100,10 +100,12 @@ pools:
   - {address: 198.51.100.4-dcd62d10, weight: 24}
 - name: 192.0.2.6, 192.0.2.7-ac9134a1
   addresses: [192.0.2.6-40ee1c7d, 192.0.2.7-bba8f750]
-- name: 192.0.2.8-e8fcb65a
+- name: Tokyo-d1bdbe79
   addresses: [192.0.2.8-848400f6]
-- name: 198.51.100.8-d76cbce1
+  site: Tokyo
+- name: Frankfurt-f0f94969
   addresses: [198.51.100.8-f236e80b]
+  site: Frankfurt
 - name: 192.0.2.40-328fefac
   addresses: [192.0.2.40-030156cd]
 - name: 10.0.0.40-70c43cf1
@@ -138,14 +140,9 @@ access_domains:
   pools: ['192.0.2.6, 192.0.2.7-ac9134a1']
 - name: near.example.com
   enabled: true
-  policy: source_nearest
+  policy: proximity
   all_down: as_if_up
-  pools:
-  - pool: 192.0.2.8-e8fcb65a
-    lines: [default, internal, os_asia, os_oceanica, os_asia_jp]
-  - pool: 198.51.100.8-d76cbce1
-    lines: [default, internal, os_asia, os_oceanica, os_asia_jp, os_africa, os_euro, os_namerica, os_samerica,
-      os_euro_de]
+  pools: [Tokyo-d1bdbe79, Frankfurt-f0f94969]
 - name: alias.example.com
   enabled: true
   policy: sequence
@@ -171,10 +168,10 @@ lines:
 
 # Messages:
 # 10 names read: 8 answer the same, 2 differ
-# written: 5 record sets, 8 access domains, 14 lines
+# written: 5 record sets, 8 access domains, 8 lines
 # differences:
-#   www.example.com  record set www.example.com A california is left out, because trunkline has no line for US-CA; its clients get the answer of the wider place, unless you add a custom line with their networks
-#   near.example.com  latency routing became lines: clients get the regions in their own country, or else the one nearest to their continent; check the lines, or use the policy fastest
+#   www.example.com  record set www.example.com A california is left out, because trunkline has no line for US-CA; its clients get the answer of the wider place, unless you add a custom line with their networks; AK, AZ, CA, CO, HI, ID, MT, NM, NV, OR, UT, WA, WY become the line os_namerica_us_west if all have the same answer
+#   near.example.com  latency routing became the policy proximity: distance decides instead of measured times; `trunkline probe` shows who gets which site
 #   near.example.com  health check check-6 follows a CloudWatch alarm, so after the import its servers always count as up; give its addresses a monitor, or switch them with `trunkline override`
 # notes:
 #   api.example.com  A 198.51.100.5 is left out, because no client gets it in any state of health

@@ -32,6 +32,10 @@ CONTINENT_LINES = {
 
 BY_NETWORKS = "if they need their own answer, name their networks under `subnets`"
 
+WESTERN_US = "os_namerica_us_west"
+WESTERN_STATES = ("AK", "AZ", "CA", "CO", "HI", "ID", "MT", "NM", "NV", "OR", "UT", "WA", "WY")
+BY_WESTERN_STATES = f"{', '.join(WESTERN_STATES)} become the line {WESTERN_US} if all have the same answer"
+
 _GEO = re.compile(r"(AF|AN|AS|EU|NA|OC|SA)(?:-([A-Z]{2})(-\w\w)?)?")
 _LINE_CODE = re.compile(r"[a-z][a-z0-9_-]*")
 
@@ -96,7 +100,7 @@ def convert(name: str, data: Data) -> DynamicRecord:
     policy = "weight" if data.get("dynamic") else "round_robin"
     for pool_name, pool in dynamic["pools"].items():
         record.pools[pool_name] = Pool(tuple(map(_member, pool["values"])), policy)
-    first_pools = _first_pools(dynamic["rules"], record)
+    first_pools = _first_pools(dynamic["rules"], dynamic["pools"], record)
     trunkline_settings = settings.get("trunkline") or {}
     pool_by_line = trunkline_settings.get("lines") or {}
     for line, pool_name in pool_by_line.items():
@@ -129,7 +133,7 @@ def _from_geo(geo: Data) -> Data:
     return {"pools": pools, "rules": [{"geos": [code], "pool": code} for code in narrowest_first]}
 
 
-def _first_pools(rules: Sequence[Data], record: DynamicRecord) -> dict[str | Subnets, str]:
+def _first_pools(rules: Sequence[Data], pools: Data, record: DynamicRecord) -> dict[str | Subnets, str]:
     """The pool of the first rule that matches each line.
 
     In octoDNS the first matching rule wins, but in trunkline the narrowest line wins. So a location is left out if an
@@ -139,6 +143,7 @@ def _first_pools(rules: Sequence[Data], record: DynamicRecord) -> dict[str | Sub
     earlier_networks: dict[int, set[Network]] = {}
     earlier_geos: list[str] = []
     subdivisions: list[str] = []
+    western: dict[str, str] = {}
     for number, rule in enumerate(rules, 1):
         if DEFAULT_LINE in first_pools:
             record.unreachable.append(f"rule {number}")
@@ -156,14 +161,22 @@ def _first_pools(rules: Sequence[Data], record: DynamicRecord) -> dict[str | Sub
             if geo.startswith(tuple(earlier_geos)):
                 record.unreachable.append(f"{geo} in rule {number}")
                 continue
+            if geo.startswith("NA-US-") and geo.removeprefix("NA-US-") in WESTERN_STATES:
+                western[geo] = rule["pool"]
             for line in _lines_of(geo, record.losses, subdivisions):
                 first_pools.setdefault(line, rule["pool"])
         earlier_geos += filter(_GEO.fullmatch, geos)
         if not networks and not geos:
             first_pools[DEFAULT_LINE] = rule["pool"]
+    remedy = f"{BY_NETWORKS}; {BY_WESTERN_STATES}" if western else BY_NETWORKS
+    answers = [pools.get(pool_name) for pool_name in western.values()]
+    if answers and answers.count(answers[0]) == len(WESTERN_STATES):
+        first_pools[WESTERN_US] = western["NA-US-CA"]
+        subdivisions = [geo for geo in subdivisions if geo not in western]
+        remedy = BY_NETWORKS
     if subdivisions:
         setting = f"states and provinces have no lines ({', '.join(subdivisions)})"
-        record.losses.append(Loss(setting, "their clients get the answer for their country", BY_NETWORKS))
+        record.losses.append(Loss(setting, "their clients get the answer for their country", remedy))
     return first_pools
 
 

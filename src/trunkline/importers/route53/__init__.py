@@ -11,7 +11,8 @@ from collections.abc import Sequence
 from trunkline.importers.conversion import Conversion
 from trunkline.importers.export import ExportFile, Provider
 from trunkline.importers.route53.cidr import Collections
-from trunkline.importers.route53.groups import steering_of
+from trunkline.importers.route53.geography import orders_of, site_of
+from trunkline.importers.route53.groups import steering_by_site, steering_of
 from trunkline.importers.route53.health_checks import HealthChecks
 from trunkline.importers.route53.pages import EXPORT_RECORDS, read_pages
 from trunkline.importers.route53.record_sets import STEERED_TYPES, Choice, RecordSets
@@ -35,8 +36,10 @@ def _read(files: Sequence[ExportFile], conversion: Conversion) -> None:
 
 def _convert(name: str, type: str, tree: Choice, conversion: Conversion) -> None:
     """Adds the answers of one name and type."""
-    outcomes = Router(name, conversion).outcomes_by_line(tree)
-    rule = outcomes[DEFAULT].rule
+    router = Router(name, conversion)
+    by_site = router.outcomes_by_site(tree) if type in STEERED_TYPES else {}
+    outcomes = by_site or router.outcomes_by_line(tree)
+    rule = outcomes[next(iter(by_site), DEFAULT)].rule
     is_constant = isinstance(rule, Answer) and all(outcome.rule == rule for outcome in outcomes.values())
     if type not in STEERED_TYPES and not is_constant:
         difference = f"its {type} records depend on the client or on health: all clients get the usual ones"
@@ -45,7 +48,8 @@ def _convert(name: str, type: str, tree: Choice, conversion: Conversion) -> None
     if len(ttls) > 1:
         conversion.note(name, f"its {type} records have different TTLs: all get the lowest")
     ttl = min(ttls, default=None)
-    answers = [answer for outcome in outcomes.values() for answer in answers_in(outcome.rule)]
+    rules = [outcome.healthy if by_site else outcome.rule for outcome in outcomes.values()]
+    answers = [answer for used in rules for answer in answers_in(used)]
     answered = {value for answer in answers for value in answer.values}
     for value in dict.fromkeys(value for member in tree.leaves() for value in member.values):
         if value not in answered:
@@ -56,7 +60,10 @@ def _convert(name: str, type: str, tree: Choice, conversion: Conversion) -> None
     for answer in answers:
         for caveat in answer.condition.caveats:
             conversion.differs(name, caveat.difference, caveat.remedy)
-    conversion.steer(name, type, ttl, steering_of(name, type, outcomes, conversion))
+    for line in orders_of(tuple(filter(None, map(site_of, by_site)))):
+        conversion.saw(name, type, line)  # so that `compare` asks for these clients
+    steering = steering_by_site(type, by_site) if by_site else steering_of(name, type, outcomes, conversion)
+    conversion.steer(name, type, ttl, steering)
 
 
 PROVIDER = Provider(

@@ -48,6 +48,18 @@ def steering_of(name: str, type: str, outcomes: Mapping[str, Outcome], conversio
     return Steering(groups, policy, all_down="as_if_up" if can_fail else "all_addresses")
 
 
+def fits_a_site(outcome: Outcome) -> bool:
+    """Whether one pool answers like a latency record, also while everything is down."""
+    healthy = outcome.healthy
+    return healthy is not None and _fits_a_pool(healthy) and as_if_up(healthy) == outcome.last_resort
+
+
+def steering_by_site(type: str, outcomes: Mapping[str, Outcome]) -> Steering:
+    """The policy proximity, with a pool for the outcome of each site."""
+    groups = [replace(_group(rule, type), name=site, site=site) for site, (rule, _) in outcomes.items() if rule]
+    return Steering(groups, "proximity", all_down="as_if_up")
+
+
 def _chains(outcomes: Mapping[str, Outcome]) -> dict[str, Chain]:
     """The chain of each line, without the steps that trunkline takes by itself.
 

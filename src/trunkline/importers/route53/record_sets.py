@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from ipaddress import IPv4Address, IPv6Address
@@ -12,6 +12,7 @@ from trunkline.documents.values.dns_name import normalize_name, with_parents
 from trunkline.documents.values.endpoint import normalize_endpoint
 from trunkline.importers.conversion import BY_HAND, Conversion, zone_of
 from trunkline.importers.export import refused
+from trunkline.importers.octodns.dynamic import BY_WESTERN_STATES, WESTERN_STATES
 from trunkline.importers.places import CONTINENTS
 from trunkline.importers.route53.cidr import Collections, Location
 from trunkline.importers.route53.conditions import OPEN, UP, Condition, both, unknown
@@ -78,6 +79,11 @@ class Choice:
     name: str
     policy: str
     members: tuple[Member, ...]
+
+    @property
+    def sites(self) -> tuple[Site, ...]:
+        """The different known places of its latency or geoproximity records."""
+        return tuple(dict.fromkeys(member.place for member in self.members if isinstance(member.place, Site)))
 
     def all_members(self) -> Iterator[Member]:
         """The record sets of the whole tree."""
@@ -210,11 +216,11 @@ class RecordSets:
         The error is raised instead if this is the only record set of its name, or if the tree has become too large.
         """
         depth = len(walk.path)
+        siblings = self._entries[walk.path[-1], walk.type].values()
         try:
-            return _routed(self._member(entry, walk), entry, policy, self._collections)
+            return _routed(self._member(entry, walk), entry, policy, self._collections, siblings)
         except ValueError as error:
             del walk.path[depth:]
-            siblings = self._entries[walk.path[-1], walk.type]
             if len(siblings) == 1 or walk.size > MAX_TREE_SIZE:
                 raise
             entry.skip_all()
@@ -311,7 +317,9 @@ def _ip_address(value: str, type: str) -> str:
         raise Unusable(f"{value!r} is not an address of the type {type}") from None
 
 
-def _routed(member: Member, entry: Settings, policy: str, collections: Collections) -> Member:
+def _routed(
+    member: Member, entry: Settings, policy: str, collections: Collections, siblings: Iterable[Settings]
+) -> Member:
     """The member with what the routing policy needs to know about it."""
     match policy:
         case "Weight":
@@ -323,7 +331,7 @@ def _routed(member: Member, entry: Settings, policy: str, collections: Collectio
             role = entry.choice("Failover", ("PRIMARY", "SECONDARY"))
             return replace(member, rank=0 if role == "PRIMARY" else 1)
         case "GeoLocation":
-            return replace(member, place=_area(entry.child(policy)))
+            return replace(member, place=_area(entry.child(policy), siblings))
         case "CidrRoutingConfig":
             routing = entry.child(policy)
             collection_id = routing.text("CollectionId")
@@ -339,28 +347,40 @@ def _routed(member: Member, entry: Settings, policy: str, collections: Collectio
     return member
 
 
-def _area(location: Settings) -> Area | None:
+def _area(location: Settings, siblings: Iterable[Settings]) -> Area | None:
     country = location.text("CountryCode", "")
     if country == "*":
         return None
     area = Area(country) if country else Area(continent=location.choice("ContinentCode", CONTINENTS))
     subdivision = location.text("SubdivisionCode", "")
+    is_western = country == "US" and subdivision in WESTERN_STATES
+    if is_western and _has_one_western_answer(siblings):
+        return Area(country, is_western_us=True)
     if subdivision or not any(area.lines()):
         code = f"{country}-{subdivision}" if subdivision else country or area.continent
         remedy = "its clients get the answer of the wider place, unless you add a custom line with their networks"
-        raise Unusable(f"trunkline has no line for {code}", remedy)
+        raise Unusable(f"trunkline has no line for {code}", f"{remedy}; {BY_WESTERN_STATES}" if is_western else remedy)
     return area
 
 
-def _site(location: Settings) -> Site:
+def _has_one_western_answer(entries: Iterable[Settings]) -> bool:
+    """Whether all western states of the US have record sets, with the same values and health check."""
+    states = [{"CountryCode": "US", "SubdivisionCode": state} for state in WESTERN_STATES]
+    western = [entry for entry in entries if entry.peek("GeoLocation") in states]
+    answers = [list(map(entry.peek, ("ResourceRecords", "AliasTarget", "HealthCheckId"))) for entry in western]
+    return len(answers) == len(states) == answers.count(answers[0])
+
+
+def _site(location: Settings) -> Site | None:
     bias = max(-MAX_BIAS, min(MAX_BIAS, location.number("Bias", 0)))
     if "Coordinates" not in location:
         region = location.text("LocalZoneGroup", "") or location.text("AWSRegion")
-        return site_of(region)._replace(bias=bias)
+        site = site_of(region)
+        return Site(site.point, bias=bias) if site else None
     coordinates = location.child("Coordinates")
     latitude = float(str(coordinates.value("Latitude")))
     longitude = float(str(coordinates.value("Longitude")))
-    return Site("", Point(latitude, longitude), bias)
+    return Site(Point(latitude, longitude), bias=bias)
 
 
 def _name(text: str) -> str:

@@ -5,18 +5,18 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Sequence
 from dataclasses import dataclass
-from math import inf
 from typing import NamedTuple
 
 from trunkline.importers.conversion import Conversion
 from trunkline.importers.places import assign_lines
 from trunkline.importers.route53.cidr import Location, networks_by_locations
 from trunkline.importers.route53.conditions import UP
-from trunkline.importers.route53.geography import Area, Site, area_of
+from trunkline.importers.route53.geography import Area, area_of, orders_of
+from trunkline.importers.route53.groups import fits_a_site
 from trunkline.importers.route53.record_sets import Choice, Member
 from trunkline.importers.route53.rules import Answer, Outcome, draw, first, only_if, together
 from trunkline.importers.settings import Unusable
-from trunkline.lines.catalogue import DEFAULT
+from trunkline.lines.catalogue import DEFAULT, ancestors
 
 MAX_MULTIVALUE_ANSWERS = 8
 
@@ -28,6 +28,7 @@ class Client(NamedTuple):
 
     area: Area
     locations: tuple[Location, ...] = ()
+    lines: frozenset[str] = frozenset()
 
 
 @dataclass(frozen=True, slots=True)
@@ -37,12 +38,28 @@ class Router:
     name: str
     conversion: Conversion
 
+    def outcomes_by_site(self, tree: Choice) -> dict[str, Outcome]:
+        """What each region answers, if the name has latency records that the policy proximity can express."""
+        while len(tree.members) == 1 and tree.members[0].target and tree.members[0].condition == UP:
+            tree = tree.members[0].target
+        place_count = sum(member.place is not None for member in tree.all_members())
+        if tree.policy != "Region" or not 1 < len(tree.members) == len(tree.sites) == place_count:
+            return {}
+        outcomes = [self._member_outcome(member, Client(Area())) for member in tree.members]
+        if not all(map(fits_a_site, outcomes)):
+            return {}
+        difference = "latency routing became the policy proximity: distance decides instead of measured times"
+        self.conversion.differs(self.name, difference, "`trunkline probe` shows who gets which site")
+        return {site.name: outcome for site, outcome in zip(tree.sites, outcomes, strict=True)}
+
     def outcomes_by_line(self, tree: Choice) -> dict[str, Outcome]:
         """What the clients on each line get. The result always includes the line `default`."""
         if not tree.members:
             raise Unusable("none of them can be converted")
         places = dict.fromkeys(member.place for member in tree.all_members())
-        used_lines = [line for place in places if isinstance(place, Area | Site) for line in place.lines()]
+        used_lines = [line for place in places if isinstance(place, Area) for line in place.lines()]
+        for choice in (tree, *(member.target for member in tree.all_members() if member.target)):
+            used_lines += orders_of(choice.sites)
         outcomes = self._by_area(tree, used_lines, ())
         locations = [place for place in places if isinstance(place, Location)]
         for containing, networks in networks_by_locations(locations).items():
@@ -60,7 +77,7 @@ class Router:
         if not lines:
             return {DEFAULT: self._outcome(tree, Client(Area(), locations))}
         # Countries and continents are ranked alike at Route 53 and in trunkline, so there are no conflicts.
-        outcomes, _ = assign_lines(lines, lambda own_lines: self._outcome(tree, Client(area_of(own_lines), locations)))
+        outcomes, _ = assign_lines(lines, lambda own: self._outcome(tree, Client(area_of(own), locations, own)))
         return outcomes
 
     def _outcome(self, choice: Choice, client: Client) -> Outcome:
@@ -95,7 +112,9 @@ class Router:
 
     def _tiers(self, choice: Choice, client: Client) -> list[list[Member]]:
         """The record sets that the client can get, grouped by rank, the best first."""
-        by_rank: dict[float, list[Member]] = defaultdict(list)
+        if choice.policy in BY_DISTANCE:
+            return _nearest_first(choice, client)
+        by_rank: dict[int, list[Member]] = defaultdict(list)
         for member in choice.members:
             rank = _rank(member, client)
             if rank is not None:
@@ -106,15 +125,16 @@ class Router:
             )
             self.conversion.differs(self.name, difference, "put the pool that they should get on the line default")
             return [[choice.members[0]]]
-        if min(by_rank) == inf:  # no distance is known, so the order of the export decides
-            return [[member] for member in choice.members]
         return [by_rank[rank] for rank in sorted(by_rank)]
 
     def _list_differences(self, choice: Choice) -> None:
         if choice.policy in BY_DISTANCE and len(choice.members) > 1:
-            converted = "clients get the regions in their own country, or else the one nearest to their continent"
+            converted = "clients get the place that is nearest to their country"
             difference = f"{BY_DISTANCE[choice.policy]} routing became lines: {converted}"
-            self.conversion.differs(self.name, difference, "check the lines, or use the policy fastest")
+            self.conversion.differs(self.name, difference, "check the lines, or use the policy proximity")
+            if not all(member.place for member in choice.members):
+                difference = f"a region of {choice.name} is unknown, so its record set comes last"
+                self.conversion.differs(self.name, difference, "add a pool for it on the lines of its clients")
         if choice.policy == "MultiValueAnswer" and len(choice.members) > MAX_MULTIVALUE_ANSWERS:
             difference = f"answers have all healthy records, instead of at most {MAX_MULTIVALUE_ANSWERS}"
             self.conversion.differs(self.name, difference, "for smaller answers, use the policy weight")
@@ -125,7 +145,17 @@ class Router:
                 self.conversion.differs(self.name, difference, "check that with `trunkline compare`")
 
 
-def _rank(member: Member, client: Client) -> float | None:
+def _nearest_first(choice: Choice, client: Client) -> list[list[Member]]:
+    """The record sets of each place. Where no distance is known, the order of the export decides."""
+    sites = choice.sites
+    orders = orders_of(sites)
+    narrowest = max(client.lines.intersection(orders), key=lambda line: len(ancestors(line)), default=DEFAULT)
+    order = orders.get(narrowest, range(len(sites)))
+    tiers = [[member for member in choice.members if member.place == sites[position]] for position in order]
+    return tiers + [[member] for member in choice.members if member.place is None]
+
+
+def _rank(member: Member, client: Client) -> int | None:
     """The rank of a record set for a client; None if it is for other clients. A lower rank is used first.
 
     Locations, countries and continents get negative ranks, so that they come before the record set for all others.
@@ -135,8 +165,8 @@ def _rank(member: Member, client: Client) -> float | None:
             if location not in client.locations:
                 return None
             return client.locations.index(location) - len(client.locations)
-        case Site() as site:
-            return site.distance(client.area)
+        case Area(is_western_us=True):
+            return -3 if client.area.is_western_us else None
         case Area(country, continent):
             if country:
                 return -2 if country == client.area.country else None
