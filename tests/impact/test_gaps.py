@@ -245,7 +245,7 @@ CLOSED_ELSEWHERE: list[tuple[str, tuple[Plant, ...], str]] = [
             name_servers("2001:db8::1", "2001:db8::2"),
             facts(nodes=(node("ns1", "2001:db8::1"), replace(NS2, dns=node("ns2", "2001:db8::2").dns))),
         ),
-        f"trunkline edit zone {ZONE}",
+        f"trunkline show zone {ZONE}",
     ),
     ("one_name_server", (*ALONE, name_servers("192.0.2.1")), "trunkline invite node ns2"),
     (

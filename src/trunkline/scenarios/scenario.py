@@ -49,7 +49,7 @@ class Fit:
     """With `servers_of`: these replace the record types and pools from the parameters."""
     copied_path: str | None = None
     sharing_domains: tuple[Document, ...] = ()
-    """With `pools_of`: the access domains of all names."""
+    """The access domains of `more_names`; with `pools_of`, those of all names."""
 
 
 class Scenario(Part):
@@ -119,9 +119,9 @@ class Scenario(Part):
         if not values.get("name"):
             raise ValueError("name is missing: it is required if you give addresses")
         without_examples = dict.fromkeys(cls.servers, ())
-        if values.get("more_names") and not values.get("pools_of"):
+        if values.get("more_names") and not (values.get("pools_of") or cls.servers):
             raise ValueError(Reason("more_names_need_pools"))
-        if values.get("more_names") and values.get("host"):
+        if values.get("more_names") and values.get("pools_of") and values.get("host"):
             raise ValueError(Reason("host_of_several_names"))
         if values.get("servers_of") or values.get("pools_of"):
             of_copies = ("servers_of", "prefix") if values.get("pools_of") else ()
@@ -211,7 +211,7 @@ class Scenario(Part):
         """The name of each access domain, with the name that users type; empty if that is not known."""
         domains = cast(Sequence[AccessDomain], self._fit.sharing_domains)
         shared = {domain.name: domain.public_names[0] for domain in domains}
-        return shared or {self.name: next(iter(self._fit.public_names), "")}
+        return {self.name: next(iter(self._fit.public_names), "")} | shared
 
     @property
     def zone_nameservers(self) -> tuple[str, ...]:
@@ -240,7 +240,8 @@ class Scenario(Part):
         if self.pools_of:
             return (*self._zone(), *self._fit.sharing_domains)
         is_apex = self.name == self.zone or self.name in hosted_zones
-        return (*self._zone(), *self.backend_documents(is_apex=is_apex), *map(self._access_domain, self.types))
+        own = *self._zone(), *self.backend_documents(is_apex=is_apex), *map(self._access_domain, self.types)
+        return (*own, *self._fit.sharing_domains)
 
     def backend_documents(self, *, is_apex: bool) -> tuple[Document, ...]:
         """The monitor, addresses and pools. `is_apex` says whether the domain name is the apex of a zone."""

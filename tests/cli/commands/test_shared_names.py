@@ -87,7 +87,7 @@ REFUSED = {
     "scenario multi-isp a.example.com --pools-of www.example.com --within 10s": "do not move within 10 s",
     "scenario multi-isp a.example.com --pools-of www.example.com --mobile 203.0.113.9": "leave out mobile",
     "scenario multi-isp a.gtm.example.com --pools-of www.example.com --host www.example.com": "also a public name",
-    "scenario multi-isp a.example.com b.example.com --mobile 203.0.113.9": "the others with --pools-of",
+    "scenario custom a.example.com b.example.com": "the others with --pools-of",
     "unshare www.example.com": "has its own checks already",
     "share --pools-of www.example.com --drop-checks": "only for given names",
     "share typo.example.com --pools-of www.example.com": "typo.example.com is no access domain",
@@ -288,3 +288,40 @@ def test_beside_an_older_node_names_share_pools_and_what_is_missing_is_said(tmp_
         result = client.set_up("custom", {"name": "shop.example.com", "pools_of": "www.example.com"})
     assert [change.key for change in result.applied.documents] == ["shop.example.com/A"]
     assert any(note.startswith("the names have no `public_names`") for note in result.notes)
+
+
+SITES = "--site frankfurt=203.0.113.1,2001:db8::1 --site montana=203.0.113.2,2001:db8::2"
+
+
+def test_several_names_with_addresses_give_what_two_commands_give(do, gtm):
+    options = f"{ZONE} {SITES} --check https://www.example.com/ --within 30s --enable"
+    more = "pay.example.com '*.example.com' www.example.cn"
+    output = do(f"scenario nearest-site www.example.com {more} www.gtm.example.com {options}")
+    assert output.count(". CNAME ") == 4
+    assert "one check, which asks for www.example.com" in output
+    assert "pool www Montana" in output
+    at_once = configuration(gtm)
+    gtm.undo(gtm.documents().revision)
+    do(f"scenario nearest-site www.example.com {options}")
+    do(f"scenario nearest-site {more} --pools-of www.example.com --enable")
+    assert configuration(gtm) == at_once
+
+
+def test_the_check_of_several_names_may_ask_for_a_later_one(do):
+    output = do(f"scenario nearest-site a.gtm.example.com b.example.com {ZONE} {SITES} --check http://b.example.com/")
+    assert "a.example.com. CNAME a.gtm.example.com. b.example.com. CNAME b.gtm.example.com." in output
+
+
+@pytest.mark.usefixtures("www")
+@pytest.mark.parametrize(
+    ("names", "error"),
+    [
+        ("new.example.com www.example.com", "www.gtm.example.com exists already"),
+        ("www.example.com new.example.com", "www.gtm.example.com exists already"),
+        ("a.example.org b.example.org", "--zone gtm.example.org"),
+    ],
+)
+def test_several_names_with_addresses_must_be_new_and_have_a_zone(run, names, error):
+    done = run(*shlex.split(f"scenario nearest-site {names} {SITES}"))
+    assert done.exit_code == 3
+    assert error in done.output

@@ -149,10 +149,15 @@ def _zone(config: Config, scenario: Scenario, created: Sequence[Document]) -> tu
 def notes(config: Config, scenario: Scenario, created: Sequence[Document]) -> tuple[str, ...]:
     """What the operator should know about the created objects of a scenario, which `config` may contain already."""
     reasons = list(notes_on(Config.of(created), config.changed(created, (), config.revision)))
+    domains = [domain for domain in created if isinstance(domain, AccessDomain) and domain.public_names]
     if scenario.pools_of:
         reasons.append(Reason("shares_checks", name=scenario.pools_of))
-        if domains := [domain for domain in created if isinstance(domain, AccessDomain) and domain.public_names]:
+        if domains:
             reasons.append(where_asked(domains, config))
+    elif len(scenario.names) > 1:
+        host = next((getattr(new, "host", None) for new in created if isinstance(new, Monitor)), None)
+        reasons += Reason("names_share_check", host=host), where_asked(domains, config)
+        reasons = [reason for reason in reasons if reason.code not in ("checks_ask_for", "names_asked")]
     ipv4 = config.access_domains.get(f"{scenario.name}/A")
     if ipv4 and isinstance(scenario, ServerScenario) and scenario.all_down not in (None, ipv4.all_down):
         reasons.append(Reason("all_down_not_changed", name=ipv4.key, setting=f"all_down={scenario.all_down}"))

@@ -5,6 +5,7 @@ from __future__ import annotations
 from trunkline.control.documents.prepare import key_of
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
+from trunkline.documents.document import Document
 from trunkline.documents.values.dns_name import with_parents
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import DocumentError
@@ -12,7 +13,7 @@ from trunkline.impact.typed_names import name_behind
 from trunkline.reasons.reason import Reason
 from trunkline.scenarios.later_ipv6 import beside_ipv4
 from trunkline.scenarios.pools_of import sharing_domains
-from trunkline.scenarios.scenario import Scenario
+from trunkline.scenarios.scenario import Custom, Scenario
 from trunkline.scenarios.server_scenario import ServerScenario
 from trunkline.scenarios.servers_of import model_domains, with_servers
 from trunkline.scenarios.way_in import alias_of, is_whole_domain, name_in_zone, small_zone
@@ -22,10 +23,14 @@ def fitted(scenario: Scenario, config: Config) -> Scenario:
     """The scenario as it is set up in this configuration. Each name in it may be one that users type. Raises
     DocumentError."""
     if scenario.pools_of:
-        return _sharing(scenario, name_behind(scenario.pools_of, config), config)
+        domains = _sharing(scenario, name_behind(scenario.pools_of, config), config)
+        return scenario.model_copy(update={"name": domains[0].name}, deep=True).fitted(sharing_domains=domains)
     given = scenario.name
     name = _hosted_name(given, scenario, config)
     alias = _alias(name, scenario, config) if _host(scenario) else ""
+    others = {_hosted_name(other, scenario, config) for other in scenario.more_names} - {name}
+    if alias and _hosted_name(alias, scenario, config) in others:
+        alias = alias_of(name, _zone_of(name, scenario, config), "") or name
     typed = given if name != given else alias
     # The checks of several names may ask for one host.
     is_own = typed and name_behind(typed, config) in (typed, name) and not config.domains_named(typed)
@@ -34,15 +39,30 @@ def fitted(scenario: Scenario, config: Config) -> Scenario:
         return scenario
     if scenario.servers_of:
         scenario = with_servers(scenario, name_behind(scenario.servers_of, config), config)
-    return _with_free_label(scenario, typed or name, config)
+    scenario = _with_free_label(scenario, typed or name, config)
+    return _with_more_names(scenario, config) if others else scenario
 
 
-def _sharing(scenario: Scenario, model: str, config: Config) -> Scenario:
+def _with_more_names(scenario: Scenario, config: Config) -> Scenario:
+    """The further names share the pools of the first, as if they were added later with `pools_of`. All must be new."""
+    planned = config.changed(scenario.documents(config.zones), (), config.revision)
+    later = Custom.model_construct(name=scenario.name, more_names=scenario.more_names, enable=scenario.enable)
+    try:
+        domains = _sharing(later, scenario.name, planned)
+    except DocumentError as error:
+        raise DocumentError([scenario.problem(problem.field, problem.reason) for problem in error.problems]) from None
+    for domain in domains:
+        if config.domains_named(domain.name):
+            raise DocumentError([scenario.problem("name", Reason("one_of_names_exists", name=domain.name))])
+    return scenario.fitted(sharing_domains=tuple(domain for domain in domains if domain.name != scenario.name))
+
+
+def _sharing(scenario: Scenario, model: str, config: Config) -> tuple[Document, ...]:
     model_zones = [_zone_of(domain.name, scenario, config) for domain in model_domains(model, config)]
     public_names: dict[str, tuple[str, ...]] = {}
     for given in (scenario.name, *scenario.more_names):
         name = _hosted_name(given, scenario, config)
-        if model_zones and not _zone_of(name, scenario, config) and small_zone(name) not in with_parents(name):
+        if any(model_zones) and not _zone_of(name, scenario, config) and small_zone(name) not in with_parents(name):
             if is_whole_domain(name):
                 raise DocumentError([scenario.problem("name", Reason("apex_without_cname", name=name))])
             # The target of a CNAME record can be in any zone, so a further domain needs no delegation.
@@ -50,8 +70,7 @@ def _sharing(scenario: Scenario, model: str, config: Config) -> Scenario:
         typed = given if name != given else _alias(name, scenario, config) or name
         stated = (domain.public_names for domain in config.domains_named(name) if domain.public_names)
         public_names[name] = next(stated, (typed,))
-    domains = sharing_domains(scenario, model, public_names, config)
-    return scenario.model_copy(update={"name": domains[0].name}, deep=True).fitted(sharing_domains=domains)
+    return sharing_domains(scenario, model, public_names, config)
 
 
 def _hosted_name(given: str, scenario: Scenario, config: Config) -> str:

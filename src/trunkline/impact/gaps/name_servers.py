@@ -54,7 +54,7 @@ def no_ipv4_name_server(installation: Installation) -> Findings:
         versions = [set(map(endpoint_type, machine.addresses)) for machine in machines]
         if versions and all(of_machine == {"IPv6"} for of_machine in versions):
             summary = Reason("gap_no_ipv4_name_server", zone=zone.name)
-            command = f"trunkline edit zone {shell_arguments(zone.name)}"
+            command = f"trunkline show zone {shell_arguments(zone.name)}"
             yield Finding(zone.name, summary, Reason("close_no_ipv4_name_server"), [command])
 
 

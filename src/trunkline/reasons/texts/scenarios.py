@@ -140,9 +140,10 @@ TEXTS = {
         "位于 {zone} 之外的 NS 服务器需要在各自的区域中有 A 或 AAAA 记录：{names:、}",
     ),
     "name_servers_not_used": Text(
-        "the given name servers are not used, because the zone {zone} exists | to change its records, run "
-        "`trunkline edit zone {zone}`",
-        "区域 {zone} 已存在，因此未使用指定的 NS 服务器 | 如需修改其记录，请运行 `trunkline edit zone {zone}`",
+        "the given name servers are not used, because the zone {zone} exists | to change its records, edit "
+        "the output of `trunkline export` and apply it, or use the console",
+        "区域 {zone} 已存在，因此未使用指定的 NS 服务器 | 如需修改其记录，"
+        "请编辑 `trunkline export` 的输出后再应用，或使用控制台",
     ),
     "public_addresses_unknown": Text(
         "the zone does not list the nodes, because no public address of {nodes:, } is known | to list them, undo "

@@ -13,6 +13,15 @@ TEXTS = {
         "several names need the pools of an existing one | create the first name alone, and the others with --pools-of",
         "多个域名需要共用已有域名的地址池 | 请先单独创建第一个域名，再用 --pools-of 创建其余域名",
     ),
+    "names_share_check": Text(
+        "the users of all names move with one check[, which asks for {host}] | `trunkline unshare NAME` gives a name "
+        "its own",
+        "所有域名的用户都随同一项检查切换[，该检查请求的域名是 {host}] | 可用 `trunkline unshare NAME` 设置独立检查",
+    ),
+    "one_of_names_exists": Text(
+        "{name} exists already | leave it out, or give the other names its pools with --pools-of",
+        "{name} 已存在 | 请去掉该域名，或用 --pools-of 让其余域名共用它的地址池",
+    ),
     "host_of_several_names": Text(
         "one host cannot stand for several names | leave it out, and give the names that users type",
         "一个 host 不能代表多个域名 | 请去掉 host，并直接填写用户访问的域名",
