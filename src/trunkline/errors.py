@@ -33,7 +33,8 @@ codes.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections import Counter
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, overload
 
@@ -131,9 +132,21 @@ class _TakesReason:
 class DocumentError(TrunklineError):
     """Documents are invalid; nothing was applied."""
 
+    MAX_REPEATS = 20
+    """The text has a more frequent mistake only once. `problems` has all its places."""
+
     def __init__(self, problems: Sequence[Problem]) -> None:
         self.problems = tuple(problems)
-        super().__init__("\n".join(str(problem) for problem in self.problems))
+        super().__init__("\n".join(self._lines()))
+
+    def _lines(self) -> Iterator[str]:
+        mistakes = [(problem.field, str(problem.reason)) for problem in self.problems]
+        counts = Counter(mistakes)
+        for problem, mistake in zip(self.problems, mistakes, strict=True):
+            if counts[mistake] > self.MAX_REPEATS:
+                yield f"{problem} (and in {counts.pop(mistake) - 1:,} more places)"
+            elif mistake in counts:
+                yield str(problem)
 
 
 class NotFound(_TakesReason, TrunklineError):

@@ -218,3 +218,8 @@ def test_a_monitor_class_needs_a_request_method() -> None:
 
     with pytest.raises(TypeError, match=r"abstract method '?request"):
         Silent(name="web")  # type: ignore[abstract]
+
+
+def test_a_protocol_may_be_written_in_capitals() -> None:
+    [parsed] = read_data({"monitors": [{"name": "web", "protocol": "HTTP"}]}, "body")
+    assert parsed.document.without_defaults()["protocol"] == "http"

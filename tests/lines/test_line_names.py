@@ -62,3 +62,24 @@ def test_a_usual_name_is_understood(text: str, code: str) -> None:
 def test_an_uncertain_name_is_only_suggested(text: str, code: str) -> None:
     assert line_named(text) is None
     assert similar_line(text) == code
+
+
+@pytest.mark.parametrize(
+    ("text", "code"),
+    [
+        ("默认", "default"),
+        ("广东省电信", "cn_telecom_guangdong"),
+        ("北京市", "cn_region_beijing"),
+        ("新疆维吾尔自治区", "cn_region_xinjiang"),
+        ("México", "os_namerica_mx"),
+        ("Cote d'Ivoire", "os_africa_ci"),
+    ],
+)
+def test_accents_and_official_endings_are_ignored(text: str, code: str) -> None:
+    assert domain(pools=[{"pool": "P", "lines": [text]}]).pools[0].lines == (code,)
+
+
+@pytest.mark.parametrize("text", ["电信，联通", "telecom,unicom"])
+def test_several_lines_in_one_text_are_refused_with_an_example(text: str) -> None:
+    with pytest.raises(ValueError, match=r"as a list: \[\w+, \w+\]"):
+        domain(pools=[{"pool": "P", "lines": [text]}])

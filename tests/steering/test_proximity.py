@@ -6,13 +6,15 @@ import pytest
 
 from tests.support import given
 from tests.support.line_table import table
+from trunkline.documents.reading.read import read_data
 from trunkline.documents.settings import Brake, Settings
-from trunkline.documents.sites import find_site, known_sites, population_centres
+from trunkline.documents.sites import _sites_by_key, find_site, how_understood, known_sites, population_centres
+from trunkline.errors import DocumentError
 from trunkline.health.assignment import expected_of
 from trunkline.health.health_state import HealthState
 from trunkline.impact.present import Present
 from trunkline.impact.simulation import simulate_failures
-from trunkline.lines.catalogue import catalogue, chain, country_line
+from trunkline.lines.catalogue import catalogue, chain, country_line, read_rows
 from trunkline.snapshot.advance import advance, advance_health
 from trunkline.snapshot.changes import answer_changes
 from trunkline.snapshot.state import EngineState
@@ -81,6 +83,73 @@ def test_ways_to_write_a_site(text, name):
     assert find_site(name) == find_site(text)
 
 
+@pytest.mark.parametrize(
+    ("text", "stored"),
+    [
+        ("sao-paulo", "sao-paulo"),
+        ("Frankfurt, DE", "Frankfurt"),
+        ("London, UK", "London"),
+        ("Germany (Frankfurt)", "Frankfurt"),
+        ("US East (N. Virginia)", "N. Virginia"),
+        ("华东1（杭州）", "杭州"),
+        ("广西壮族自治区", "广西"),
+        ("香港特别行政区", "香港"),
+        ("East US 2", "Virginia"),
+        ("美国东部", "Virginia"),
+        ("Texas", "Dallas"),
+        ("Georgia, US", "Atlanta"),
+        ("Montana", "45.78, -108.50, US"),
+    ],
+)
+def test_a_site_is_stored_as_all_builds_read_it(text, stored):
+    assert given.pool("P", site=text).site == stored
+
+
+def test_the_names_that_can_be_stored_are_fixed():
+    """An older node would refuse another one. Further names belong in site_aliases.csv."""
+    assert sha256(repr(sorted(_sites_by_key().items())).encode()).hexdigest()[:16] == "827c9cb4a9e01ac2"
+
+
+def test_each_alias_leads_to_a_site_with_a_readable_name():
+    for row in read_rows("site_aliases.csv", "trunkline.documents"):
+        site = find_site(row["stored"])
+        assert given.pool("P", site=row["stored"]).site == row["stored"]
+        assert site.name[0].isalpha()
+        assert {find_site(name) for name in (site.name, site.zh, *row["other_names"].split(";"))} == {site}
+
+
+@pytest.mark.parametrize(
+    ("text", "note"),
+    [
+        ("ap-southeast-1", "is Singapore; for Huawei Cloud's region with this code, write Hong Kong"),
+        ("eu-west-2", "for Alibaba Cloud's region with this code, write Paris"),
+        ("Georgia", "is Georgia; for the US state, write Atlanta"),
+        ("Washington DC", "is Washington DC, United States"),
+    ],
+)
+def test_a_doubtful_name_gets_a_note(text, note):
+    assert str(how_understood(text)).endswith(note)
+
+
+@pytest.mark.parametrize(
+    "text", ["华南", "徐州", "me-west-1", "na-south-1", "Austin", "Paris (Texas)", "London, Canada", "CA"]
+)
+def test_no_distant_site_is_taken_or_suggested(text):
+    with pytest.raises(ValueError, match="not a known site") as refusal:
+        find_site(text)
+    assert "did you mean" not in str(refusal.value)
+
+
+def test_a_mistake_in_many_pools_is_printed_once():
+    pools = [{"name": f"p{number}", "site": "Frankfort"} for number in range(30)]
+    with pytest.raises(DocumentError) as refusal:
+        read_data({"pools": [*pools, {"name": "other", "site": "Tokio"}]}, "body")
+    repeated, other = str(refusal.value).splitlines()
+    assert repeated.endswith("(and in 29 more places)")
+    assert "Tokyo" in other
+    assert len(refusal.value.problems) == 31
+
+
 def test_the_names_that_output_shows_can_be_typed():
     assert [site for site in known_sites() if {find_site(site.name), find_site(site.zh)} != {site}] == []
 
@@ -92,6 +161,7 @@ def test_the_names_that_output_shows_can_be_typed():
         ({"site": "法兰克服"}, "did you mean Frankfurt, Germany"),
         ({"site": ""}, "not a known site"),
         ({"site": "eu-west-1"}, "London, United Kingdom or Dublin, Ireland, depending on the cloud"),
+        ({"site": "ap-southeast-5"}, "or Manila, Philippines, depending on the cloud"),
         ({"site": "121.5, 31.2, CN"}, "write the latitude first"),
         ({"site": "50.1, 8.7"}, "need a known country"),
         ({"policy": "proximity"}, "make a pool for each site"),
@@ -123,6 +193,7 @@ def test_each_pool_needs_a_site():
         (("Hong Kong", "Beijing"), "cn_region_guangdong", "Beijing, Hong Kong"),
         (CHINA, "cn_mobile_hainan cn_region_hainan", "Guangzhou, Shanghai, Beijing"),
         (("Guangzhou", "Hong Kong", "Virginia"), "IN", "Hong Kong, Virginia, Guangzhou"),
+        (("Guangzhou", "Virginia", "Hong Kong"), "oversea", "Virginia, Hong Kong, Guangzhou"),
         (CHINA, "JP", "Shanghai, Beijing, Guangzhou"),
         (CHINA, "cn_region_jilin", "Beijing, Shanghai, Guangzhou"),
         (CHINA, "mobile internal", "Shanghai, Beijing, Guangzhou"),
@@ -223,14 +294,21 @@ def test_a_preview_of_another_policy_keeps_the_continents_apart():
 def test_all_builds_compute_the_same_orders():
     """Nodes of several builds answer for one name. Only an added site or line may change this digest."""
     orders = orders_by_line(tuple(site.name for site in known_sites()[::8]))
-    assert sha256(repr((known_sites(), sorted(orders.items()))).encode()).hexdigest()[:16] == "07ea4c91ffaba458"
+    assert sha256(repr((known_sites(), sorted(orders.items()))).encode()).hexdigest()[:16] == "ea729f93da5fc734"
 
 
 @pytest.mark.parametrize(
     ("site", "meant"),
-    [("39,77,US", "39,-77,US"), ("8.7,50.1,DE", "50.1,8.7,DE"), ("46.6,23.5,BR", "-23.5,-46.6,BR")],
+    [
+        ("39,77,US", "39,-77,US"),
+        ("8.7,50.1,DE", "50.1,8.7,DE"),
+        ("46.6,23.5,BR", "-23.5,-46.6,BR"),
+        ("32.7,-117.2,CA", "32.7,-117.2,US"),
+        ("33.7,-84.4,GA", "33.7,-84.4,US"),
+        ("48.2,16.4,AU", "48.2,16.4,AT"),
+    ],
 )
-def test_swapped_or_negated_coordinates_get_a_suggestion(site, meant):
+def test_mistaken_coordinates_get_a_suggestion(site, meant):
     [warning] = warn_of_sites(with_only_site(site), {})
     assert f"did you mean {meant}?" in str(warning.reason)
 

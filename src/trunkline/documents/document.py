@@ -9,9 +9,10 @@ from typing import Annotated, Any, ClassVar, Self, get_args
 from pydantic import BaseModel, BeforeValidator, ConfigDict, Field, StringConstraints
 
 from trunkline.documents.containers.compact import compact_copy, make_compact
-from trunkline.documents.line_names import code_of_line, similar_line
+from trunkline.documents.line_names import code_of_line, line_named, similar_line
 from trunkline.documents.new_fields import omit_new_defaults
 from trunkline.documents.reading.text_length import REMARK
+from trunkline.documents.values.words import items_of
 from trunkline.reasons.reason import Reason
 
 NAME = r"^[^\s/\x00-\x1f\x7f][^/\x00-\x1f\x7f]*$"
@@ -40,6 +41,12 @@ def _line_code(value: Any) -> Any:
     if not isinstance(value, str):
         return value
     code = code_of_line(value)
+    if not code.isidentifier() and len(code) <= 200 and not line_named(code):
+        lines = tuple(map(line_named, items_of(code)))
+        if len(lines) > 1 and all(lines):
+            raise ValueError(
+                Reason("several_lines_in_one", given=repr(value), example=f"[{', '.join(items_of(code))}]")
+            )
     is_name = " " in code or not code.isascii()
     if is_name and (similar := similar_line(code)):
         raise ValueError(Reason("line_missing", name=code, close=similar))

@@ -6,6 +6,7 @@ A node needs this before its first answer, so it imports no document classes, wh
 from __future__ import annotations
 
 import re
+import unicodedata
 from collections.abc import Iterable, Mapping
 from csv import DictReader
 from difflib import get_close_matches
@@ -27,10 +28,13 @@ _CHINA = "中国"
 _MAX_CHINESE_LENGTH = 50
 """Every Chinese name of a line is shorter than this."""
 
+_ACCENTS_AND_ENDINGS = re.compile("[\u0300-\u036f]|省|(?<=北京|天津|上海|重庆)市|(壮族|回族|维吾尔)?自治区|特别行政区")
+
 _FORMER_NAMES = {"everyone else": "default"}
 """Former names of lines, which files may still have."""
 
 _COMMON_NAMES = {
+    "default": ("默认", "默认线路"),
     "internal": ("mainland", "中国大陆", "大陆", "境内", "国内"),
     "oversea": ("overseas", "海外", "国外"),
     "os_asia_ae": ("uae",),
@@ -61,6 +65,11 @@ _VAGUE_NAMES = {
 """These may mean other clients than those of the line, so the line is only suggested."""
 
 
+def plain_name(name: str) -> str:
+    """The name of a line or a site without accents and official endings: Mexico for México, 广西 for 广西壮族自治区."""
+    return _ACCENTS_AND_ENDINGS.sub("", unicodedata.normalize("NFKD", name))
+
+
 def code_of_line(text: str) -> str:
     """The code of the line with this name. The words of the name may be in any order.
 
@@ -74,7 +83,7 @@ def code_of_line(text: str) -> str:
         return code
     if _CODE.fullmatch(name):
         return name
-    return _codes_by_words().get(_word_set(name), text)
+    return _codes_by_words().get(_word_set(name)) or _codes_by_words().get(_word_set(plain_name(name)), text)
 
 
 def line_named(text: str) -> str | None:
@@ -133,7 +142,8 @@ def _codes_by_words() -> Mapping[frozenset[str], str]:
     """Line codes by the `_word_set` of their names. Keys that several lines share are left out."""
     all_codes: dict[frozenset[str], set[str]] = {}
     for name, code in {**_codes_by_name(), **_by_name(_COMMON_NAMES)}.items():
-        all_codes.setdefault(_word_set(name), set()).add(code)
+        for spelling in {name, plain_name(name)}:
+            all_codes.setdefault(_word_set(spelling), set()).add(code)
     return {words: codes.pop() for words, codes in all_codes.items() if words and len(codes) == 1}
 
 

@@ -23,7 +23,7 @@ from trunkline.documents.reference import (
     SequenceMode,
     Sticky,
 )
-from trunkline.documents.sites import MAX_SITE_LENGTH, find_site
+from trunkline.documents.sites import MAX_SITE_LENGTH, find_site, stored_site
 from trunkline.documents.team import TeamObject
 from trunkline.documents.values.endpoint import Endpoint, EndpointType, endpoint_type
 from trunkline.reasons.reason import Reason
@@ -92,11 +92,11 @@ class Address(TeamObject):
 
 def _require_known_site(site: str) -> str:
     find_site(site)
-    return site
+    return stored_site(site)
 
 
 SiteName = Annotated[str, StringConstraints(max_length=MAX_SITE_LENGTH), AfterValidator(_require_known_site)]
-"""A site, as the operator has typed it."""
+"""A site, in a spelling that nodes of all builds understand."""
 
 
 class Pool(TeamObject):

@@ -11,7 +11,7 @@ from pydantic import Field, field_validator
 
 from trunkline.documents.document import Part
 from trunkline.documents.pool import SiteName
-from trunkline.documents.sites import find_site
+from trunkline.documents.sites import find_site, named_points
 from trunkline.reasons.reason import Reason
 from trunkline.scenarios.pool_plan import PoolPlan, numbered_servers
 from trunkline.scenarios.server_scenario import Endpoints, ServerScenario
@@ -38,6 +38,7 @@ class NearestSite(ServerScenario):
             SiteServers.model_construct(site="Virginia", addresses=("127.2.2.2",)),
             SiteServers.model_construct(site="Singapore", addresses=("127.3.3.3",)),
         ),
+        max_length=1000,
         description="each site with its addresses. A site is a city, a Chinese province, a country or a cloud's "
         "region, in English or Chinese, or coordinates with a country, such as 50.1,8.7,DE",
     )
@@ -62,6 +63,8 @@ class NearestSite(ServerScenario):
 
 def site_title(text: str) -> str:
     """What stands for a site in the names of objects: the operator's words, or the country's code for coordinates."""
+    if point := named_points().get(text):
+        return point["name"]
     words = re.findall(r"\w[\w-]*", text.partition(",")[0])
     title = " ".join(words)
     if not title[:1].isalpha():

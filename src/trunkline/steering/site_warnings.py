@@ -9,7 +9,7 @@ from itertools import product
 from trunkline.documents.access_domain import AccessDomain, SharedSettings
 from trunkline.documents.config import Config, Key
 from trunkline.documents.pool import Pool
-from trunkline.documents.sites import WESTERN_US, Site, find_site, known_sites, population_centres
+from trunkline.documents.sites import WESTERN_US, Site, find_site, known_cities, known_sites, population_centres
 from trunkline.errors import Problem
 from trunkline.lines.catalogue import DEFAULT, LARGE_CARRIERS, chain, country_line
 from trunkline.lines.distance import EARTH_RADIUS_KM, Point, angle_between
@@ -21,6 +21,11 @@ from trunkline.steering.site_orders import Sites, orders_of_centres, pools_at_si
 NEAR_KM = 1000
 TIMES_NEARER = 3
 """Other coordinates are suggested if only they are within NEAR_KM of a known site, and this many times nearer."""
+
+SAME_CITY_KM = 100
+
+STATES_LIKE_COUNTRIES = "AL AR AZ CA CO DE GA ID IL IN KY LA MA MD ME MN MO MS MT NC NE PA SC SD TN VA"
+"""The abbreviations of US states that are also codes of countries."""
 
 
 def warn_of_sites(config: Config, unmatched: Unmatched, changed: Iterable[Key] | None = None) -> list[Problem]:
@@ -76,21 +81,29 @@ def _warnings_of_sites(unmatched: Unmatched, names: Sites, lines: tuple[frozense
 
 @lru_cache(256)
 def _corrected_coordinates(site: Site) -> str | None:
-    """The site with its numbers swapped or negated, if only that puts it near its country."""
-    known = [Point(other.latitude, other.longitude) for other in known_sites() if other.country == site.country]
-
-    def distance(point: Point) -> float:
-        return EARTH_RADIUS_KM * min((angle_between(point, other) for other in known), default=0)
-
-    given_distance = distance(Point(site.latitude, site.longitude))
+    """For a site far from its country: the same with its numbers swapped or negated, or in the country at its point."""
+    given = Point(site.latitude, site.longitude)
+    given_distance = _distance_from_sites(given, site.country)
     if given_distance <= NEAR_KM:
         return None
     pairs = product((site.latitude, -site.latitude), (site.longitude, -site.longitude))
-    variants = [point for first, second in pairs for point in (Point(first, second), Point(second, first))]
-    best = min((point for point in variants if abs(point.latitude) <= 90), key=distance)
-    if distance(best) > min(NEAR_KM, given_distance / TIMES_NEARER):
+    points = [point for first, second in pairs for point in (Point(first, second), Point(second, first))]
+    variants = [(point, site.country) for point in points if abs(point.latitude) <= 90]
+    variants += [(given, city.country) for city in known_cities() if _distance(given, city) <= SAME_CITY_KM]
+    if site.country in STATES_LIKE_COUNTRIES.split():
+        variants.append((given, "US"))
+    distance, best, country = min((_distance_from_sites(*variant), *variant) for variant in variants)
+    if distance > min(NEAR_KM, given_distance / TIMES_NEARER):
         return None
-    return f"{best.latitude:g},{best.longitude:g},{site.country}"
+    return f"{best.latitude:g},{best.longitude:g},{country}"
+
+
+def _distance_from_sites(point: Point, country: str) -> float:
+    return min((_distance(point, site) for site in known_sites() if site.country == country), default=0)
+
+
+def _distance(point: Point, site: Site) -> float:
+    return EARTH_RADIUS_KM * angle_between(point, Point(site.latitude, site.longitude))
 
 
 def _gaps_of_table(unmatched: Unmatched, nearest: dict[str, Site]) -> Iterator[Reason]:

@@ -22,7 +22,7 @@ from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.pool import Pool
 from trunkline.documents.reading.secret_values import HIDDEN
 from trunkline.documents.role import Role
-from trunkline.documents.sites import find_site
+from trunkline.documents.sites import how_understood
 from trunkline.documents.values.dns_name import to_text
 from trunkline.documents.zones.zone import RECORD_FIELDS, Zone, changed_names
 from trunkline.reasons.reason import Reason
@@ -112,7 +112,7 @@ def _timing(document: Document | None) -> Reason | None:
     if type(document) is Zone:
         return Reason("zone_signed", name=document.name) if document.dnssec else None
     if type(document) is Pool and document.site:
-        return Reason("site_understood", given=repr(document.site), site=find_site(document.site).name)
+        return how_understood(document.site)
     if isinstance(document, Monitor):
         return monitor_failover(document)
     return None

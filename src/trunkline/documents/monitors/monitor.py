@@ -115,7 +115,7 @@ class Monitor(TeamObject):
     def model_for(cls, data: Mapping[str, Any]) -> type[Document]:
         """The monitor class for the protocol in this data."""
         protocol = data.get("protocol")
-        return PROTOCOLS.get(protocol, cls) if cls is Monitor and isinstance(protocol, str) else cls
+        return PROTOCOLS.get(protocol.lower(), cls) if cls is Monitor and isinstance(protocol, str) else cls
 
     @classmethod
     def lacks_field(cls, field: str) -> Reason | None:
@@ -138,6 +138,9 @@ class Monitor(TeamObject):
     @model_validator(mode="wrap")
     @classmethod
     def _as_its_protocol(cls, data: Any, build: ModelWrapValidatorHandler[Self]) -> Any:
+        protocol = data.get("protocol") if isinstance(data, Mapping) else None
+        if isinstance(protocol, str) and protocol not in PROTOCOLS and protocol.lower() in PROTOCOLS:
+            data = {**data, "protocol": protocol.lower()}
         if cls is not Monitor or not isinstance(data, Mapping):
             return build(data)
         model = cls.model_for(data)

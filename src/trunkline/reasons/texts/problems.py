@@ -76,6 +76,10 @@ TEXTS = {
         "{given} is not a line code: lower-case letters, digits, _ and -, starting with a letter",
         "{given} 不能作为线路代码：请用小写字母、数字、_ 和 -，以字母开头",
     ),
+    "several_lines_in_one": Text(
+        "{given} names several lines | give each by itself, in a file as a list: {example}",
+        "{given} 包含多条线路 | 请分别填写，在文件中写成列表：{example}",
+    ),
     "not_one_line_of_ascii": Text(
         "{given} is not a single line of printable ASCII[: character {position} is {character}]",
         "{given} 不是单行 ASCII 文本[：第 {position} 个字符是 {character}]",

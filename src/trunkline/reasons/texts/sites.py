@@ -5,6 +5,15 @@ from trunkline.reasons.texts import Text
 TEXTS = {
     "site": Text("{site}", "{site}"),
     "site_understood": Text("the site {given} is {site}", "站点 {given} 识别为{site}"),
+    "site_at_huawei": Text(
+        "{cause}; for Huawei Cloud's region with this code, write {name}",
+        "{cause}；如果指华为云的同名地域，请写 {name}",
+    ),
+    "site_at_alibaba": Text(
+        "{cause}; for Alibaba Cloud's region with this code, write {name}",
+        "{cause}；如果指阿里云的同名地域，请写 {name}",
+    ),
+    "site_as_state": Text("{cause}; for the US state, write {name}", "{cause}；如果指美国的同名州，请写 {name}"),
     # Errors
     "unknown_site": Text(
         "{given} is not a known site[; did you mean {site: or }?] | name a large city nearby, a country, a Chinese "
@@ -22,8 +31,8 @@ TEXTS = {
         "纬度必须在 -90 到 90 之间，经度必须在 -180 到 180 之间 | 请先写纬度：31.2, 121.5, CN",
     ),
     "coordinates_without_country": Text(
-        "coordinates need a known country, because its users get the site first | add its code: 50.1, 8.7, DE",
-        "经纬度后需要有效的国家或地区，因为当地用户会优先使用该站点 | 请加上其代码：50.1, 8.7, DE",
+        "coordinates need a known country, because its users get the site first | add its code: 32.7, -117.2, US",
+        "经纬度后需要有效的国家或地区，因为当地用户会优先使用该站点 | 请加上其代码：32.7, -117.2, US",
     ),
     "pool_without_site": Text(
         "the pool {name} has no site, which the policy {policy} needs | set site in that pool, as in site: Frankfurt",
@@ -36,9 +45,10 @@ TEXTS = {
     ),
     # Warnings
     "coordinates_far_from_country": Text(
-        "{site} is far from all known sites of its country; did you mean {other}? | write the latitude first, and a "
-        "minus sign for south and west",
-        "{site}远离该国家或地区的所有已知站点；是否想写 {other}？ | 请先写纬度，南纬和西经用负数",
+        "{site} is far from all known sites of its country; did you mean {other}? | write the latitude first, a "
+        "minus sign for south and west, and the code of the country, not of a state",
+        "{site}远离该国家或地区的所有已知站点；是否想写 {other}？ | "
+        "请先写纬度，南纬和西经用负数，最后写国家或地区的代码，而非州的缩写",
     ),
     "site_gets_nobody": Text(
         "no country or province has {site} as its nearest site, so it is a standby | to give it users, set lines for "
