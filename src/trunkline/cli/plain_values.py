@@ -17,9 +17,9 @@ class PlainValues:
         """The value as the command gets it. Raises a usage error. Typer defines the names of this interface."""
         is_list = param.multiple or param.nargs == -1
         if value is None:
-            return () if is_list else None
+            return None
         if is_list and value in ((), []):
-            return []
+            return None if param.default is None else []
         value_type = param.type_descriptor.annotation
         settings = param.type_descriptor.parameter_info
         if settings.parser is None:
