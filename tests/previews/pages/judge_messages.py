@@ -84,7 +84,8 @@ def _claims_recovery(alert: Json, message: Message, page: Page) -> bool:
 
 
 def _warns_of(page: Page, alert: Json, scene: Scene, paragraph: str) -> bool:
-    if page.ip in paragraph and "may still fail" in paragraph:
+    is_about_it = page.ip in paragraph or paragraph.startswith(f"{alert['kind']} {alert['key']} ")
+    if is_about_it and "may still fail" in paragraph:
         return True
     if alert["kind"] not in ("address", "pool"):
         return page.name in paragraph and "closed without a repair" in paragraph

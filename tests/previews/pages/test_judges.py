@@ -143,6 +143,8 @@ def test_a_refusal_needs_a_cause(error, errors_of_checks, kind):
         ("address/web-1", "status 502", "web-1 is up again", scene_at(NEW, "status 404"), True),
         ("address/web-1", "status 502", MOVED.format("web-2", "web-1"), scene_at(NEW, "status 404"), False),
         ("address/web-1", "status 502", MOVED.format("web-1", "web-2"), scene_at(NEW, "status 404"), True),
+        ("pool/web", "status 502", "resolved\npool web may still fail", scene_at(OLD, "status 404"), False),
+        ("pool/web", "status 502", "resolved\npool other may still fail", scene_at(OLD, "status 404"), True),
         ("address/web-1", "status 502", MIXED, scene_at(OLD, "status 404"), False),
         ("address/web-1", "status 502", f"{OLD.name} is back: {MIXED}", scene_at(OLD, "status 404"), True),
         ("node/all/shared_name_fails", "status 502", "resolved", scene_at(OLD, "status 502"), True),
