@@ -57,7 +57,7 @@ def finding_of(problem_type: ProblemType, faults: NameFaults, config: Config) ->
 
 
 def _finding_of_statuses(reported: Shown, faults: NameFaults, config: Config) -> Finding | None:
-    warning = warning_of(find_unexpected({visit.task for visit in reported}, faults, config))
+    warning = warning_of(find_unexpected({visit.task for visit in reported}, faults, config), config)
     if warning is None:
         return None
     problem_type = FAILED_SITE_PASSES if any(fault.takes_page for fault in reported.values()) else UNEXPECTED_STATUS
@@ -160,7 +160,8 @@ def _sentences(problem_type: ProblemType, shown: Shown, faults: NameFaults, conf
         if name:
             names_of.setdefault((cause, frozenset(addresses)), []).append(name)
         else:
-            sentences.append(Reason("certificate_of_servers", servers=named_servers(addresses), cause=cause))
+            titles = named_servers(config.servers.titles(addresses))
+            sentences.append(Reason("certificate_of_servers", servers=titles, cause=cause))
     for (cause, failing), names in names_of.items():
         servers = first_names(config.servers.titles(sorted(failing), _asked_addresses(names, faults)))
         sentences.append(_sentence(problem_type, cause, names, servers))

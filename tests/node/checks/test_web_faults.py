@@ -255,3 +255,13 @@ async def test_a_lost_page_stays_critical_if_its_users_move_to_a_suspected_serve
     await site.settled(2)
     site.configure(down=["a"])
     assert {(await site.settled(1))["shared_name_fails"] for _ in range(6)} == severities
+
+
+@pytest.mark.parametrize(("symptom", "words"), [(404, "fails on a-1 with"), ("untrusted", "no page: a-1: ")])
+async def test_messages_have_the_name_of_the_server(tmp_path, symptom, words):
+    site = WebSite(tmp_path, label=lambda name: f"{name}-1")
+    await site.settled(1)
+    site.spoil(CHECKED, symptom, "a")
+    await site.settled(1)
+    assert words in site.message
+    assert "fails on a-1," in str(site.record.lost.by_address["a"].reason)

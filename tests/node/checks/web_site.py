@@ -51,11 +51,11 @@ class WebSite:
         self.configure(**fields)
         self.start()
 
-    def configure(self, *more, monitor="web", down=(), **fields):
+    def configure(self, *more, monitor="web", down=(), label=lambda name: None, **fields):
         self.config = given.config(
             given.zone(),
             given.monitor(monitor, **{"protocol": "https", "host": CHECKED} | fields),
-            [given.address(name, ip, monitors=[monitor]) for name, ip in SERVERS.items()],
+            [given.address(name, ip, monitors=[monitor], server=label(name)) for name, ip in SERVERS.items()],
             given.pool("all", list(SERVERS)),
             [given.domain(name, ["all"], public_names=[name]) for name in (CHECKED, SHARED)],
             more,

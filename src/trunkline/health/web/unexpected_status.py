@@ -11,6 +11,7 @@ from typing import NamedTuple
 
 from trunkline.documents.config import Config
 from trunkline.documents.monitors.http import REDIRECTS, REFUSALS, WebMonitor
+from trunkline.documents.servers import Title
 from trunkline.health.observation import Task
 from trunkline.health.web.name_faults import NameFaults
 from trunkline.health.web.symptoms import GATE_STATUSES, Symptom
@@ -71,7 +72,7 @@ def find_unexpected(tasks: Iterable[Task], faults: NameFaults, config: Config) -
     return found
 
 
-def warning_of(statuses_by_task: StatusesByTask) -> Reason | None:
+def warning_of(statuses_by_task: StatusesByTask, config: Config) -> Reason | None:
     """The warning about the result of `find_unexpected`, with its remedy; None if there is nothing to warn of."""
     addresses_by_status: dict[UnexpectedStatus, set[str]] = {}
     for task, statuses in statuses_by_task.items():
@@ -80,7 +81,7 @@ def warning_of(statuses_by_task: StatusesByTask) -> Reason | None:
     if not addresses_by_status:
         return None
     statuses = sorted(addresses_by_status, key=lambda status: (not status.is_failure, not status.has_worked, status))
-    causes = tuple(_cause(status, addresses_by_status[status]) for status in statuses[:MAX_NAMED])
+    causes = tuple(_cause(status, addresses_by_status[status], config) for status in statuses[:MAX_NAMED])
     first = statuses[0]
     more = len(statuses[MAX_NAMED:]) or None
     if first.is_failure:
@@ -107,16 +108,17 @@ def remedy_for_obstacle(unexpected: UnexpectedStatus) -> Reason | None:
     return None
 
 
-def named_servers(addresses: Iterable[str]) -> Reason:
+def named_servers(titles: Iterable[Title]) -> Reason:
     """The first of these names, and how many more there are."""
-    names = sorted(addresses)
+    names = sorted(titles, key=str)
     return Reason("first_names", names=tuple(names[:MAX_NAMED]), more=len(names[MAX_NAMED:]) or None)
 
 
-def _cause(unexpected: UnexpectedStatus, addresses: Iterable[str]) -> Reason:
+def _cause(unexpected: UnexpectedStatus, addresses: Iterable[str], config: Config) -> Reason:
     if unexpected.is_stale:
-        return Reason("last_known_status", cause=_cause(unexpected._replace(is_stale=False), addresses))
-    servers = named_servers(addresses)
+        return Reason("last_known_status", cause=_cause(unexpected._replace(is_stale=False), addresses, config))
+    checked = set(config.addresses_of_monitor.get(unexpected.monitor, ()))
+    servers = named_servers(config.servers.titles(addresses, among=checked))
     locations = unexpected.locations or None
     if unexpected.is_expired_copy:
         return Reason("passes_with_copy", monitor=unexpected.monitor, servers=servers, places=locations)

@@ -11,6 +11,7 @@ from functools import cache, cached_property
 from math import inf
 
 from trunkline.documents.config import Config
+from trunkline.documents.servers import Title
 from trunkline.health.availability import DomainStatuses
 from trunkline.health.status import Health, Status
 from trunkline.health.web.name_faults import NameFault, NameFaults
@@ -33,6 +34,7 @@ class LostPage:
     cause: Reason
     subject: str
     began: Bounds = field(compare=False)
+    server: Title
 
     @property
     def address(self) -> str:
@@ -40,7 +42,7 @@ class LostPage:
 
     @property
     def reason(self) -> Reason:
-        return Reason("page_fails", name=self.visit.name, address=self.address, cause=self.cause)
+        return Reason("page_fails", name=self.visit.name, server=self.server, cause=self.cause)
 
 
 @dataclass(frozen=True)
@@ -128,7 +130,10 @@ def find_lost_pages(faults: NameFaults, state: EngineState, now: float, wall: fl
             found.add(at_any_location)
             began = _onset(proof, fault.unused_at, now, wall)
             subject = subject_of(visit, fault.alert)
-            pages += [LostPage(key, visit, problem_type, as_reason(fault.cause), subject, began) for key in keys]
+            (server,) = config.servers.titles([address])
+            pages += [
+                LostPage(key, visit, problem_type, as_reason(fault.cause), subject, began, server) for key in keys
+            ]
     return LostPages(pages).within(state)
 
 

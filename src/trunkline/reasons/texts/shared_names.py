@@ -29,8 +29,8 @@ TEXTS = {
     ),
     "page_being_confirmed": Text("users of {names} got no page; {cause}", "用户此前无法打开 {names} 的页面；{cause}"),
     "page_fails": Text(
-        "{name} fails on {address}, which passes its checks: {cause}",
-        "{name} 在 {address} 上无法访问，但该地址的健康检查仍然通过：{cause}",
+        "{name} fails on {server}, which passes its checks: {cause}",
+        "{name} 在 {server} 上无法访问，但它的健康检查仍然通过：{cause}",
     ),
     "shared_name_fails": Text(
         "{causes:; }[; and {more} more]. Other addresses do not have this fault, but no users move, because "
