@@ -17,7 +17,7 @@ from trunkline.results.checks import TaskState
 
 pytestmark = pytest.mark.anyio
 
-FAILS = "the site fails on a with HTTP 404"
+FAILS = "the web site fails on a with HTTP 404"
 DOUBT = "may go unnoticed"
 
 

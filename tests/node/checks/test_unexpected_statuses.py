@@ -86,8 +86,8 @@ async def test_the_warning_has_the_cause_and_the_remedy() -> None:
     watch.respond(404)
     watch.respond(404, "beijing")
     assert await watch.warning() == (
-        "monitor web passes on a, b, c, d, e and 2 more only with HTTP 404, so a failure of the site may go unnoticed "
-        "(set the monitor's host to the name that users type and its path to a page that works, "
+        "monitor web passes on a, b, c, d, e and 2 more only with HTTP 404, so a failure of the web site may go "
+        "unnoticed (set the monitor's host to the name that users type and its path to a page that works, "
         "or list 404 in its status_codes if that is expected)"
     )
     assert {verdict.state for verdict in watch.health.verdicts.values()} == {TaskState.OK}
@@ -252,7 +252,7 @@ async def test_a_copy_that_has_long_expired_in_a_cache_is_a_warning(
     result = watch.monitor.request(0).judge(HttpReply(200, 0.003, {"age": age, "cache-control": cache_control}))
     watch.report(result.reason)
     warning = (
-        "monitor web passes on left only with an expired copy from a cache, so a failure of the site may go unnoticed "
-        "(check the server behind the cache, and set the monitor's path to a page that is not cached)"
+        "monitor web passes on left only with an expired copy from a cache, so a failure of the web site may go "
+        "unnoticed (check the server behind the cache, and set the monitor's path to a page that is not cached)"
     )
     assert (result.ok, await watch.warning()) == (True, warning if is_warned else "")

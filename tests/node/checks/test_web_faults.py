@@ -77,7 +77,7 @@ async def test_a_404_on_all_servers_is_still_a_failure_after(tmp_path, event):
     else:
         site.start()
     await site.settled(2)
-    assert "the site fails on a, b with HTTP 404" in site.message
+    assert "the web site fails on a, b with HTTP 404" in site.message
 
 
 async def test_a_second_check_does_not_take_over_the_status_of_the_first(tmp_path):

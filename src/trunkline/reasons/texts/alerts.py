@@ -43,7 +43,7 @@ TEXTS = {
         "[{address}][地址池 {pool}] 重新被视为正常，但没有检查证实其已恢复",
     ),
     "passes_with_fault": Text(
-        "[{address}][pool {pool}] passes its checks again, but the site may still fail",
+        "[{address}][pool {pool}] passes its checks again, but the web site may still fail",
         "[{address}][地址池 {pool}] 重新通过检查，但网站可能仍有故障",
     ),
     "fault_remains": Text("The checks accept this: {cause}", "检查未将以下情况判为故障：{cause}"),

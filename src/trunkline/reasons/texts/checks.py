@@ -65,7 +65,7 @@ TEXTS = {
         "HTTP {status}，用时 {milliseconds} ms[，经 {transport}]",
     ),
     "unexpected_status": Text(
-        "{causes:; }[; and {more} more], so a failure of the site may go unnoticed | "
+        "{causes:; }[; and {more} more], so a failure of the web site may go unnoticed | "
         "set the monitor's host to the name that users type and its path to a page that works, "
         "or list {status} in its status_codes if that is expected",
         "{causes:；}[；另有 {more} 项]，因此网站故障时可能无法发现 | "
@@ -74,13 +74,13 @@ TEXTS = {
     ),
     "failed_site_passes": Text(
         "{causes:; }[; and {more} more] | "
-        "repair the site; `trunkline set monitor {name} status_threshold=400` moves users to servers that work",
+        "repair the web site; `trunkline set monitor {name} status_threshold=400` moves users to servers that work",
         "{causes:；}[；另有 {more} 项] | "
         "请修复网站；运行 `trunkline set monitor {name} status_threshold=400` 可将用户切换到正常的服务器",
     ),
     "site_fails_with_status": Text(
-        "the site fails on {servers} with HTTP {status}[ (from {places:, })], but monitor {monitor} accepts that and "
-        "moves no users",
+        "the web site fails on {servers} with HTTP {status}[ (from {places:, })], but monitor {monitor} accepts that "
+        "and moves no users",
         "{servers} 上的网站故障，返回 HTTP {status}[（探测点：{places:、}）]，但监控 {monitor} 仍判为正常，"
         "不会切换用户",
     ),

@@ -113,7 +113,7 @@ TEXTS = {
         "请为其添加监控，并确认服务器能通过检查，否则该地址会从解析结果中移除",
     ),
     "because_of_check_passes_3xx": Text(
-        "the check sees only a redirect, and keeps passing when the site behind it fails",
+        "the check sees only a redirect, and keeps passing when the web site behind it fails",
         "检查只访问到重定向，其后的网站故障时仍会判为正常",
     ),
     "close_check_passes_3xx": Text(
@@ -121,7 +121,7 @@ TEXTS = {
         "请检查用户最终打开的页面；如果 {status} 符合预期，请将其列入 status_codes",
     ),
     "because_of_check_passes_4xx": Text(
-        "the check does not reach your site, and keeps passing when the site fails",
+        "the check does not reach your web site, and keeps passing when the web site fails",
         "检查没有访问到网站本身，网站故障时仍会判为正常",
     ),
     "close_check_passes_4xx": Text(
@@ -129,7 +129,7 @@ TEXTS = {
         "请检查用户实际访问的域名和一个正常的页面；如果 {status} 符合预期，请将其列入 status_codes",
     ),
     "close_failed_site_passes": Text(
-        "repair the site, and let a 4xx status fail the check", "请修复网站，并让 4xx 状态码判为检查失败"
+        "repair the web site, and let a 4xx status fail the check", "请修复网站，并让 4xx 状态码判为检查失败"
     ),
     "gap_weak_point": Text("if the server {name} fails: {effect}", "一旦服务器 {name} 故障：{effect}"),
     "because_of_weak_point": Text("the failure of one server reaches users", "一台服务器故障就会影响用户"),

@@ -27,7 +27,7 @@ TEXTS = {
         "health checks pass with an unexpected response", "健康检查收到非预期的响应，但仍判为正常"
     ),
     "fault_failed_site_passes": Text(
-        "a server's site fails, but passes its checks", "服务器上的网站故障，但仍判为正常"
+        "a server's web site fails, but passes its checks", "服务器上的网站故障，但仍判为正常"
     ),
     "fault_server_certificate_expired": Text("a server's certificate has expired", "服务器证书已过期"),
     "fault_server_certificate_expires": Text("a server's certificate expires soon", "服务器证书即将过期"),

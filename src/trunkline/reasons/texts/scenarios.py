@@ -13,7 +13,7 @@ TEXTS = {
         "URL 不能包含用户名或密码 | 请检查公开的页面，或在创建后为监控添加 Authorization 请求头",
     ),
     "check_of_address": Text(
-        "every server would be asked for the site {address} | write the name that users type in the URL; checks "
+        "every server would be asked for the web site {address} | write the name that users type in the URL; checks "
         "still connect to each server's own address",
         "这样会向每台服务器请求站点 {address} | 请在 URL 中填写用户访问的域名；检查仍会连接各服务器自己的地址",
     ),

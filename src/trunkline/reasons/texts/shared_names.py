@@ -34,7 +34,7 @@ TEXTS = {
     ),
     "shared_name_fails": Text(
         "{causes:; }[; and {more} more]. Other addresses do not have this fault, but no users move, because "
-        "the shared check passes | repair the site on that server. To let a name fail over alone, give it its own "
+        "the shared check passes | repair the web site on that server. To let a name fail over alone, give it its own "
         "checks: `trunkline unshare {name}`",
         "{causes:；}[；另有 {more} 项]。其他地址没有此故障，但共用的健康检查仍然通过，因此用户不会被切走 | "
         "请修复该服务器上的站点。如需让域名单独切换，请为其创建独立的健康检查：`trunkline unshare {name}`",
@@ -86,8 +86,8 @@ TEXTS = {
     ),
     "fault_closed": Text("closed without a repair: {title}", "已关闭，未确认修复：{title}"),
     "closed_unrepaired": Text(
-        "No response has shown that the site works. Users no longer get the server, it is down or no longer asked for "
-        "the name, or the fault was accepted or replaced with another. The problem was: {cause}",
+        "No response has shown that the web site works. Users no longer get the server, it is down or no longer asked "
+        "for the name, or the fault was accepted or replaced with another. The problem was: {cause}",
         "没有响应表明站点已恢复正常。用户已不再解析到该服务器、该服务器已故障、节点不再向其请求此域名，"
         "或该故障已被接受或变为另一种故障。原问题：{cause}",
     ),
@@ -108,7 +108,7 @@ TEXTS = {
         "`trunkline doctor --accept {gap} --reason TEXT`",
     ),
     "gap_wildcard_unwatched": Text(
-        "the sites under {name} are not watched, because the servers do not serve an invented name",
+        "the web sites under {name} are not watched, because the servers do not serve an invented name",
         "{name} 下的站点未被检查，因为服务器不为虚构的域名提供服务",
     ),
     "list_real_names": Text("add the real names to `public_names`", "请把实际使用的域名加入 `public_names`"),
