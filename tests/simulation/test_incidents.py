@@ -64,3 +64,11 @@ def test_a_clock_that_is_set_during_an_outage_does_not_change_its_length():
     seconds = incident.timelines[0].seconds
     assert seconds.low <= 50 <= seconds.high < 100
     assert incident.clock_step == pytest.approx(8 * 3600)
+
+
+@pytest.mark.parametrize("agents", [(), AGENTS], ids=["own checks", "agents"])
+def test_an_outage_cannot_have_begun_before_the_last_good_check(agents):
+    installation = Installation((on("", "ns1"),), agents)
+    (incident,) = incidents_after(45, stops(MOBILE).at(20, 25), installation=installation)
+    assert incident.began.low <= FIRST_DAY + 20 <= incident.began.high
+    assert incident.began.high - incident.began.low < (8.5 if agents else 6)

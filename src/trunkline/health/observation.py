@@ -106,6 +106,9 @@ class Report:
     retries: bool = False
     """Whether the location uses a `retry_interval` for the task."""
     steadiness: Steadiness = field(default=UNMEASURED, compare=False)
+    since_pass: float | None = field(default=None, compare=False)
+    """If the task is down: the seconds from the start of its last good check until `since`. Only the process that has
+    run the checks knows them."""
 
     @property
     def detail(self) -> str:

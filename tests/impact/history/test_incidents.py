@@ -24,6 +24,7 @@ from trunkline.control.incidents import find_incident
 from trunkline.documents.monitors.monitor import Location
 from trunkline.errors import NotFound
 from trunkline.impact.history import tracker
+from trunkline.lines.embedded import embedded
 from trunkline.node.events.incident_entries import OPTIONAL_FIELDS
 from trunkline.reasons.durations import DAY, duration
 
@@ -215,6 +216,18 @@ def test_availability_is_by_line_and_says_what_is_unknown() -> None:
     assert telecom.seconds.low <= 76 <= telecom.seconds.high < lines["mobile"].seconds.high
     assert telecom.unknown_seconds == 100
     assert telecom.percent.low == pytest.approx(100 - 100 * (telecom.seconds.high + 100) / (site.now - START))
+
+
+@pytest.mark.parametrize(("failed", "spared"), [("unicom", "oversea"), ("oversea", "unicom")])
+def test_a_line_with_its_own_server_loses_no_availability_with_another(failed, spared, monkeypatch) -> None:
+    monkeypatch.setattr("tests.impact.history.site.line_table", embedded)
+    pools = [{"pool": line, "lines": [line]} for line in (failed, spared)]
+    domain = given.domain(NAME, [*pools, {"pool": "mobile", "lines": ["default"]}], policy="source_nearest")
+    address = given.address("oversea", "192.0.2.9", monitors=["web"])
+    site = Site(carrier_config(address, given.pool("oversea", ["oversea"]), domain, by_line=False))
+    outage(site, everywhere(failed))
+    lines = site.availability(lines=(failed, spared))
+    assert lines[failed].seconds.high > lines[spared].seconds.high == 0
 
 
 def test_availability_of_a_period_leaves_out_other_times_and_does_not_know_those_before_the_record() -> None:

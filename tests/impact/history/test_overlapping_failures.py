@@ -117,7 +117,7 @@ def test_users_whom_a_broken_path_has_moved_to_the_standby_are_hurt_by_its_failu
     site.broken = {("mobile", "unicom")}
     site.run(30)
     failed = {"telecom": given.state(site.config, down=["telecom"]).current.addresses["telecom"]}
-    caught = [exposure.audience for exposure in caught_users(site.state, failed) if API in exposure.names]
+    caught = [exposure.audience for exposure in caught_users(site.state, failed, site.state) if API in exposure.names]
     assert caught == [Audience("failover", "unicom")]
 
 
@@ -181,5 +181,5 @@ def test_a_part_of_a_carrier_is_reported_as_some_of_its_users() -> None:
     up = Status(Health.OK, True, text("connected"))
     down = Status(Health.EXCEPTIONAL, False, text("refused"))
     split = replace(up, lines=(("cn_mobile_huabei", down), ("default", up)))
-    (exposure,) = caught_users(state, {"a": split})
+    (exposure,) = caught_users(state, {"a": split}, state)
     assert exposure.audience == Audience("failover", "mobile", is_partial=True)

@@ -108,9 +108,13 @@ def _unknown_on(lines: set[str], unknown: Iterable[UnknownTime], window: _Window
 
 
 def _may_share_users(line: str, other: str, configured: frozenset[str]) -> bool:
-    """Whether users on a line may have been recorded under another one: a part of it, or a region for a carrier."""
+    """Whether users on a line may have been recorded under another one: a part of it, or a region for a carrier.
+
+    If a name is steered by a carrier and by a region, a user on both counts only for the one that decides the answer.
+    """
     if line in (ANY, DEFAULT):
         return False
     if other == DEFAULT:
         return (configured - {DEFAULT}).isdisjoint((line, *ancestors(line)))
-    return line in ancestors(other) or category_of(line) is not category_of(other)
+    may_cross = category_of(line) is not category_of(other) and not configured.issuperset((line, other))
+    return may_cross or line in ancestors(other)

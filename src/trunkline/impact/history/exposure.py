@@ -145,12 +145,18 @@ def fails_in(status: Status, part: Part) -> bool:
     return of_part is not None and _is_down(of_part, chain(*lines_in(part.line)))
 
 
-def caught_users(before: EngineState, failed: Statuses) -> list[Exposure]:
-    """The users who were given one of these addresses until its failure became known."""
+def caught_users(before: EngineState, failed: Statuses, now: EngineState) -> list[Exposure]:
+    """The users who were given one of these addresses until its failure became known.
+
+    A sidelined address that passes its checks hurts nobody. But one that was up and is in no answer `now` may have
+    died, although its second monitor has yet to notice.
+    """
     pools = {pool for name in failed for pool in before.config.pools_of_address.get(name, ())}
     groups = keys_by_choices(before.compiled, pools)
     known = before.current.tolerating(Rank.PASSING).addresses
     failing = {name: status.tolerating(Rank.PASSING) for name, status in failed.items()}
+    sidelined = {name for name in failed if not (_fails(failing[name]) or is_failing(name, before))}
+    failing |= {name: failed[name] for name in sidelined - answered_among(sidelined, now)}
     return _exposures(_given_failing(groups, before, "failover", failing, known), before)
 
 
@@ -372,8 +378,8 @@ def _clients(
     present = [seen for seen in (status, known) if seen]
     with_ips = [*present, *(of_ip for seen in present for _, of_ip in seen.down_ips)]
     codes = sorted({code for seen in with_ips for code, _ in seen.lines} - {DEFAULT})
-    main_codes = codes if status.health is Health.EXCEPTIONAL else main_lines(codes)
-    main = configured.union(main_lines(sorted(deciding)), [DEFAULT], *map(lines_in, main_codes))
+    counted = list if status.health is Health.EXCEPTIONAL else main_lines
+    main = configured.union(counted(sorted(deciding)), [DEFAULT], *map(lines_in, counted(codes)))
     differing = main.union(deciding, *map(lines_in, codes))
     views = state.compiler.views(differing.union(filter(_is_whole_network, chain(*(differing - configured))))).distinct
     clients = (view_of(view, main) if _line_of(view, configured) == DEFAULT else view for view in views)

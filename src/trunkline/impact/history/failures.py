@@ -11,7 +11,7 @@ from dataclasses import dataclass, replace
 from typing import NamedTuple
 
 from trunkline.documents.config import Config, Key
-from trunkline.documents.failover_time import JITTER, monitor_detection_time
+from trunkline.documents.failover_time import JITTER, detection_time, monitor_detection_time
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.regions import territories
 from trunkline.health.counting import DELIVERY_TIME
@@ -209,7 +209,7 @@ def _failure_time(reports: Iterable[Report], gaps: Iterable[ReportGap], config: 
     # A location that has found the address down for much longer has seen another failure.
     findings = [finding for finding in findings if newest - finding.report.since <= 2 * _detection_time(finding)]
     high = min(now, *map(_first_failed_check, findings))
-    low = min(high, *(finding.report.since - _detection_time(finding) - finding.report.late for finding in findings))
+    low = min(high, *map(_last_good_check, findings))
     locations = {"", *(report.place for report, _ in findings)}
     before = [gap.since for gap in gaps if gap.location in locations and gap.since < low <= (gap.until or now)]
     return Bounds(min(before, default=low), high)
@@ -238,6 +238,18 @@ def _detection_time(finding: _Finding) -> float:
     monitor = finding.monitor
     older_agents = frozenset() if finding.report.retries else {finding.report.place}
     return monitor_detection_time(monitor, older_agents)
+
+
+def _last_good_check(finding: _Finding) -> float:
+    """The earliest time at which it can have begun. A process that lacks CPU time is slower than its schedule, so a
+    measured time is preferred."""
+    report, monitor = finding
+    steadiness = report.steadiness
+    if report.since_pass is not None:
+        return report.since - report.since_pass
+    if steadiness.first_failed and steadiness.failed == steadiness.failed_in_a_row and not report.task.ip:
+        return steadiness.first_failed - detection_time(monitor.interval, monitor.timeout, 1) - report.late
+    return report.since - _detection_time(finding) - report.late
 
 
 def _first_failed_check(finding: _Finding) -> float:

@@ -6,7 +6,8 @@ continues a recent one:
 - that incident still lasts, and has all servers of the episode. The failure has spread or returned; or
 - the same users have lost the same servers in it.
 
-The servers of a site may fail one after the other, so their failures are one episode within SITE_SPREAD.
+Servers seldom die in the same second, so a *moment* is as long as the timeouts that find one down. Those of a site may
+fail one after the other, so their failures are one episode within SITE_SPREAD.
 
 A failure that an edit has only interrupted or renamed stays in its episode.
 
@@ -20,12 +21,13 @@ from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime
 from itertools import count, islice
 
-from trunkline.documents.config import Key
+from trunkline.documents.config import Config, Key
 from trunkline.documents.containers.copy_on_write import with_changes
 from trunkline.documents.sites import Site
 from trunkline.health.by_line import main_lines
 from trunkline.impact.history.failures import Failure, FailureId
 from trunkline.impact.history.incident import Incident
+from trunkline.impact.problems.lost_sites import site_of
 from trunkline.impact.problems.object_problems import ANY
 from trunkline.lines.catalogue import DEFAULT
 from trunkline.results.incidents import Bounds
@@ -138,14 +140,18 @@ class Incidents:
         episode = self._episode_of.get(failure.id)
         return bool(episode and episode.lines)
 
-    def add(self, failure: Failure, recent_seconds: float, site: Site | None) -> Failure:
-        """Adds a new failure, and gives it its incident. It may continue one that has changed that recently."""
+    def add(self, failure: Failure, config: Config) -> Failure:
+        """Adds a new failure, and gives it its incident. It may continue one that has changed recently."""
+        kind, name = failure.cause
+        address = config.addresses.get(name) if kind == "address" and failure.is_checked else None
+        monitors = [config.monitors[reference.monitor] for reference in address.monitors] if address else []
+        moment = max((monitor.evaluation_count * monitor.timeout for monitor in monitors), default=0.0)
         episode = self._episode_continued_by(failure) or self._episode_within(failure)
-        if site:
+        if address and (site := site_of(name, config)):
             episode = episode or self._episode_at_site(site, failure)
             self._last_at_site[site] = failure.id
-        episode = episode or self._episode_at(failure.began)
-        episode = episode or self._new_episode(failure, recent_seconds)
+        episode = episode or self._episode_at(Bounds(failure.began.low - moment, failure.began.high))
+        episode = episode or self._new_episode(failure, config.settings.alerts.flapping_seconds)
         if failure.revision:
             episode.earlier = ()
         return self._join(episode, failure)

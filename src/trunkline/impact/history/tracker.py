@@ -34,7 +34,6 @@ from trunkline.impact.history.failures import Failure, FailureId, Interruption, 
 from trunkline.impact.history.following import Difference, Follower
 from trunkline.impact.history.grouping import Incidents
 from trunkline.impact.problems.lost_pages import NO_LOST_PAGES, LostPages
-from trunkline.impact.problems.lost_sites import site_of
 from trunkline.impact.problems.object_problems import ANY, MAX_IN_SENTENCE
 from trunkline.results.incidents import Bounds
 from trunkline.snapshot.state import EngineState
@@ -169,7 +168,7 @@ class IncidentTracker:
                 worse[name] = changed[name]
                 step.began["address", name] = relapse_onset(name, state.config, at)
         if before and worse:
-            self._add_failovers(caught_users(before, worse), step)
+            self._add_failovers(caught_users(before, worse, state), step)
         self._begin_interruptions(self._end_interruptions(step), step)
         self._note_returns(step)
         self._note_lines_up_again(step)
@@ -486,8 +485,7 @@ class IncidentTracker:
             locations=onset.locations,
             is_continued=is_continued,
         )
-        site = site_of(name, config) if is_checked else None
-        return self.incidents.add(failure, config.settings.alerts.flapping_seconds, site)
+        return self.incidents.add(failure, config)
 
     def _had_lost_page(self, address: str, step: _Step) -> bool:
         """Whether the failure of a page merely continues: in further names, or in a check that has become stricter."""
