@@ -77,7 +77,7 @@ def test_a_site_is_down_when_its_last_server_is(pause, incident_count) -> None:
     assert len(site.incidents()) == incident_count
     reports = [str(report_of(incident)) for incident in site.incidents()]
     assert ("failure of Frankfurt" in reports[0]) == (incident_count == 1)
-    assert "IPv4" not in str([*reports, problem.because, *(message.body for message in site.messages)])
+    assert "-0 IPv4" not in str([*reports, problem.because, *(message.body for message in site.messages)])
 
 
 @pytest.mark.slow_cases

@@ -120,7 +120,9 @@ def _examine(sources: ProblemSources) -> _ServerProblems:
     problems = server_problems(
         outages, object_problems_of(published), sources.flapping, published.compiled.config, recorded
     )
-    names_down, title = headline(outages, published.compiled.config, sources.lost_pages.everywhere)
+    names_down, title = headline(
+        outages, published.compiled.config, sources.lost_pages.everywhere, object_problems_of(published)
+    )
     outage_without = cache(partial(outage_while_drained, published))
     return _ServerProblems(problems, names_down, title, outage_without)
 

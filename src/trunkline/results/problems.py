@@ -90,7 +90,7 @@ class ListedProblem:
     `grid`            for failing servers, if grids were requested
     `name_count`      for problems of servers: like `access_domains`, but A and AAAA of a name count once
     `further_names`   the number of further names, on which the cause has a milder effect
-    `fault`           for servers with several names: whether a server is down, or only some of its names fail
+    `fault`           what is down: a site, a server with several names, or only some of its names
     """
 
     id: str

@@ -11,9 +11,11 @@ from typing import NamedTuple
 from trunkline.documents.config import Config, Key
 from trunkline.documents.servers import Title
 from trunkline.impact.history.failures import Failure, Interruption
+from trunkline.impact.problems.checked_pages import uncertain_names
 from trunkline.impact.problems.faults import Faults
 from trunkline.impact.problems.lost_sites import as_sites
 from trunkline.impact.problems.object_problems import ANY, MAX_IN_SENTENCE, widest_lines
+from trunkline.reasons.causes import doubted_refusal
 from trunkline.reasons.reason import Reason
 from trunkline.results.incidents import LEVELS, Bounds, CauseKind, Level
 
@@ -116,6 +118,25 @@ class Incident:
         last = {failure.cause: failure for failure in self.failures if failure.failed_percent}
         return max(last.values(), key=lambda failure: failure.failed_percent, default=None)
 
+    @cached_property
+    def doubted_location(self) -> str | None:
+        """The location that has caused all failures, by refusing certificates that the others accept."""
+        refusals = (doubted_refusal(failure.reason) if len(failure.lines) == 1 else None for failure in self.failures)
+        location, *others = {str(dict(refusal.parameters)["location"]) if refusal else None for refusal in refusals}
+        return None if others else location
+
+    def as_far_as_known(self, sentence: Reason, config: Config) -> Reason:
+        """A sentence about its outage, without what no check has shown. Other sentences stay as they are."""
+        if sentence.code not in ("down_for_users", "was_down"):
+            return sentence
+        parameters = dict(sentence.parameters)
+        if self.doubted_location and sentence.code == "down_for_users":
+            return Reason("users_may_be_affected", **parameters)
+        down = self.down_names or _names_in(period for period in self.interruptions if period.audience.level == "down")
+        causes = {failure.cause[1]: failure.reason for failure in self.failures}
+        names = uncertain_names(down, causes, config) if "names" in parameters else None
+        return Reason(sentence.code, **parameters | {"names": names}) if names else sentence
+
     def under_present_names(self, config: Config) -> Incident:
         """The incident without the former names of its machines, which would read like further servers."""
         edited = {failure.endpoint for failure in self.failures if failure.is_continued}
@@ -141,13 +162,16 @@ class Incident:
 
     def _shared_by(self, config: Config) -> SharedCause:
         servers = config.servers
-        sites = as_sites(self.servers, config)
+        has_only_lost_pages = all(failure.reason.code == "page_fails" for failure in self.failures)
+        sites = None if has_only_lost_pages else as_sites(self.servers, config)
         subjects: Sequence[Title] = [sites] if sites else Faults(config).subjects(self.servers)
         names = subjects or sorted(name for _, name in self.objects)
         listed = tuple(names[:MAX_IN_SENTENCE])
         more = len(names) - len(listed) or None
         if all(not failure.is_checked for failure in self.failures):
             return SharedCause("configuration", Reason("cause_out_of_service", servers=listed, more=more))
+        if self.doubted_location:
+            return SharedCause("carrier", Reason("cause_location", location=self.doubted_location))
         if all(failure.lines for failure in self.failures):
             lines = widest_lines(line for failure in self.failures for line in failure.lines)
             code = "cause_checks_from" if self.failed_percent else "cause_carrier"

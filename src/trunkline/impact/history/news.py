@@ -49,6 +49,7 @@ class IncidentNews:
         self._tracker = tracker
         self._naming = naming or Naming()
         self._now = now
+        self._as_known = cache(self._find_as_known)
         self._united = cache(self._unite)
         self._incident = cache(self._find_incident)
         self._last_outage_length = cache(self._find_last_outage_length)
@@ -76,7 +77,7 @@ class IncidentNews:
         lasting = [period for period in periods if not period.ended or period.audience.level == "failover"]
         level = min((period.audience.level for period in lasting), key=LEVELS.index, default=None)
         worst = [period for period in lasting if period.audience.level == level]
-        return self._headline(worst, is_in_doubt=is_in_doubt) if worst else None
+        return self._as_known(id, self._headline(worst, is_in_doubt=is_in_doubt)) if worst else None
 
     def of_failure(self, addresses: Collection[str], is_in_doubt: Callable[[str], bool]) -> UserNews | None:
         """Who is affected by these failing addresses; None if no user is.
@@ -94,7 +95,9 @@ class IncidentNews:
         affected: Sequence[Exposure | Interruption] = down or unserved or moved
         if not (incident and affected):
             return None
-        return UserNews(incident, self._headline(affected, is_in_doubt=is_in_doubt(incident.id)))
+        headline = self._headline(affected, is_in_doubt=is_in_doubt(incident.id))
+        has_all_names = any(len(exposure.names) == incident.name_count for exposure in down)
+        return UserNews(incident, self._as_known(incident.id, headline) if has_all_names else headline)
 
     def of_recovery(self, addresses: Collection[str], since: float) -> UserNews | None:
         """What has ended after `since` with the recovery of these addresses; None if no user was affected."""
@@ -124,6 +127,10 @@ class IncidentNews:
         if level != "down" and users.code in ("users_in", "some_users_in"):  # the regions would fill the title
             users = Reason("some_users")
         return self._about(code, [group.names for group in affected], users=users)
+
+    def _find_as_known(self, id: str, headline: Reason) -> Reason:
+        incident = self.find(id)
+        return incident.as_far_as_known(headline, self._naming.config) if incident else headline
 
     def _about(self, code: str, groups: Sequence[frozenset[str]], **parameters: object) -> Reason:
         """A sentence whose subject are the names in these groups."""

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Collection, Iterable, Mapping
 
 from trunkline.documents.config import Config
 from trunkline.documents.monitors.host import host_for
 from trunkline.documents.monitors.http import WebMonitor
+from trunkline.health.responding import is_response
 from trunkline.health.web.unexpected_status import named_servers
+from trunkline.impact.typed_names import typed_names
 from trunkline.reasons.reason import Reason
 
 _FAILURES_OF_ONE_SITE = ("http_", "certificate_", "tls_", "redirect", "hung_up", "no_answer")
@@ -19,9 +21,8 @@ def only_checked(failures: Mapping[str, Reason], config: Config) -> Reason | Non
     if not config.domains_of_public_name:
         return None
     failed = [name for name, cause in failures.items() if name in config.addresses and _may_spare_other_names(cause)]
-    monitors = (config.monitors[reference.monitor] for name in failed for reference in config.addresses[name].monitors)
-    web_monitors = [monitor for monitor in monitors if isinstance(monitor, WebMonitor)]
-    hosts = {monitor.host.partition(":")[0] for monitor in web_monitors if monitor.host}
+    web_monitors = _web_monitors(failed, config)
+    hosts = _hosts_of(web_monitors)
     pools = {pool for name in failed for pool in config.pools_of_address.get(name, ())}
     domains = (config.access_domains[key] for pool in pools for key in config.domains_of_pool.get(pool, ()))
     names = (name for domain in domains if domain.enabled for name in domain.public_names)
@@ -29,6 +30,30 @@ def only_checked(failures: Mapping[str, Reason], config: Config) -> Reason | Non
         return None
     pages = {(monitor.host or "") + monitor.path.partition("?")[0] for monitor in web_monitors}  # a query may be secret
     return Reason("only_page_checked", pages=named_servers(pages))
+
+
+def uncertain_names(names: Collection[str], failures: Mapping[str, Reason], config: Config) -> Reason | None:
+    """Such as "www.example.com and perhaps 4 more names", for names that have no working server. None unless their
+    servers still respond, and the failed checks ask for only some of the names."""
+    if len(names) < 2 or not config.domains_of_public_name:
+        return None
+    if not all(is_response(cause) and "page_fails" not in cause.codes for cause in failures.values()):
+        return None
+    hosts = _hosts_of(_web_monitors(filter(config.addresses.__contains__, failures), config))
+    checked = {name: typed for name in names for typed in typed_names(name, config) if host_for(typed) in hosts}
+    if not 0 < len(checked) < len(names):
+        return None
+    more = len(checked) - 1 or None
+    return Reason("name_and_perhaps_more", name=min(checked.values()), more=more, count=len(names) - len(checked))
+
+
+def _web_monitors(addresses: Iterable[str], config: Config) -> list[WebMonitor]:
+    monitors = (config.monitors[ref.monitor] for name in addresses for ref in config.addresses[name].monitors)
+    return [monitor for monitor in monitors if isinstance(monitor, WebMonitor)]
+
+
+def _hosts_of(monitors: Iterable[WebMonitor]) -> set[str]:
+    return {monitor.host.partition(":")[0] for monitor in monitors if monitor.host}
 
 
 def _may_spare_other_names(cause: Reason) -> bool:

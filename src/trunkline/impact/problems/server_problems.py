@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import cached_property, lru_cache
 from heapq import nsmallest
@@ -14,7 +14,7 @@ from trunkline.documents.config import Config, Key
 from trunkline.documents.servers import Title
 from trunkline.health.by_line import main_lines
 from trunkline.impact.name_counts import is_ipv6, names_of
-from trunkline.impact.problems.checked_pages import only_checked
+from trunkline.impact.problems.checked_pages import only_checked, uncertain_names
 from trunkline.impact.problems.effect_names import with_servers
 from trunkline.impact.problems.faults import Faults
 from trunkline.impact.problems.lost_sites import as_sites, site_failure
@@ -95,7 +95,12 @@ def _is_failed_leftover(problem: ObjectProblem, config: Config) -> bool:
     return is_failure and config.servers.is_leftover(problem.name)
 
 
-def headline(outages: Sequence[Outage], config: Config, without_page: Iterable[str] = ()) -> tuple[int, Reason | None]:
+def headline(
+    outages: Sequence[Outage],
+    config: Config,
+    without_page: Collection[str] = (),
+    problems: Iterable[ObjectProblem] = (),
+) -> tuple[int, Reason | None]:
     """The number of names that are down for all or some clients, and the sentence that says so. `without_page` has the
     access domains that are down although their checks pass."""
     keys = [key for outage in outages for key in outage.keys]
@@ -110,6 +115,10 @@ def headline(outages: Sequence[Outage], config: Config, without_page: Iterable[s
     if len(names) == 1:
         return 1, Reason("name_is_down", name=typed_name(min(names), config), version=version, lines=lines)
     partly = len(partly_down) if down else 0
+    causes = {cause for outage in outages for cause in outage.causes}
+    failures = {problem.name: problem.reason for problem in problems if (problem.kind, problem.name) in causes}
+    if not (partly or without_page) and (uncertain := uncertain_names(names, failures, config)):
+        return len(names), Reason("names_may_be_down", names=uncertain, version=version, lines=lines)
     return len(names), Reason("names_are_down", count=len(names), version=version, lines=lines, partly=partly or None)
 
 

@@ -8,6 +8,17 @@ TEXTS = {
     "in_hours": Text("{hours} h[ {minutes} min]", "{hours} 小时[ {minutes} 分钟]"),
     "in_days": Text("{days} d[ {hours} h]", "{days} 天[ {hours} 小时]"),
     "name_and_more": Text("{name} and {count:more name|more names}", "{name} 及另外 {count} 个域名"),
+    "name_and_perhaps_more": Text(
+        "{name}[, {more:,} more] and perhaps {count:more name|more names}",
+        "{name}[ 及另外 {more:,} 个域名]（可能还有 {count} 个域名）",
+    ),
+    "users_may_be_affected": Text(
+        "[{name}][{names}]: {users} may be affected", "[{name}][{names}]：{users}可能受到影响"
+    ),
+    "cause_location": Text(
+        "only the location {location} refuses the certificates: check its clock and root certificates",
+        "只有探测点 {location} 拒绝这些证书：请检查其时钟和根证书",
+    ),
     "all_users": Text("all users", "所有用户"),
     "some_users": Text("some users", "部分用户"),
     "other_users": Text("users on other lines", "其他线路的用户"),

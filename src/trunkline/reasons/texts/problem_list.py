@@ -10,6 +10,9 @@ TEXTS = {
         "{count:,} names are down[ over {version}][ for {lines:, }][, {partly:,} of them only for some lines]",
         "{count:,} 个域名[通过 {version} 访问时][对{lines:、}]不可用[，其中 {partly:,} 个仅影响部分线路]",
     ),
+    "names_may_be_down": Text(
+        "{names} are down[ over {version}][ for {lines:, }]", "{names}[通过 {version} 访问时][对{lines:、}]不可用"
+    ),
     "no_working_server": Text(
         "no working server for {name}[ and {more:,} more][ over {version}][ on {lines:, }][: {causes:; }]",
         "{name} [及另外 {more:,} 个域名][通过 {version} 访问时][对{lines:、}]没有可用的服务器[：{causes:；}]",
