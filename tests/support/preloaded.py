@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import gc
 import os
+import sys
 from importlib import import_module
 from pathlib import Path
 from pkgutil import walk_packages
@@ -17,6 +18,7 @@ import trunkline
 from trunkline.api import bodies
 from trunkline.api.app import create_bare_app
 from trunkline.api.router import LateRoute
+from trunkline.impact.gaps import upkeep
 from trunkline.replication.schema import own_schema
 
 LIBRARIES = (
@@ -58,6 +60,7 @@ def _build_routes() -> None:
 gc.disable()
 _load_modules()
 Storage.path = _StorageFolder()
+upkeep.MAX_TABLE_DAYS = sys.maxsize  # no test may fail because the built-in line table has grown old
 own_schema()
 _build_routes()
 gc.freeze()
