@@ -82,6 +82,21 @@ class Page:
         """The page for a reader whose servers have only IPv4."""
         return Page(self.name, tuple((language, IPV6.sub("", text)) for language, text in self.blocks))
 
+    def with_sites(self) -> Page:
+        """Going live for a reader who follows its notes for sites."""
+        (sites,) = re.findall(r"`(--site [^`]+)`", (ROOT / "docs/going-live.md").read_text())
+        edits = {
+            r"places:\n(  - .*\n)+|by_line: true, ": "",
+            "beijing shanghai guangzhou": "third",
+            "multi-isp": "nearest-site",
+            r"--mobile .* --unicom \S+": sites,
+            "mobile-1": "frankfurt-1",
+        }
+        blocks = self.blocks
+        for pattern, replacement in edits.items():
+            blocks = tuple((language, re.sub(pattern, replacement, text)) for language, text in blocks)
+        return Page(self.name, blocks)
+
     def files(self, language: str = "yaml") -> list[str]:
         return [text for block_language, text in self.blocks if block_language == language]
 

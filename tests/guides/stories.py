@@ -290,8 +290,10 @@ def going_live(reader: Reader) -> None:
     ports = (
         "--dns 198.51.100.1:53 --http 127.0.0.1:8311 --https 198.51.100.1:8443 --advertise https://198.51.100.1:8443"
     )
+    locations = ["ns1"]
     for command, options in (("trunkline invite node", ports), ("trunkline invite agent", "")):
         for name, join in re.findall(r"Run this on (\w+) .*\nsudo (.*)", reader.paste(command).output):
+            locations.append(name)
             joined = reader.run(f"{join} --state {name} {options}")
             reader.run(re.findall(r"trunkline (?:serve|agent) --state \S+", joined.output)[0])
     printed = reader.paste("trunkline scenario").output + reader.paste("trunkline scenario").output
@@ -301,7 +303,7 @@ def going_live(reader: Reader) -> None:
     reader.run(f"trunkline apply {ELSEWHERE} example.com.zone")
     reader.run("trunkline backup /var/backups/trunkline --keep 14")  # as the timer does
     reader.paste("trunkline drill").interrupt()
-    reader.wait_for("trunkline show locations | grep -c reporting", "5")
+    reader.wait_for("trunkline show locations | grep -c reporting", str(len(locations)))
     networks = server_networks(reader)
     reader.wait_for("trunkline show addresses | grep -c ' up .*HTTP 200'", str(3 * len(networks)))
     record_type, network = networks[-1]

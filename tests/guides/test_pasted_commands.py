@@ -21,10 +21,13 @@ ONLY_IPV4 = [
     pytest.param(PAGES[name].without_ipv6(), id=f"{name}-ipv4", marks=pytest.mark.repeated)
     for name in ("going-live", "everyday-tasks")
 ]
+WITH_SITES = pytest.param(PAGES["going-live"].with_sites(), id="going-live-sites", marks=pytest.mark.repeated)
 
 
 @pytest.mark.needs_root
-@pytest.mark.parametrize("page", [*(pytest.param(PAGES[name], id=name) for name in WITH_COMMANDS), *ONLY_IPV4])
+@pytest.mark.parametrize(
+    "page", [*(pytest.param(PAGES[name], id=name) for name in WITH_COMMANDS), *ONLY_IPV4, WITH_SITES]
+)
 def test_the_commands_of_a_page_run_when_pasted(page: Page, machine: Machine, tmp_path: Path) -> None:
     reader = Reader(page, machine, tmp_path)
     try:
