@@ -73,7 +73,6 @@ release:
     - apt-get update && apt-get install --yes --no-install-recommends python3-venv jq
     - rustup target add x86_64-unknown-linux-gnu aarch64-unknown-linux-gnu
     - test "$CI_COMMIT_TAG" = "v$(python3 packaging/versions.py)"
-    - make audit
     - make dist URL="$CI_PROJECT_URL"
     - |
       project=$CI_API_V4_URL/projects/$CI_PROJECT_ID

@@ -1,7 +1,8 @@
 """Makes a release in this clone, and uploads nothing: `python release.py VERSION`.
 
-Commits the version, builds dist/, tags the commit with the notes from the changelog, and commits the version of the
-builds that follow. `python release.py --notes` prints the notes of the version in the source.
+Audits the dependencies, commits the version, builds dist/, tags the commit with the notes from the changelog, and
+commits the version of the builds that follow. `python release.py --notes` prints the notes of the version in the
+source.
 """
 
 from __future__ import annotations
@@ -37,6 +38,12 @@ def git(*arguments: str) -> str:
     if done.returncode:
         raise SystemExit(f"git {arguments[0]} failed")
     return done.stdout.strip()
+
+
+def make(target: str, step: str) -> None:
+    """Exits if the target fails."""
+    if subprocess.run([os.environ.get("MAKE", "make"), target], cwd=ROOT).returncode:
+        raise SystemExit(f"{step} failed: nothing is committed or tagged")
 
 
 def notes(title: str) -> str:
@@ -78,6 +85,7 @@ def commit(version: str, heading: tuple[str, str], message: str) -> None:
 def release(version: str) -> None:
     """If a step fails, the clone is as before, without dist/."""
     check(version)
+    make("audit", "the audit")
     start = git("rev-parse", "HEAD")
     tag = f"v{version}"
     (major, minor, patch) = _numbers(version)
@@ -85,8 +93,7 @@ def release(version: str) -> None:
     shutil.rmtree(ROOT / "dist", ignore_errors=True)
     try:
         commit(version, (rf"^## {NEXT}.*", f"## {version} ({datetime.now(UTC):%F})"), f"Release {version}")
-        if subprocess.run([os.environ.get("MAKE", "make"), "dist"], cwd=ROOT).returncode:
-            raise SystemExit("the build failed: nothing is committed or tagged")
+        make("dist", "the build")
         commit(following, ("^## ", f"## {NEXT}\n\n## "), f"Begin the work after {version}")
         git(
             "tag", "--annotate", "--cleanup=whitespace", f"--message=trunkline {version}\n\n{notes(version)}", tag, "@~"

@@ -26,7 +26,6 @@ jobs:
           git config --global --add safe.directory "$PWD"
           apt-get update && apt-get install --yes --no-install-recommends python3-venv gh
           rustup target add x86_64-unknown-linux-gnu aarch64-unknown-linux-gnu
-          make audit
           make dist URL="$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
       - uses: actions/upload-artifact@v6
         with:

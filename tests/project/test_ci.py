@@ -117,5 +117,15 @@ def test_both_workflows_run_every_stage() -> None:
 
 
 @pytest.mark.parametrize("workflow", [".github/workflows/release.yml", ".gitlab-ci.yml"])
-def test_a_release_is_audited_before_it_is_built(workflow: str) -> None:
-    assert re.findall(r"make (audit|dist)", (ROOT / workflow).read_text()) == ["audit", "dist"]
+def test_a_release_is_built_with_the_tested_rust_and_no_new_advisory_stops_it(workflow: str) -> None:
+    text = (ROOT / workflow).read_text()
+    tested = re.findall(r"image: (\S+)", (ROOT / ".github/workflows/test.yml").read_text())
+    assert set(re.findall(r"image: (\S+)", text)) == set(tested)
+    assert re.findall(r"make (audit|dist)", text) == ["dist"]
+
+
+def test_make_lists_each_described_target_in_one_short_line() -> None:
+    listing = subprocess.check_output(["make", "--no-print-directory", "help"], cwd=ROOT, text=True)
+    described = re.findall(r"^([\w-]+):.* ## ", (ROOT / "Makefile").read_text(), re.MULTILINE)
+    assert re.findall(r"^  (\S+)", listing, re.MULTILINE) == described
+    assert [line for line in listing.splitlines() if len(line) > 100] == []

@@ -51,8 +51,8 @@ def versions(folder: Path, *arguments: str | Path) -> str:
     return output(folder, sys.executable, "packaging/versions.py", *arguments)
 
 
-def release(folder: Path, version: str, make: str = "true") -> subprocess.CompletedProcess[str]:
-    return run(folder, sys.executable, "packaging/release.py", version, MAKE=make)
+def release(folder: Path, version: str) -> subprocess.CompletedProcess[str]:
+    return run(folder, sys.executable, "packaging/release.py", version, MAKE="true")
 
 
 def make_clone(folder: Path) -> Path:
@@ -204,13 +204,14 @@ def test_long_notes_are_released_with_their_subheadings(clone: Path) -> None:
         ("0.2.0", "echo >> CHANGELOG.md", "not committed"),
         ("0.2.0", "sed -i /new/d CHANGELOG.md && git commit -am Empty", "has no notes"),
         ("0.2.0", f"sed -i s/2999/2020/ {MANIFEST} && git commit -am Old", "run make line-table"),
-        ("0.2.0", "", "the build failed"),
+        ("0.2.0", "echo dist: > ../Makefile", "the audit failed"),
+        ("0.2.0", "echo audit: > ../Makefile", "the build failed"),
     ],
 )
 def test_a_release_that_fails_changes_nothing(clone: Path, version: str, preparation: str, message: str) -> None:
     output(clone, "sh", "-c", preparation)
     state = "sh", "-c", "git show-ref --head && git diff HEAD"
     before = output(clone, *state)
-    done = release(clone, version, make="false")
+    done = run(clone, sys.executable, "packaging/release.py", version, MAKEFILES="../Makefile")
     assert (done.returncode, output(clone, *state)) == (1, before)
     assert message in done.stderr
