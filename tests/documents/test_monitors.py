@@ -199,17 +199,17 @@ DOCS = Path(__file__).parents[2] / "docs"
 
 
 @pytest.mark.parametrize("protocol", REQUESTS)
-def test_every_protocol_has_a_section_with_its_fields_and_an_example(protocol: str) -> None:
+def test_every_protocol_has_an_example_in_the_guide_and_its_fields_in_the_reference(protocol: str) -> None:
     page = (DOCS / "monitors.md").read_text(encoding="utf-8")
     section = page.partition(f"\n## {protocol}\n")[2].partition("\n## ")[0]
     example, *_ = re.findall(r"```yaml\n(.*?)```", section, re.DOTALL)
     (written,) = read_texts([(f"{protocol}.md", example)])
     assert type(written.document) is PROTOCOLS[protocol]
-    if "#tls)" in section:
-        section += page.partition("\n## TLS\n")[2].partition("\n## ")[0]
+    reference = (DOCS / "reference/documents.md").read_text(encoding="utf-8")
+    fields = reference.partition(f"\n### monitor: {protocol}\n")[2].partition("\n#")[0]
     inherited = PROTOCOLS["http"] if protocol == "https" else Monitor
     own = PROTOCOLS[protocol].model_fields.keys() - inherited.model_fields.keys()
-    assert [name for name in own if f"`{name}`" not in section] == []
+    assert [name for name in own if f"`{name}`" not in fields] == []
 
 
 def test_a_monitor_class_needs_a_request_method() -> None:
