@@ -86,6 +86,7 @@ pub mod resolve;
 pub mod respond;
 pub mod response_options;
 pub mod rng;
+mod runs;
 pub mod search_tree;
 mod segments;
 pub mod serve;

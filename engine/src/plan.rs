@@ -8,7 +8,7 @@
 //! ```text
 //! ClientClasses   950,000 ranges ─► class       (one table for all names)
 //! Plan            class ─► answer, line         (shared by all names with the same input)
-//! Layout          merged ranges ─► cohort, line, scope; for carriers a few thousand, which fit the CPU caches
+//! Layout          merged ranges ─► class, scope; for carriers a few thousand, which fit the CPU caches
 //! ```
 //!
 //! Neighbouring ranges with the same answer share a scope, whatever their lines, unless they are in different
@@ -17,10 +17,12 @@
 //! one query for its whole scope, so they would continue to give all these clients the same answer.
 //!
 //! A cohort is the classes with the same group and answer. A failover gives cohorts other answers, but keeps them
-//! together. So the new plan shares the layout of the old one, which has 20 MB if it tells countries apart.
+//! together. So the new plan shares the layout of the old one.
+//!
+//! If a layout tells countries apart, its merged ranges take 8 MB. Only the first few such layouts get their own. All
+//! others share one table of the unmerged ranges, and add only where their scopes end.
 
 use std::collections::HashMap;
-use std::mem;
 use std::sync::{Arc, Weak};
 
 use crate::client_classes::ClientClasses;
@@ -29,7 +31,7 @@ use crate::error::Unreadable;
 use crate::ip::{Family, Ip};
 use crate::range_index::Candidates;
 pub use crate::segments::Match;
-use crate::segments::{all_share_scope, join_private, merge, ClassEntry, Segments};
+use crate::segments::{ClassAnswer, ClassEntry, LargeTables, Segments};
 
 /// The answer, the line and the group of each client class.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Hash)]
@@ -59,24 +61,21 @@ impl PlanInput {
         Ok(())
     }
 
-    /// The entry of each class, and the answer of each cohort. Cohorts are numbered in the order of their first
-    /// classes, so that the entries stay the same when whole groups get other answers.
-    fn cohorts(&self) -> Result<(Vec<ClassEntry>, Vec<u16>), Unreadable> {
+    /// The entry of each class. Cohorts are numbered in the order of their first classes, so that the entries stay the
+    /// same when whole groups get other answers.
+    fn entries(&self) -> Result<Vec<ClassEntry>, Unreadable> {
         let mut numbers = HashMap::new();
         let mut entries = Vec::with_capacity(self.answer_of_class.len());
-        let mut answers = Vec::new();
         for (class, &answer) in self.answer_of_class.iter().enumerate() {
             let group = self.group_of_class.get(class).copied().unwrap_or(0);
-            let cohort = *numbers.entry((group, answer)).or_insert(answers.len());
-            if cohort == answers.len() {
-                answers.push(answer);
-            }
+            let next_cohort = numbers.len();
+            let cohort = *numbers.entry((group, answer)).or_insert(next_cohort);
             entries.push(ClassEntry::new(cohort as u16, self.line_of_class[class]));
         }
-        if answers.len() > usize::from(ClassEntry::PRIVATE.cohort()) {
+        if numbers.len() > usize::from(ClassEntry::PRIVATE.cohort()) {
             return Err(Unreadable::new("a plan has too many groups"));
         }
-        Ok((entries, answers))
+        Ok(entries)
     }
 
     /// An input with these answers, in which all classes are counted under the line `default`.
@@ -90,51 +89,60 @@ impl PlanInput {
     }
 }
 
-/// The cohort, line and scope of every address.
+/// Marks the entry of private addresses, so that a private client subnet can be recognized and ignored.
+///
+/// If all clients have the same group and answer, private addresses need no scope of their own. The scope is then 0.
+fn mark_private(client_classes: &ClientClasses, private_class: usize, entries: &mut [ClassEntry]) {
+    let private = entries[private_class];
+    let shares_scope = |entry: &ClassEntry| entry.cohort() == private.cohort();
+    // A class may have no range.
+    let mut used_classes = client_classes.v4.values.iter().chain(&client_classes.v6.values);
+    let all_share_scope = entries.iter().all(shares_scope)
+        || used_classes.all(|&class| shares_scope(&entries[usize::from(class)]));
+    entries[private_class] = if all_share_scope {
+        private.for_private()
+    } else {
+        ClassEntry::PRIVATE
+    };
+}
+
+/// The scope of every address, and a class with its cohort and line.
 #[derive(Debug)]
 struct Layout {
     v4: Segments<u32>,
     v6: Segments<u128>,
-    /// The entry for queries whose source address is private. `v4` and `v6` have only a marker for private addresses,
-    /// so that a private client subnet can be recognized and ignored.
-    private: ClassEntry,
 }
 
-impl Layout {
-    fn new(client_classes: &ClientClasses, mut entries: Vec<ClassEntry>) -> Self {
-        let private_class = client_classes
-            .private
-            .and_then(|class| entries.get_mut(usize::from(class)));
-        let private = match private_class {
-            Some(entry) => mem::replace(entry, ClassEntry::PRIVATE),
-            None => ClassEntry::new(0, 0),
-        };
-        let mut v4 = merge(&client_classes.v4, &entries);
-        let mut v6 = merge(&client_classes.v6, &entries);
-        // If all clients have the same group and answer, private addresses need no scope of their own. The
-        // scope is then 0.
-        if all_share_scope(private, &v4) && all_share_scope(private, &v6) {
-            join_private(private, &mut v4);
-            join_private(private, &mut v6);
+/// The layouts in use.
+#[derive(Default)]
+struct Layouts {
+    by_entries: HashMap<Vec<ClassEntry>, Weak<Layout>>,
+    large_v4: LargeTables<u32>,
+    large_v6: LargeTables<u128>,
+}
+
+impl Layouts {
+    /// The layout for classes with these entries: an existing one if some plan still uses it, or else a new one.
+    fn intern(&mut self, client_classes: &ClientClasses, entries: Vec<ClassEntry>) -> Arc<Layout> {
+        if let Some(layout) = self.by_entries.get(&entries).and_then(Weak::upgrade) {
+            return layout;
         }
-        Self {
-            v4: Segments::of(&v4),
-            v6: Segments::of(&v6),
-            private,
-        }
+        let layout = Arc::new(Layout {
+            v4: Segments::new(&client_classes.v4, &entries, &mut self.large_v4),
+            v6: Segments::new(&client_classes.v6, &entries, &mut self.large_v6),
+        });
+        self.by_entries.insert(entries, Arc::downgrade(&layout));
+        layout
     }
 }
-
-/// The layouts in use, by the entries of their classes.
-type Layouts = HashMap<Vec<ClassEntry>, Weak<Layout>>;
 
 /// The answer, line and scope of every address.
 #[derive(Debug)]
 pub struct Plan {
     layout: Arc<Layout>,
-    answer_of_cohort: Box<[u16]>,
-    /// The index of the answer for queries whose source address is private.
-    private_answer: u16,
+    answer_of_class: Box<[ClassAnswer]>,
+    /// The index of the line for queries whose source address is private. `answer_of_class` has a marker in its place.
+    private_line: u16,
     /// Codes of the lines that clients are counted under.
     pub lines: Box<[Box<str>]>,
     /// The same lines, encoded for dnstap.
@@ -146,7 +154,7 @@ pub struct Plan {
 impl Plan {
     /// `input` has one answer and one line for each class of `client_classes`.
     pub fn new(client_classes: &ClientClasses, input: &PlanInput) -> Result<Self, Unreadable> {
-        Self::sharing(&mut Layouts::new(), client_classes, input)
+        Self::sharing(&mut Layouts::default(), client_classes, input)
     }
 
     /// Like `new`, but takes its layout from `layouts`, or adds it to them.
@@ -156,20 +164,26 @@ impl Plan {
         input: &PlanInput,
     ) -> Result<Self, Unreadable> {
         input.validate(client_classes)?;
-        let (entries, answers) = input.cohorts()?;
-        let known_layout = layouts.get(&entries).and_then(Weak::upgrade);
-        let layout = known_layout.unwrap_or_else(|| Arc::new(Layout::new(client_classes, entries.clone())));
-        layouts.insert(entries, Arc::downgrade(&layout));
+        let mut entries = input.entries()?;
+        let private_class = client_classes
+            .private
+            .map(usize::from)
+            .filter(|&class| class < entries.len());
+        if let Some(class) = private_class {
+            mark_private(client_classes, class, &mut entries);
+        }
+        let answers = input.answer_of_class.iter().zip(&entries);
+        let answer_of_class = answers.map(|(&answer, entry)| ClassAnswer {
+            answer,
+            line: entry.line(),
+        });
         Ok(Self {
-            private_answer: answers
-                .get(usize::from(layout.private.cohort()))
-                .copied()
-                .unwrap_or(0),
-            layout,
+            answer_of_class: answer_of_class.collect(),
+            private_line: private_class.map_or(0, |class| input.line_of_class[class]),
+            layout: layouts.intern(client_classes, entries),
             lines: input.lines.clone(),
             dnstap_lines: input.lines.iter().map(|code| TextField::line(code)).collect(),
-            highest_answer: answers.iter().copied().max().unwrap_or(0),
-            answer_of_cohort: answers.into(),
+            highest_answer: input.answer_of_class.iter().copied().max().unwrap_or(0),
         })
     }
 
@@ -192,12 +206,11 @@ impl Plan {
     #[inline(always)]
     pub fn find_among(&self, address: Ip, candidates: Candidates) -> Match {
         let mut matched = match address.family() {
-            Family::V4(address) => self.layout.v4.find(address, candidates, &self.answer_of_cohort),
-            Family::V6(address) => self.layout.v6.find(address, candidates, &self.answer_of_cohort),
+            Family::V4(address) => self.layout.v4.find(address, candidates, &self.answer_of_class),
+            Family::V6(address) => self.layout.v6.find(address, candidates, &self.answer_of_class),
         };
         if matched.is_private {
-            matched.answer = self.private_answer;
-            matched.line = self.layout.private.line();
+            matched.line = self.private_line;
         }
         matched
     }
@@ -223,7 +236,7 @@ impl Plans {
         if !Arc::ptr_eq(&self.client_classes, client_classes) {
             self.client_classes = Arc::clone(client_classes);
             self.by_input.clear();
-            self.layouts.clear();
+            self.layouts = Layouts::default();
         }
         if let Some(plan) = self.by_input.get(&input).and_then(Weak::upgrade) {
             return Ok(plan);
@@ -239,7 +252,9 @@ impl Plans {
     fn remove_unused(&mut self) {
         if self.by_input.len() > self.cleanup_size {
             self.by_input.retain(|_, plan| plan.strong_count() > 0);
-            self.layouts.retain(|_, layout| layout.strong_count() > 0);
+            self.layouts
+                .by_entries
+                .retain(|_, layout| layout.strong_count() > 0);
             self.cleanup_size = 2 * self.by_input.len() + 16;
         }
     }
@@ -369,6 +384,35 @@ mod tests {
         assert!(!Arc::ptr_eq(&before.layout, &regrouped.layout));
         assert_eq!(find(&before, [1, 0, 0, 0]), (0, 5));
         assert_eq!(find(&after, [1, 0, 0, 0]), (1, 5));
+    }
+
+    /// Each /8 is a range with a class of its own.
+    fn fine_table() -> Arc<ClientClasses> {
+        let starts = (0..256).map(|network| network << 24).collect();
+        Arc::new(ClientClasses {
+            classes: 256,
+            v4: Ranges::new(starts, (0..256).collect(), 256).unwrap(),
+            ..ClientClasses::default()
+        })
+    }
+
+    #[test]
+    fn large_layouts_share_their_ranges_and_keep_their_own_scopes() {
+        let mut plans = Plans::default();
+        let table = fine_table();
+        let mut in_use = Vec::new();
+        for (scope, answer_count) in (0..=8).flat_map(|scope| [(scope, 2), (scope, 3)]) {
+            let answer_of = |network: u8| (u16::from(network) >> (8 - scope)) % answer_count;
+            let input = PlanInput::of_answers((0..=255).map(answer_of).collect());
+            let plan = plans.intern(&table, input).unwrap();
+            for network in 0..=255 {
+                assert_eq!(find(&plan, [network, 1, 2, 3]), (answer_of(network), scope));
+            }
+            in_use.push(plan);
+        }
+        assert_eq!(plans.layouts.large_v4.sharing_count(), 5);
+        in_use.truncate(13);
+        assert_eq!(plans.layouts.large_v4.sharing_count(), 0);
     }
 
     #[test]

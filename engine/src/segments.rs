@@ -1,9 +1,19 @@
 //! The address ranges of a plan, searched for the answer and scope of one address.
 
+use std::collections::HashMap;
+use std::sync::{Arc, Weak};
+
 use prefetch_index::prefetch_index;
 
 use crate::client_classes::Ranges;
 use crate::range_index::{Address, Candidates};
+use crate::runs::Runs;
+
+/// A table of segments is large if merging leaves more than one range in so many.
+const RANGES_PER_SEGMENT: usize = 16;
+
+/// So many layouts get a large table of their own, which is a little faster to search than the unmerged ranges.
+const MAX_LARGE_TABLES: usize = 3;
 
 /// Marks segments of private addresses, in place of the index of a cohort or a line. No cohort or line has
 /// this index.
@@ -32,17 +42,17 @@ impl ClassEntry {
         self.0 as u16
     }
 
-    /// Whether one scope may contain the clients of both entries.
-    fn shares_scope_with(self, other: Self) -> bool {
-        self.cohort() == other.cohort()
+    /// The entry for private addresses that share a scope with the clients of this one.
+    pub fn for_private(self) -> Self {
+        Self::new(self.cohort(), PRIVATE)
     }
 }
 
-/// An address range of a plan that is being built. It ends where the next one starts.
+/// The indexes of the answer and the line of a client class.
 #[derive(Debug, Clone, Copy)]
-pub struct MergedRange<A> {
-    start: A,
-    entry: ClassEntry,
+pub struct ClassAnswer {
+    pub answer: u16,
+    pub line: u16,
 }
 
 /// What a plan contains for an address.
@@ -59,128 +69,138 @@ pub struct Match {
     pub is_private: bool,
 }
 
-/// An address range with one cohort and one line. It ends where the next one starts.
+/// An address range with one cohort and one line: those of `class`. It ends where the next one starts.
 ///
-/// The struct is packed, because with an IPv6 address a third of it would otherwise be padding.
+/// The struct is packed, because with an IPv6 address almost half of it would otherwise be padding.
 #[derive(Debug, Clone, Copy)]
 #[repr(C, packed(4))]
 struct Segment<A> {
     start: A,
-    cohort: u16,
-    line: u16,
-}
-
-/// A run: consecutive segments with the same cohort, which can share a scope.
-#[derive(Debug, Clone, Copy)]
-struct Run {
-    /// The index of the first segment.
-    first: u32,
-    /// The index after the last segment.
-    after: u32,
+    class: u16,
 }
 
 /// Segments that cover all addresses.
 #[derive(Debug)]
-pub struct Segments<A: Address> {
+struct SegmentTable<A: Address> {
     index: A::Index,
     segments: Box<[Segment<A>]>,
-    /// For each segment, the run that it belongs to. Empty if no two neighbours have the same cohort.
-    runs: Box<[Run]>,
+}
+
+impl<A: Address> SegmentTable<A> {
+    fn new(segments: Box<[Segment<A>]>) -> Self {
+        Self {
+            index: A::index(segments.iter().map(|segment| segment.start)),
+            segments,
+        }
+    }
+
+    /// One segment for each range. Such a table fits every layout.
+    fn unmerged(ranges: &Ranges<A>) -> Self {
+        let pairs = ranges.starts.iter().zip(&ranges.values);
+        Self::new(pairs.map(|(&start, &class)| Segment { start, class }).collect())
+    }
+
+    /// One segment for each of the `change_points`. One class stands for all with the same entry, so that queries
+    /// read few of a plan's answers.
+    fn merged(ranges: &Ranges<A>, entries: &[ClassEntry], change_points: &[u32]) -> Self {
+        let mut first_classes = HashMap::new();
+        let stand_ins: Vec<u16> = (0..=u16::MAX)
+            .zip(entries)
+            .map(|(class, entry)| *first_classes.entry(entry).or_insert(class))
+            .collect();
+        let segments = change_points.iter().map(|&at| Segment {
+            start: ranges.starts[at as usize],
+            class: stand_ins[usize::from(ranges.values[at as usize])],
+        });
+        Self::new(segments.collect())
+    }
+}
+
+/// The large tables that layouts use.
+#[derive(Default)]
+pub struct LargeTables<A: Address> {
+    merged: Vec<Weak<SegmentTable<A>>>,
+    unmerged: Weak<SegmentTable<A>>,
+}
+
+impl<A: Address> LargeTables<A> {
+    /// Merges neighbouring ranges with equal entries, unless that would add one large table too many.
+    fn table_for(&mut self, ranges: &Ranges<A>, entries: &[ClassEntry]) -> Arc<SegmentTable<A>> {
+        let change_points = change_points(&ranges.values, entries);
+        let is_large = change_points.len() > ranges.values.len() / RANGES_PER_SEGMENT;
+        self.merged.retain(|table| table.strong_count() > 0);
+        if is_large && self.merged.len() >= MAX_LARGE_TABLES {
+            let known = self.unmerged.upgrade();
+            let table = known.unwrap_or_else(|| Arc::new(SegmentTable::unmerged(ranges)));
+            self.unmerged = Arc::downgrade(&table);
+            return table;
+        }
+        let table = Arc::new(SegmentTable::merged(ranges, entries, &change_points));
+        if is_large {
+            self.merged.push(Arc::downgrade(&table));
+        }
+        table
+    }
+
+    /// The number of layouts that share the unmerged ranges.
+    #[cfg(test)]
+    pub fn sharing_count(&self) -> usize {
+        self.unmerged.strong_count()
+    }
+}
+
+/// The segments of a layout, with their runs.
+#[derive(Debug)]
+pub struct Segments<A: Address> {
+    table: Arc<SegmentTable<A>>,
+    runs: Runs,
 }
 
 impl<A: Address> Segments<A> {
-    pub fn of(ranges: &[MergedRange<A>]) -> Self {
-        let segments = ranges.iter().map(|range| Segment {
-            start: range.start,
-            cohort: range.entry.cohort(),
-            line: range.entry.line(),
+    pub fn new(ranges: &Ranges<A>, entries: &[ClassEntry], large_tables: &mut LargeTables<A>) -> Self {
+        let table = large_tables.table_for(ranges, entries);
+        let runs = Runs::of(&table.segments, |segment| {
+            entries[usize::from(segment.class)].cohort()
         });
-        let has_equal_neighbours = ranges
-            .windows(2)
-            .any(|pair| pair[0].entry.shares_scope_with(pair[1].entry));
-        Self {
-            index: A::index(ranges.iter().map(|range| range.start)),
-            segments: segments.collect(),
-            runs: if has_equal_neighbours {
-                runs(ranges)
-            } else {
-                Box::default()
-            },
-        }
+        Self { table, runs }
     }
 
     /// Narrows down the segments that may contain `address`, and prefetches them.
     #[inline(always)]
     pub fn candidates(&self, address: A) -> Candidates {
-        let candidates = address.candidates(&self.index);
+        let candidates = address.candidates(&self.table.index);
         for at in [candidates.first, candidates.end] {
-            prefetch_index(&self.segments, at as usize);
+            prefetch_index(&self.table.segments, at as usize);
         }
+        self.runs.prefetch(candidates.first as usize);
         candidates
     }
 
     /// Finds the segment of `address`, and the shortest prefix around the address in which every client is in the same
     /// cohort.
     #[inline(always)]
-    pub fn find(&self, address: A, candidates: Candidates, answer_of_cohort: &[u16]) -> Match {
+    pub fn find(&self, address: A, candidates: Candidates, answer_of_class: &[ClassAnswer]) -> Match {
+        let segments = &*self.table.segments;
         let candidates = candidates.range();
         let count_not_above =
-            self.segments[candidates.clone()].partition_point(|&Segment { start, .. }| start <= address);
+            segments[candidates.clone()].partition_point(|&Segment { start, .. }| start <= address);
         // The first segment starts at zero, so there is always one at or below the address.
         let at = (candidates.start + count_not_above).saturating_sub(1);
-        let Segment { cohort, line, .. } = self.segments[at];
-        let has_other_cohort = |other: Option<&Segment<A>>| other.is_none_or(|other| other.cohort != cohort);
-        // `runs` is read only if a neighbour has the same cohort: otherwise it may be empty.
-        let is_alone = has_other_cohort(self.segments.get(at.wrapping_sub(1)))
-            && has_other_cohort(self.segments.get(at + 1));
-        let (first, after) = if is_alone {
-            (at, at + 1)
-        } else {
-            (self.runs[at].first as usize, self.runs[at].after as usize)
-        };
+        let ClassAnswer { answer, line } = answer_of_class[usize::from(segments[at].class)];
+        let run = self.runs.around(at);
         // The prefix must be long enough to exclude the addresses just before and just after these segments.
         let mut scope = 0;
-        if first > 0 {
-            scope = address.shared_bits(self.segments[first].start.previous()) + 1;
+        if run.start > 0 {
+            scope = address.shared_bits(segments[run.start].start.previous()) + 1;
         }
-        if let Some(other) = self.segments.get(after) {
+        if let Some(other) = segments.get(run.end) {
             scope = scope.max(address.shared_bits(other.start) + 1);
         }
         Match {
-            answer: answer_of_cohort
-                .get(usize::from(cohort))
-                .copied()
-                .unwrap_or(PRIVATE),
+            answer,
             line,
             scope,
             is_private: line == PRIVATE,
-        }
-    }
-}
-
-/// Replaces the class of each range with its entry, and merges neighbouring ranges with equal entries.
-pub fn merge<A: Address>(ranges: &Ranges<A>, entries: &[ClassEntry]) -> Vec<MergedRange<A>> {
-    let merged_ranges = change_points(&ranges.values, entries)
-        .into_iter()
-        .map(|at| MergedRange {
-            start: ranges.starts[at as usize],
-            entry: entries[usize::from(ranges.values[at as usize])],
-        });
-    merged_ranges.collect()
-}
-
-/// Whether every range, except the private ones, has the cohort of `entry`.
-pub fn all_share_scope<A: Address>(entry: ClassEntry, ranges: &[MergedRange<A>]) -> bool {
-    ranges
-        .iter()
-        .all(|range| range.entry.shares_scope_with(entry) || range.entry == ClassEntry::PRIVATE)
-}
-
-/// Gives private addresses the cohort of `entry`, so that they can share a scope with others.
-pub fn join_private<A: Address>(entry: ClassEntry, ranges: &mut [MergedRange<A>]) {
-    for range in ranges {
-        if range.entry == ClassEntry::PRIVATE {
-            range.entry = ClassEntry::new(entry.cohort(), PRIVATE);
         }
     }
 }
@@ -206,16 +226,4 @@ fn change_points(classes: &[u16], entries: &[ClassEntry]) -> Vec<u32> {
     }
     indexes.truncate(count);
     indexes
-}
-
-/// For each segment, the run that it belongs to.
-fn runs<A>(ranges: &[MergedRange<A>]) -> Box<[Run]> {
-    let runs = ranges.chunk_by(|range, next| range.entry.shares_scope_with(next.entry));
-    let mut after = 0;
-    let run_of_segment = runs.flat_map(|run| {
-        let first = after;
-        after += run.len() as u32;
-        std::iter::repeat_n(Run { first, after }, run.len())
-    });
-    run_of_segment.collect()
 }
