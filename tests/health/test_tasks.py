@@ -1,9 +1,12 @@
 """The tasks of an address, and the endpoints that they check."""
 
+import pytest
+
 from tests.support.given import address, config, monitor, pool
 from trunkline.documents.host import Host
+from trunkline.documents.monitors.monitor import Monitor
 from trunkline.health.address_status import endpoint_of, tasks_of
-from trunkline.health.assignment import Assignment, assignment_of
+from trunkline.health.assignment import Assignment, assignment_of, expected_of
 from trunkline.health.observation import Task
 from trunkline.health.resolution import HostResult, Resolution, Resolutions
 
@@ -35,3 +38,11 @@ def test_a_location_runs_only_existing_tasks_of_its_own_monitors() -> None:
     assert assignment_of(Task("a", "web", 80), documents, "north") == Assignment(web, "192.0.2.1")
     assert assignment_of(Task("a", "web", 80), documents, "south") is None
     assert assignment_of(Task("a", "web", 81), documents, "north") is None
+
+
+def test_the_tasks_of_one_address_are_found_without_reading_other_monitors(monkeypatch: pytest.MonkeyPatch) -> None:
+    documents = config(monitor("web"), monitor("other"), address("a", monitors=["web"]))
+    read = []
+    monkeypatch.setattr(Monitor, "check_key", property(lambda monitor: read.append(monitor.name)))
+    expected_of(documents, "here", ["a"])
+    assert read == ["web"]

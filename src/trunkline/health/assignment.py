@@ -70,14 +70,16 @@ def expected_of(
     `local_location`. With `names`, only the tasks of the addresses with these names are returned.
     """
     lines = _lines(config, config.locations | {local_location})
-    votings = {name: voting_of(monitor, config, local_location, lines) for name, monitor in config.monitors.items()}
-    check_keys = {name: monitor.check_key for name, monitor in config.monitors.items()}
+    by_monitor: dict[str, tuple[Voting, str]] = {}
     expected = {}
     for address in _addresses(config, names):
         lines_by_ip = _lines_by_ip(address, config, resolutions)
         for task, endpoint in checked_endpoints(address, config, resolutions).items():
-            voting = votings[task.monitor]
-            request = endpoint, task.ip, task.port, check_keys[task.monitor]
+            if task.monitor not in by_monitor:
+                monitor = config.monitors[task.monitor]
+                by_monitor[task.monitor] = voting_of(monitor, config, local_location, lines), monitor.check_key
+            voting, check_key = by_monitor[task.monitor]
+            request = endpoint, task.ip, task.port, check_key
             runs_here = local_location in voting.places
             expected[task] = ExpectedTask(voting, runs_here, request, lines_by_ip.get(task.ip, ()))
     return expected
