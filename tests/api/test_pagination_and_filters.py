@@ -2,12 +2,16 @@
 
 from __future__ import annotations
 
+import asyncio
+import json
 from typing import Any
 
 import httpx
 import pytest
+from fastapi import Request
 
 from tests.support.given import address, addresses, domain, monitor, override, pool, zone
+from trunkline.api import pagination
 from trunkline.client import Client
 from trunkline.documents.document import Document
 from trunkline.results.status import AddressStatus, DirectReferrers, DomainStatus, StatusCount, ZoneStatus
@@ -220,3 +224,24 @@ def test_a_list_follows_an_override_that_is_set_and_cleared(gtm: Client) -> None
     assert [row.available for row in gtm.statuses(DomainStatus)] == [False]
     gtm.delete("override", "a")
     assert gtm.statuses(DomainStatus) == before
+
+
+def test_other_tasks_run_while_a_page_is_made_and_may_delete_its_objects(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(pagination, "TURN_SECONDS", 0)
+    rows = {"a": b"1", "b": b"2", "c": b"3"}
+
+    def row(key: str) -> bytes:
+        asyncio.get_running_loop().call_soon(rows.pop, "b", None)
+        return rows.get(key, b"")
+
+    request = Request({"type": "http", "headers": []})
+    response = asyncio.run(pagination.page_in_turns(request, pagination.Page(), list(rows), row))
+    assert json.loads(response.body) == [1, 3]
+
+
+def test_the_cache_of_rows_is_limited_by_their_size() -> None:
+    cache = pagination.RowCache()
+    cache.row("small", (), lambda: b"old")
+    assert cache.row("small", (), lambda: b"new") == b"old"
+    cache.row("large", (), lambda: bytes(pagination.MAX_CACHED_BYTES))
+    assert cache.row("small", (), lambda: b"new") == b"new"

@@ -8,6 +8,7 @@ in a thousand change when a server fails.
 from __future__ import annotations
 
 import asyncio
+import time
 from bisect import bisect_right
 from collections.abc import Callable, Hashable, Sequence
 from dataclasses import dataclass
@@ -30,8 +31,11 @@ MAX_SELECTIONS = 8
 MAX_SEARCHED_IN_LOOP = 1000
 """A search through more objects than this runs in a thread, so that health checks are not delayed."""
 
-MAX_CACHED_ROWS = 10_000
-"""The most rows in the cache, which is about 10 MB. When it is full, it is cleared."""
+MAX_CACHED_BYTES = 10_000_000
+"""The cache of rows is cleared when so much has been added to it."""
+
+TURN_SECONDS = 0.01
+"""How long the rows of a page are encoded before health checks and failovers get their turn."""
 
 TOTAL_HEADER = "X-Total-Count"
 
@@ -104,7 +108,7 @@ def page(
     request: Request, selection: Page, keys: Sequence[str], row: Callable[[str], bytes], revision: int | None = None
 ) -> Response:
     """The response with the selected page of `keys`, as a JSON list with one row per line. `row` encodes the row for a
-    key.
+    key; an empty row is left out.
 
     Pass `revision` if the rows depend only on the store's revision; it is then the ETag. Otherwise the ETag is a digest
     of the rows.
@@ -113,7 +117,7 @@ def page(
         return not_modified(revision)
     first_index = selection.first(keys)
     page_keys = keys[first_index : first_index + selection.limit]
-    body = b"[%b]" % b",\n".join(map(row, page_keys))
+    body = b"[%b]" % b",\n".join(filter(None, map(row, page_keys)))
     etag = sha256(body).hexdigest()[:32] if revision is None else revision
     if matches_etag(request, etag):
         return not_modified(etag)
@@ -126,6 +130,21 @@ def page(
         next_query = urlencode([*parameters, ("after", page_keys[-1])])
         response.headers["Link"] = f'<?{next_query}>; rel="next"'
     return response
+
+
+async def page_in_turns(
+    request: Request, selection: Page, keys: Sequence[str], row: Callable[[str], bytes]
+) -> Response:
+    """Like `page`, for rows that are slow to make. Other tasks run meanwhile, so `row` may meet a deleted object."""
+    first_index = selection.first(keys)
+    rows = {}
+    turn_began = time.monotonic()
+    for key in keys[first_index : first_index + selection.limit]:
+        rows[key] = row(key)
+        if time.monotonic() - turn_began >= TURN_SECONDS:
+            await asyncio.sleep(0)
+            turn_began = time.monotonic()
+    return page(request, selection, keys, rows.pop)
 
 
 class _Selection(NamedTuple):
@@ -164,12 +183,20 @@ class RowCache:
 
     def __init__(self) -> None:
         self._cached: dict[str, Latest[bytes]] = {}
+        self._added_bytes = 0
 
     def row(self, key: str, dependencies: tuple[object, ...] | None, encode: Callable[[], bytes]) -> bytes:
         """The row that `encode` returns, from the cache if the `dependencies` are still the same objects. If
         `dependencies` is None, the row is not cached."""
         if dependencies is None:
             return encode()
-        if len(self._cached) >= MAX_CACHED_ROWS and key not in self._cached:
+        if self._added_bytes >= MAX_CACHED_BYTES:
             self._cached.clear()
-        return self._cached.setdefault(key, Latest()).of(dependencies, encode)
+            self._added_bytes = 0
+
+        def encode_and_count() -> bytes:
+            row = encode()
+            self._added_bytes += len(row)
+            return row
+
+        return self._cached.setdefault(key, Latest()).of(dependencies, encode_and_count)

@@ -14,7 +14,17 @@ from trunkline.api.access import ThisNode
 from trunkline.api.bodies import encode
 from trunkline.api.filters import FILTERS, Filter, StatusFilter, matching_keys
 from trunkline.api.mentions import Mentions, Search
-from trunkline.api.pagination import DomainPage, Order, Page, RowCache, SelectedKeys, StatusPage, list_of, page
+from trunkline.api.pagination import (
+    DomainPage,
+    Order,
+    Page,
+    RowCache,
+    SelectedKeys,
+    StatusPage,
+    list_of,
+    page,
+    page_in_turns,
+)
 from trunkline.api.router import V1Router
 from trunkline.control import status
 from trunkline.control.delegation.watch import DelegationWatch
@@ -118,6 +128,8 @@ def _add_list(model: type[Document]) -> None:
         rows: RowCache = request.app.state.rows
 
         def row(key: str) -> bytes:
+            if (kind, key) not in node.answering.documents:
+                return b""
             dependencies = domain_dependencies(node.published, key) if model is AccessDomain else None
             if dependencies:
                 dependencies += (node.watches.pace.older_agents,)  # they lengthen the time of a failover
@@ -128,7 +140,7 @@ def _add_list(model: type[Document]) -> None:
         keys = await selected_keys(request, node, kind, document_filter, status_filter, order, tuple(mentions))
         if isinstance(selection, DomainPage) and (selection.rates or selection.by_name or selection.order == "queries"):
             return await _page_with_rates(request, node, selection, keys)
-        return page(request, selection, keys, row)
+        return await page_in_turns(request, selection, keys, row)
 
 
 for _model in (Monitor, Address, Pool, AccessDomain):
@@ -157,14 +169,16 @@ async def _page_with_rates(request: Request, node: Node, selection: DomainPage, 
         ordered_keys = [key for key in ordered_keys if key in newest_config.access_domains]
 
     def row(key: str) -> bytes:
+        if key not in node.answering.access_domains:
+            return b""
         is_unknown = key not in queries and reading.left_out > 0  # its queries may be among those that are left out
         rate = None if is_unknown else reading.rate(queries.get(key, 0))
         return encode(replace(access_domain(node, key), queries_per_second=rate), DomainStatus)
 
     def rows_of_name(key: str) -> bytes:
-        return b",\n".join(row(domain.key) for domain in newest_config.domains_named(_name_of(key)))
+        return b",\n".join(row(domain.key) for domain in node.answering.domains_named(_name_of(key)))
 
-    return page(request, selection, ordered_keys, rows_of_name if selection.by_name else row)
+    return await page_in_turns(request, selection, ordered_keys, rows_of_name if selection.by_name else row)
 
 
 def _name_of(key: str) -> str:

@@ -2,15 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import partial
 from operator import attrgetter
 from typing import TYPE_CHECKING, Any
 
-from rich.console import RenderableType
+from rich.console import Group, RenderableType
 from rich.text import Text
 
 from trunkline.cli import output
+from trunkline.cli.hints import hint
 from trunkline.client import Json
 from trunkline.reasons.shell import shell_arguments
 
@@ -24,19 +25,39 @@ _UNAVAILABLE_WITHOUT_FALLBACK = {"only_unsteady": "unsteady", "page_fails": "no 
 URGENT_HEALTH = ("exceptional", "ok_alert", "unchecked", "overloaded", "flapping")
 """The kinds of health with which an address is listed first, the worst first."""
 
+MAX_DOMAINS_WITH_LINES = 20
+"""A longer list of access domains has one row for each, and not one for each of its lines."""
+
 
 def _with_team(name: str, team: str | None) -> str:
     """The name of an object, followed by its team if it has one."""
     return f"{name} (team {team})" if team else name
 
 
-def _access_domains(rows: Iterable[DomainStatus]) -> RenderableType:
+def _domain_state(row: DomainStatus) -> Text:
+    return _state(row, otherwise=_UNAVAILABLE_WITHOUT_FALLBACK.get(row.reason.code, "fallback"))
+
+
+def _many_access_domains(rows: Iterable[DomainStatus]) -> RenderableType:
+    """One row for each access domain, with the answers of all its lines."""
+    result = output.table("access domain", "state", "answers", "reason")
+    for row in rows:
+        records = sorted({record for line in row.answers for record in line.answer})
+        answers = Text(output.first_names(records, limit=3)) if records else Text("records of the zone", "dim")
+        reason = "" if row.health == "ok" and row.available else row.because
+        result.add_row(_with_team(f"{row.name}/{row.type}", row.team), _domain_state(row), answers, reason)
+    return Group(result, Text(f"  the answer for each line: {hint('trunkline show NAME')}", "dim"))
+
+
+def _access_domains(rows: Sequence[DomainStatus]) -> RenderableType:
+    if len(rows) > MAX_DOMAINS_WITH_LINES:
+        return _many_access_domains(rows)
     from trunkline.documents.line_summary import merge_regions  # slow to import
 
     result = output.table("access domain", "state", "line", "answer", "reason")
     for row in rows:
         name = _with_team(f"{row.name}/{row.type}", row.team)
-        state = _state(row, otherwise=_UNAVAILABLE_WITHOUT_FALLBACK.get(row.reason.code, "fallback"))
+        state = _domain_state(row)
         if not row.answers:
             result.add_row(name, state, "", Text("records of the zone", "dim"), row.because)
         reason_above = ""

@@ -45,3 +45,15 @@ def test_the_regions_of_a_site_share_a_row_in_all_output(run: Run, gtm: Client) 
         assert "os_" not in output
     assert "os_namerica" in shown("drain iad --dry-run --reason disks --json")
     eventually(lambda: "North America" in shown("log answers"))
+
+
+def test_a_long_list_has_one_row_for_each_name_and_json_has_all_regions(run: Run, gtm: Client) -> None:
+    sites = {"fra": "Frankfurt", "iad": "Washington"}
+    pools = [pool(site, [server], site=site) for server, site in sites.items()]
+    domains = [domain(f"n{number}.example.com", sites.values(), policy="proximity") for number in range(21)]
+    gtm.apply([zone(), *addresses(*sites), *pools, *domains])
+    _, *rows, hint = run("show", "domains", "--pool", "Frankfurt", COLUMNS="300").stdout.splitlines()
+    assert ["192.0.2.1, 192.0.2.2" in row for row in rows] == [True] * len(domains)
+    assert "trunkline show NAME" in hint
+    assert run("show", "domains", "--json").stdout.count('"os_euro"') == len(domains)
+    assert '"line": "os_euro"' in run("explain", "n0.example.com", "--from", "141.1.1.1", "--json").stdout
