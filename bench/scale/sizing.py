@@ -25,6 +25,7 @@ from support.figures import record
 from support.node import TRUNKLINE, Node, await_answer, count_requests, memory_of, set_down, wait_for, web_server
 from support.open_console import log_in, opened, start_browser, start_console
 
+from scale.site_costs import measure_sites
 from trunkline.errors import TrunklineError
 from trunkline.results.status import AddressStatus
 
@@ -87,7 +88,11 @@ def main() -> None:
     """Measures each size on a new node, and prints a table."""
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--names", type=int, default=100_000, help="leave out the sizes with more names")
+    parser.add_argument("--sites", action="store_true", help="measure only names with sites; fails above a limit")
     options = parser.parse_args()
+    if options.sites:
+        measure_sites()
+        return
     rows = []
     for size in SIZES:
         if size.names > options.names:

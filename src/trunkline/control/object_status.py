@@ -10,6 +10,7 @@ import time
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Set
 from dataclasses import replace
+from operator import attrgetter
 
 from trunkline.control.other_ways import other_ways
 from trunkline.control.resolved_hosts import hosts_of_address
@@ -50,8 +51,10 @@ from trunkline.results.status import (
     PoolStatus,
     TaskStatus,
 )
+from trunkline.snapshot.compile import Choices
 from trunkline.snapshot.state import EngineState
 from trunkline.steering.candidates import active_member
+from trunkline.steering.choice import distinct_choices
 
 MAX_NAMED_REFERRERS = 3
 """The most referrers that a status lists by name."""
@@ -185,12 +188,6 @@ def access_domain(node: Node, key: str) -> DomainStatus:
     config = published.compiled.config
     domain = config.access_domains[key]
     status = node.lost_pages.domain_status(key, domain_statuses_of(published)[key])
-    answers: dict[LineStatus, None] = {}  # several views can give the same row
-    for view, choice in published.compiled.choices.get(key, {}).items():
-        line = view[0] if view else "any"
-        reason = choice.reason
-        row = LineStatus(line, choice.answers, choice.rule, choice.rule_name, str(reason), reason, choice.spill_shares)
-        answers[row] = None
     return DomainStatus(
         name=domain.name,
         type=domain.type,
@@ -203,12 +200,24 @@ def access_domain(node: Node, key: str) -> DomainStatus:
         because=status.because,
         reason=status.reason,
         pools=tuple(ref.pool for ref in domain.pools),
-        answers=tuple(sorted(answers, key=lambda row: row.line)),
+        answers=_line_statuses(published.compiled.choices.get(key, {})),
         on_duty=active_member(domain, config),
         failover=domain_failover(domain, config, older_agents=node.watches.pace.older_agents),
         team=config.team_of(domain),
         typed_names=typed_names(domain.name, config),
     )
+
+
+def _line_statuses(choices: Choices) -> tuple[LineStatus, ...]:
+    """The answers, sorted by line. Each choice is explained once, and views that give the same row are joined."""
+    explained = {}
+    for choice in distinct_choices(choices):
+        reason = choice.reason
+        explained[id(choice)] = choice.answers, choice.rule, choice.rule_name, str(reason), reason, choice.spill_shares
+    rows = [LineStatus(view[0] if view else "any", *explained[id(choice)]) for view, choice in choices.items()]
+    if len({row.line for row in rows}) < len(rows):
+        rows = list(dict.fromkeys(rows))
+    return tuple(sorted(rows, key=attrgetter("line")))
 
 
 def changed_statuses(node: Node, changed_keys: Set[Key], max_rows: int) -> ChangedStatuses | None:
@@ -319,7 +328,7 @@ def _answered_despite_override(published: EngineState) -> frozenset[str]:
 
 def _answered_with(published: EngineState, key: str) -> Iterator[str]:
     """The names of the addresses that this access domain answers with, for any of its clients."""
-    for choice in published.compiled.choices.get(key, {}).values():
+    for choice in distinct_choices(published.compiled.choices.get(key, {})):
         yield from (address.name for pool in choice.pools for address in pool.addresses)
 
 

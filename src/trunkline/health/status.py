@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, field, replace
 from enum import IntEnum, StrEnum
 
+from trunkline.documents.line_names import lines_in
 from trunkline.health.by_line import ByLine, for_all_clients, for_client, main_lines
 from trunkline.lines.catalogue import DEFAULT
 from trunkline.reasons.causes import fails_somewhere
@@ -139,6 +140,17 @@ class Status:
     def is_disabled(self) -> bool:
         """Whether an operator disabled the object; its health may still be good."""
         return self.reason == DISABLED
+
+
+def lines_of_statuses(statuses: Iterable[Status | None]) -> set[str]:
+    """The lines on which anything in these statuses depends, also for one record type or under an assumption."""
+    lines: set[str] = set()
+    for status in filter(None, statuses):
+        if status.lines or status.down_ips or status.types or status.tolerated or status.responding:
+            parts = [part for _, part in (*status.lines, *status.down_ips, *status.types)]
+            lines |= lines_of_statuses([*parts, *status.tolerated, status.responding])
+            lines.update(line for code, _ in status.lines for line in lines_in(code))
+    return lines
 
 
 def split_status(parts: Sequence[ByLine[object]], status_on: Callable[[Sequence[str]], Status]) -> Status:

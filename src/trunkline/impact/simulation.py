@@ -12,14 +12,15 @@ from trunkline.impact.assumed_checks import Cut
 from trunkline.impact.load.loads import changed_loads
 from trunkline.impact.present import Present
 from trunkline.policies import find_policy
+from trunkline.policies.proximity import OWN_REGION
 from trunkline.results.diagnostics import Fallback, LostLine, Simulation
 from trunkline.snapshot.advance import advance, settle
 from trunkline.snapshot.braking import brake_refusal
 from trunkline.snapshot.changes import answer_changes
 from trunkline.snapshot.compile import Compiled
 from trunkline.snapshot.step import Inputs
-from trunkline.snapshot.views import view_of
-from trunkline.steering.choice import FALLBACK_RULES, FALLBACK_TO_OTHER_LINES
+from trunkline.snapshot.views import values_for, view_of
+from trunkline.steering.choice import FALLBACK_RULES, FALLBACK_TO_OTHER_LINES, distinct_choices
 from trunkline.steering.ranking import Ranker, ranked_lists
 
 OTHER_LINE_RULES = FALLBACK_TO_OTHER_LINES.union(FALLBACK_RULES)
@@ -114,14 +115,11 @@ def _fails(status: Status) -> bool:
 def _lost_lines(before: Compiled, after: Compiled, keys: Iterable[str]) -> Iterator[LostLine]:
     """Lines whose clients are served on their own line now, but would not be."""
     for key in keys:
-        old_choices = before.choices.get(key, {})
-        # With health by line, a view may have more lines after the failure. To find the view's old choice, leave out
-        # those extra lines.
-        old_lines = frozenset().union(*old_choices)
-        for view, new in after.choices.get(key, {}).items():
-            old_view = tuple(line for line in view if line in old_lines)
-            old = old_choices.get(old_view)
-            if old is None:
+        new_choices = after.choices.get(key, {})
+        # With health by line, a view may have more lines after the failure.
+        old_choices = values_for(tuple(new_choices), before.choices.get(key, {}))
+        for old, new in zip(old_choices, new_choices.values(), strict=True):
+            if old is None or old.line == OWN_REGION:
                 continue
             is_on_own_line = old.line not in (None, "default") and old.rule not in OTHER_LINE_RULES
             leaves_line = new.rule in OTHER_LINE_RULES
@@ -138,6 +136,8 @@ def _fallbacks(before: Compiled, after: Compiled, keys: Iterable[str]) -> Iterat
     With health by line, an access domain is also included if more of its clients than now would reach no server.
     """
     for key in keys:
+        if not any(choice.lacks_server for choice in distinct_choices(after.choices.get(key, {}))):
+            continue
         old_choices = before.choices.get(key, {})
         present = {(choice.rule, choice.fallback_line) for choice in old_choices.values()}
         for view, new in after.choices.get(key, {}).items():

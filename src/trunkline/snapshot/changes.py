@@ -2,18 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Iterable, Mapping, Sequence, Set
+from collections.abc import Hashable, Iterable, Sequence
+from dataclasses import dataclass
 from functools import cache, cached_property, lru_cache
+from operator import add, itemgetter
 from typing import NamedTuple
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.containers.large_sort import sorted_in_steps
-from trunkline.documents.line_summary import (
-    summarise_clients,
-)
-from trunkline.documents.regions import (
-    has_many_regions,
-)
+from trunkline.documents.line_summary import summarise_clients
 from trunkline.health.availability import NO_ENABLED_ADDRESS
 from trunkline.health.by_line import category_of
 from trunkline.health.status import DISABLED
@@ -25,7 +22,7 @@ from trunkline.results.answers import AnswerChange
 from trunkline.results.shares import ClientShare
 from trunkline.snapshot.compile import Compiled, Compiler
 from trunkline.snapshot.sources import Source, Sources
-from trunkline.snapshot.views import View, view_of
+from trunkline.snapshot.views import View, first_alike, view_of
 from trunkline.steering.candidates import answer_key
 from trunkline.steering.choice import Choice
 from trunkline.steering.choose import configured_lines
@@ -93,6 +90,21 @@ class _Switch(NamedTuple):
     old_shares: tuple[ClientShare, ...] = ()
     new_shares: tuple[ClientShare, ...] = ()
     regions: Reason | None = None
+
+    @property
+    def content(self) -> Hashable:
+        """Equal for switches that differ only in their line."""
+        new_steps = self.new.steps if self.new else ()
+        return self.old_addresses, self.new_addresses, self.old_shares, self.new_shares, new_steps
+
+
+@dataclass(frozen=True, eq=False)
+class _Clients:
+    """For each class of a name's clients: its views before and after a change, joined, and the line that names it."""
+
+    views: Sequence[View]
+    lines: Sequence[str]
+    mainland_regions: frozenset[str]
 
 
 class _Side:
@@ -194,8 +206,6 @@ class Comparison:
             if len(self._switches_by_settings) >= MAX_CACHED_SETTINGS:
                 self._switches_by_settings.clear()
             switches = self._switches(key, old, new)
-            if self._for_log and (self._before.is_by_distance(old) or self._after.is_by_distance(new)):
-                switches = _one_for_each_summary(switches)
             if (old.records or new.records) and not (old.choices or new.choices):
                 switches = [_Switch("any", None, None, (), ())]
             self._switches_by_settings[settings] = _with_records(switches, old, new)
@@ -205,37 +215,45 @@ class Comparison:
         """A switch for each line whose addresses change. With `with_ttl`, every line gets one if the TTL changes."""
         has_ttls = self._with_ttl and before.choices and after.choices
         has_new_ttl = has_ttls and self._before.ttl(before.key) != self._after.ttl(after.key)
+        old_views, new_views = self._paired_views(before, after)
+        old_choices = list(map(before.choices.get, old_views))
+        new_choices = list(map(after.choices.get, new_views))
+        firsts = first_alike(old_choices, new_choices)
+        switches = {}
+        for first in set(firsts):
+            if switch := self._switch(old_choices[first], new_choices[first], has_new_ttl=bool(has_new_ttl)):
+                switches[first] = switch
+        if not switches:
+            return []
         other_lines = DEFAULT if any(before.choices) or any(after.choices) else "any"
-        switches: dict[tuple[str, int, int], _Switch] = {}  # several views may have the same line and choices
-        view_pairs = self._view_pairs(before, after)
-        clients: dict[View, _Switch] = {}
-        for old_view, new_view in view_pairs:
-            old = before.choices.get(old_view)
-            new = after.choices.get(new_view)
-            old_addresses = old.answers if old else ()
-            new_addresses = new.answers if new else ()
-            shares = old.spill_shares if old else (), new.spill_shares if new else ()
-            has_new_shares = self._with_shares and _percentages(shares[0]) != _percentages(shares[1])
-            if self._with_shares and old and new and old_addresses == new_addresses and _has_new_weights(old, new):
-                shares = _weighted_shares(old), _weighted_shares(new)
-                has_new_shares = True
-            if has_new_ttl or has_new_shares or old_addresses != new_addresses:
-                line = _narrowest_line(old_view, new_view) or other_lines
-                switch = _Switch(line, old, new, old_addresses, new_addresses, *shares)
-                switches[line, id(old), id(new)] = switch
-                clients[old_view + new_view] = switch
-        left_out = self._following_regions(key, {switch.line for switch in switches.values()})
-        visible = [switch for switch in switches.values() if switch.line not in left_out]
-        return _with_regions(visible, clients, view_pairs) if visible else visible
+        clients = _clients(old_views, new_views, other_lines)
+        numbers: dict[Hashable, int] = {}
+        contents = [(first, numbers.setdefault(switch.content, len(numbers))) for first, switch in switches.items()]
+        left_out = self._following_regions(key, clients.mainland_regions)
+        is_merged = self._for_log and (self._before.is_by_distance(before) or self._after.is_by_distance(after))
+        rows = _rows(clients, firsts, tuple(contents), left_out, is_merged=is_merged)
+        return [switches[first]._replace(line=line, regions=regions) for first, line, regions in rows]
 
-    def _following_regions(self, key: str, lines: Set[str]) -> Set[str]:
-        """The regions of mainland China among these lines that an access domain for carriers does not use. Their health
+    def _switch(self, old: Choice | None, new: Choice | None, *, has_new_ttl: bool) -> _Switch | None:
+        """The switch between two choices, still without its line. None if clients do not notice it."""
+        old_addresses = old.answers if old else ()
+        new_addresses = new.answers if new else ()
+        shares = old.spill_shares if old else (), new.spill_shares if new else ()
+        has_new_shares = self._with_shares and _percentages(shares[0]) != _percentages(shares[1])
+        if self._with_shares and old and new and old_addresses == new_addresses and _has_new_weights(old, new):
+            shares = _weighted_shares(old), _weighted_shares(new)
+            has_new_shares = True
+        is_noticed = has_new_ttl or has_new_shares or old_addresses != new_addresses
+        return _Switch("", old, new, old_addresses, new_addresses, *shares) if is_noticed else None
+
+    def _following_regions(self, key: str, regions: frozenset[str]) -> frozenset[str]:
+        """Those of these regions of mainland China that an access domain for carriers does not use. Their health
         differs only because each carrier's location is in a region too."""
-        regions = set(filter(_is_mainland_region, lines)) if self._for_log else set()
-        if not (regions and key in self._before.choices and key in self._after.choices):
+        if not (self._for_log and regions and key in self._before.choices and key in self._after.choices):
             return frozenset()
         configured = configured_lines(self._after.config.access_domains[key], self._after.config)
-        return regions - configured if Category.ISP in map(category_of, configured) else frozenset()
+        unused = regions - configured
+        return unused if unused and Category.ISP in map(category_of, configured) else frozenset()
 
     def _explanation(self, key: str, old: Source, new: Source, choice: Choice | None) -> tuple[Reason, str]:
         """The reason for the new answer, and its sentence."""
@@ -252,16 +270,16 @@ class Comparison:
             self._explanations[id(choice)] = reason, str(reason)
         return self._explanations[id(choice)]
 
-    def _view_pairs(self, before: Source, after: Source) -> Iterable[tuple[View, View]]:
+    def _paired_views(self, before: Source, after: Source) -> tuple[tuple[View, ...], tuple[View, ...]]:
         """The views that the same clients have before and after."""
         old = before.choices
         new = after.choices
-        if not (old and new):
-            return [(view, view) for view in old or new]
-        if old.keys() == new.keys() and self._before.compiler is self._after.compiler:
-            return [(view, view) for view in old]
+        if not (old and new) or (old.keys() == new.keys() and self._before.compiler is self._after.compiler):
+            views = tuple(old or new)
+            return views, views
         pairs = self._views_of_classes(self._before.deciding_lines(before.key), self._after.deciding_lines(after.key))
-        return [(old_view, new_view) for old_view, new_view in pairs if old_view in old and new_view in new]
+        pairs = [(old_view, new_view) for old_view, new_view in pairs if old_view in old and new_view in new]
+        return tuple([view for view, _ in pairs]), tuple([view for _, view in pairs])
 
     def _views_of_classes(self, old_lines: frozenset[str], new_lines: frozenset[str]) -> Iterable[tuple[View, View]]:
         """For each client class of both line tables: its view before the change, and its view after the change.
@@ -283,31 +301,40 @@ class Comparison:
         return dict.fromkeys([*self._before.compiler.table.classes, *self._after.compiler.table.classes])
 
 
-def _with_regions(
-    switches: list[_Switch], clients: Mapping[View, _Switch], view_pairs: Iterable[tuple[View, View]]
-) -> list[_Switch]:
-    """If the name has many regions, the switches that differ only in their line get a common summary."""
-    among = frozenset(old_view + new_view for old_view, new_view in view_pairs)
-    if not has_many_regions(frozenset().union(*among)):
-        return switches
-
-    def content(switch: _Switch) -> Hashable:
-        new_steps = switch.new.steps if switch.new else ()
-        return switch.old_addresses, switch.new_addresses, switch.old_shares, switch.new_shares, new_steps
-
-    groups: dict[Hashable, list[View]] = {}
-    for client, switch in clients.items():
-        groups.setdefault(content(switch), []).append(client)
-    summaries = {key: summarise_clients(group, among) for key, group in groups.items()}
-    return [switch._replace(regions=summaries[content(switch)]) for switch in switches]
+@lru_cache(256)
+def _clients(old_views: tuple[View, ...], new_views: tuple[View, ...], other_lines: str) -> _Clients:
+    lines = [line or other_lines for line in map(_narrowest_line, old_views, new_views)]
+    return _Clients(list(map(add, old_views, new_views)), lines, frozenset(filter(_is_mainland_region, lines)))
 
 
-def _one_for_each_summary(switches: list[_Switch]) -> list[_Switch]:
-    """Of the switches with a common summary of their regions, only the first by line."""
-    kept: dict[Hashable, _Switch] = {}
-    for switch in sorted(switches, key=lambda switch: switch.line):
-        kept.setdefault((switch.regions or id(switch), switch.old_addresses, switch.new_addresses), switch)
-    return list(kept.values())
+@lru_cache(256)
+def _rows(
+    clients: _Clients,
+    switch_of_view: tuple[int, ...],
+    contents: tuple[tuple[int, int], ...],
+    left_out: frozenset[str],
+    *,
+    is_merged: bool,
+) -> Sequence[tuple[int, str, Reason | None]]:
+    """The switch, the line and the summary of regions for each change. Switches and their `contents` are numbers here,
+    so that names with other servers share the result.
+
+    If the name has many regions, the switches with one content get a common summary. With `is_merged`, only the first
+    of them by line is kept.
+    """
+    content_of = dict(contents)
+    groups: dict[int, list[View]] = {}
+    for view, switch in zip(clients.views, switch_of_view, strict=True):
+        if switch in content_of:
+            groups.setdefault(content_of[switch], []).append(view)
+    summaries = {content: summarise_clients(group, clients.views) for content, group in groups.items()}
+    rows: dict[Hashable, tuple[int, str, Reason | None]] = {}
+    for line, switch in sorted(zip(clients.lines, switch_of_view, strict=True), key=itemgetter(0)):
+        if switch in content_of and line not in left_out:
+            regions = summaries[content_of[switch]]
+            identity = content_of[switch] if is_merged and regions else (line, switch)
+            rows.setdefault(identity, (switch, line, regions))
+    return list(rows.values())
 
 
 def _with_records(switches: list[_Switch], old: Source, new: Source) -> list[_Switch]:

@@ -39,10 +39,10 @@ from trunkline.snapshot.flattened import changed_aliases, flattened_answers, key
 from trunkline.snapshot.server_options import NO_IDENTITY, ServerIdentity, limits_of, request_kinds, server_options_of
 from trunkline.snapshot.snapshot import Answer, Plan, Snapshot, Steered, SteeredKey
 from trunkline.snapshot.spill import SpillOver, SpillState
-from trunkline.snapshot.views import Grouping, View, Views, view_of
-from trunkline.steering.brake import HeldAnswers, answer_count, still_held
+from trunkline.snapshot.views import Grouping, View, Views, values_for, view_of, views_by_objects
+from trunkline.steering.brake import HeldAnswers, answer_count, examples_of, still_held
 from trunkline.steering.candidates import AnswerKey, answer_key
-from trunkline.steering.choice import Choice, Draw
+from trunkline.steering.choice import Choice, Draw, distinct_choices
 from trunkline.steering.choose import choose_for_each, configured_lines, split_lines
 from trunkline.steering.client_groups import LineUse, LocationLines, depends_on_locations, location_lines
 from trunkline.steering.flatten import Hosts, alias_choice, flattened_addresses, lines_of_ips
@@ -173,8 +173,9 @@ class Compiler:
             limits_of(config.settings.rate_limit),
             before.snapshot.steps_with((*steered, *removed_names)),
         )
-        count = before.count + _count_answers(choices, choices, config)
-        count -= _count_answers((*choices, *removed), before.choices, before.config)
+        recounted = [*choices] if config is not before.config else _with_other_views(choices, before.choices)
+        count = before.count + _count_answers(recounted, choices, config)
+        count -= _count_answers((*recounted, *removed), before.choices, before.config)
         all_choices = with_changes(before.choices, choices, removed)
         held = {key: choices[key] for key in held if any(choice.hold for choice in choices.get(key, {}).values())}
         return Compiled(
@@ -321,8 +322,10 @@ class Compiler:
     ) -> tuple[frozenset[str], Views]:
         """The lines that make a difference to an access domain now, and their views."""
         configured = configured_lines(domain, config)
-        lines = configured | split_lines(domain, config, availability)
-        return lines, self.views(lines) if lines == configured else self.transient_views(lines)
+        split = split_lines(domain, config, availability)
+        if split <= configured:
+            return configured, self.views(configured)
+        return configured | split, self.transient_views(configured | split)
 
     def _choose(
         self,
@@ -378,12 +381,14 @@ class Compiler:
         availability: Availability,
     ) -> Choices | None:
         """The choices for `lines`, with the held ones in their place; None if none is held any longer."""
-        held_lines = frozenset[str]().union(*held)
-        result = {}
-        for view in self.transient_views(lines | held_lines).distinct:
-            free = choices[view_of(view, lines)]
-            former = held.get(view_of(view, held_lines), free)
-            result[view] = still_held(former, free, domain, view, config, availability) or free
+        views = self.transient_views(lines.union(*held)).distinct
+        result = {view: choices[view_of(view, lines)] for view in views}
+        former = values_for(views, held)
+        examples = examples_of(views, domain, config, held.values(), availability)
+        for first, alike in views_by_objects(views, examples, former, result.values()).items():
+            free = result[views[first]]
+            if kept := still_held(former[first] or free, free, domain, views[first], config, availability):
+                result |= dict.fromkeys(alike, kept)
         return result if any(choice.hold for choice in result.values()) else None
 
     def _flattened(
@@ -405,6 +410,10 @@ def steered_key(key: str) -> SteeredKey:
     """Name and type of an access domain, as the engine stores them."""
     name, _, type_ = key.rpartition("/")
     return text_to_wire(name), _TYPES[type_]
+
+
+def _with_other_views(choices: Mapping[str, Choices], former: Mapping[str, Choices]) -> list[str]:
+    return [key for key, own in choices.items() if tuple(own) != tuple(former.get(key, ()))]
 
 
 def _count_answers(keys: Iterable[str], choices: Mapping[str, Choices], config: Config) -> int:
@@ -455,11 +464,10 @@ def _served(views: Views, grouping: Grouping, choices: Choices, domain: AccessDo
     numbers: dict[Answer, int] = {}
     number_of: dict[int, int] = {}  # the number of each choice's answer, by id(), because hashing a choice is slow
     names_apart = domain.type != "CNAME"
-    for choice in choices.values():
-        if id(choice) not in number_of:
-            answer = answer_of(choice, names_apart=names_apart)
-            number_of[id(choice)] = numbers.setdefault(answer, len(numbers))
-    answer_of_view = [number_of[id(choices[view])] for view in views.distinct]
+    for choice in distinct_choices(choices):
+        answer = answer_of(choice, names_apart=names_apart)
+        number_of[id(choice)] = numbers.setdefault(answer, len(numbers))
+    answer_of_view = [number_of[id(choice)] for choice in values_for(views.distinct, choices)]
     return Served(choices, views.plan(answer_of_view, grouping), tuple(numbers))
 
 

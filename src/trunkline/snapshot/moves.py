@@ -6,17 +6,15 @@ Access domains with the same settings share their choices and their history, so 
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field
-from typing import Generic, NamedTuple, TypeVar
+from typing import NamedTuple
 
 from trunkline.health.availability import Availability
 from trunkline.snapshot.compile import Choices, Compiled, Compiler
-from trunkline.snapshot.views import View, view_of
-from trunkline.steering.brake import HeldAnswers, History, Move, answer_count, still_held, with_hold
+from trunkline.snapshot.views import View, values_for, view_of, views_by_objects
+from trunkline.steering.brake import HeldAnswers, History, Move, answer_count, examples_of, still_held, with_hold
 from trunkline.steering.choice import Choice
-
-T = TypeVar("T")
 
 NO_HISTORY: History = {}
 
@@ -38,7 +36,7 @@ class Moves:
         """With one move for each view in place of its moves up to that time, so that a long hold needs no more room."""
         distinct = {id(history): history for history in self.by_key.values()}
         merged = {
-            identity: {view: _merged_until(moves, start) for view, moves in history.items()}
+            identity: _converted(history, lambda moves: _merged_until(moves, start))
             for identity, history in distinct.items()
         }
         return Moves({key: merged[id(history)] for key, history in self.by_key.items()})
@@ -106,28 +104,31 @@ class MoveFinder:
         return MovesAfterStep(Moves(by_key), holdable, holdable_count)
 
     def _domain_change(self, key: str, old: Choices, new: Choices, history: History) -> _DomainChange:
-        old_choices = _ByView(old)
-        new_choices = _ByView(new)
-        earlier_moves = _ByView(history)
-        lines = old_choices.lines | new_choices.lines | earlier_moves.lines
-        new_history = {}
-        former = {}
-        holdable_views = set()
-        for view in self.compiler.transient_views(lines).distinct:
-            old_choice = old_choices.get(view)
-            new_choice = new_choices.get(view)
-            moves = earlier_moves.get(view) or ()
-            if old_choice and new_choice:
-                former[view] = new_choice
-                if old_choice.answers != new_choice.answers:
-                    held = self._held(key, view, old_choice, new_choice) if self.by_health else None
-                    if held and (old_choice.hold or not _has_moved(moves)):
-                        former[view] = held
-                        holdable_views.add(view_of(view, new_choices.lines))
-                    moves += (Move(self.monotonic, old_choice.answers, new_choice.answers, held is not None),)
-            new_history[view] = moves
         config = self.after.config
-        return _DomainChange(new_history, former, answer_count(config.access_domains[key], config, holdable_views))
+        domain = config.access_domains[key]
+        new_lines = frozenset[str]().union(*new)
+        views = self.compiler.transient_views(new_lines.union(*old, *history)).distinct
+        old_choices = values_for(views, old)
+        new_choices = values_for(views, new)
+        earlier_moves = values_for(views, history)
+        examples = examples_of(views, domain, config, old.values(), self.availability_before, self.availability_after)
+        new_history: dict[View, tuple[Move, ...]] = dict.fromkeys(views, ())
+        former: dict[View, Choice] = {}
+        holdable_views: set[View] = set()
+        for first, alike in views_by_objects(views, examples, old_choices, new_choices, earlier_moves).items():
+            old_choice = old_choices[first]
+            new_choice = new_choices[first]
+            moves = earlier_moves[first] or ()
+            if old_choice and new_choice:
+                former |= dict.fromkeys(alike, new_choice)
+                if old_choice.answers != new_choice.answers:
+                    held = self._held(key, views[first], old_choice, new_choice) if self.by_health else None
+                    if held and (old_choice.hold or not _has_moved(moves)):
+                        former |= dict.fromkeys(alike, held)
+                        holdable_views.update(view_of(view, new_lines) for view in alike)
+                    moves += (Move(self.monotonic, old_choice.answers, new_choice.answers, held is not None),)
+            new_history |= dict.fromkeys(alike, moves)
+        return _DomainChange(new_history, former, answer_count(domain, config, holdable_views))
 
     def _held(self, key: str, view: View, old: Choice, new: Choice) -> Choice | None:
         config = self.after.config
@@ -136,20 +137,15 @@ class MoveFinder:
         return still_held(former, new, domain, view, config, self.availability_after)
 
 
-class _ByView(Generic[T]):
-    """Finds values for views that have further lines."""
-
-    def __init__(self, values: Mapping[View, T]) -> None:
-        self._values = values
-        self.lines = frozenset[str]().union(*values)
-
-    def get(self, view: View) -> T | None:
-        return self._values.get(view_of(view, self.lines))
-
-
 def _since(history: History, start: float) -> History:
-    recent = {view: tuple(move for move in moves if move.at > start) for view, moves in history.items()}
+    recent = _converted(history, lambda moves: tuple(move for move in moves if move.at > start))
     return recent if any(recent.values()) else NO_HISTORY
+
+
+def _converted(history: History, convert: Callable[[tuple[Move, ...]], tuple[Move, ...]]) -> History:
+    """Clients who shared their moves still share them."""
+    converted = {moves: convert(moves) for moves in set(history.values())}
+    return {view: converted[moves] for view, moves in history.items()}
 
 
 def _merged_until(moves: tuple[Move, ...], start: float) -> tuple[Move, ...]:

@@ -2,12 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Iterable, Sequence
+from collections.abc import Hashable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
+from itertools import count
+from typing import TypeVar
 
 from trunkline.lines.table import LineTable
 from trunkline.snapshot.snapshot import Plan
 from trunkline.steering.client_groups import LineUse
+
+T = TypeVar("T")
 
 View = tuple[str, ...]
 """The configured lines of a client, best first. A choice depends on nothing else."""
@@ -16,6 +20,31 @@ View = tuple[str, ...]
 def view_of(lines: Iterable[str], configured: frozenset[str]) -> View:
     """The view of a client that is on these lines."""
     return tuple(filter(configured.__contains__, lines))
+
+
+def values_for(views: tuple[View, ...], by_view: Mapping[View, T]) -> Sequence[T | None]:
+    """The value for each of these views, which may have further lines than those of `by_view`."""
+    if not by_view:
+        return [None] * len(views)
+    if tuple(by_view) == views:
+        return list(by_view.values())
+    lines = frozenset[str]().union(*by_view)
+    return [by_view.get(view_of(view, lines)) for view in views]
+
+
+def views_by_objects(views: Iterable[View], *columns: Iterable[object]) -> Mapping[int, Sequence[View]]:
+    """Groups the views that have the same object in each column. The key is the position of a group's first view."""
+    groups: dict[int, list[View]] = {}
+    for first, view in zip(first_alike(*columns), views, strict=True):
+        groups.setdefault(first, []).append(view)
+    return groups
+
+
+def first_alike(*columns: Iterable[object]) -> tuple[int, ...]:
+    """For each row, the position of the first row that has the same objects in all columns."""
+    positions: dict[tuple[int, ...], int] = {}
+    identities = zip(*[map(id, column) for column in columns], strict=True)
+    return tuple(map(positions.setdefault, identities, count()))
 
 
 @dataclass(frozen=True, eq=False)

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from functools import lru_cache
 from typing import NamedTuple
 
 from trunkline.documents.access_domain import AccessDomain
@@ -14,12 +15,13 @@ from trunkline.documents.capacity import spills_over
 from trunkline.documents.config import Config
 from trunkline.documents.settings import Brake
 from trunkline.health.availability import Availability, pool_status
-from trunkline.health.status import Health, Status
+from trunkline.health.status import Health, Status, lines_of_statuses
 from trunkline.reasons.reason import Reason
+from trunkline.steering.alike_clients import View, alike_clients
 from trunkline.steering.candidates import best_line
 from trunkline.steering.choice import Choice, Hold
 from trunkline.steering.choose import choose, named_lines
-from trunkline.steering.site_orders import orders_by_line, pools_at_sites, sites_of
+from trunkline.steering.site_orders import Sites, orders_by_line, pools_at_sites, sites_of
 
 HeldAnswers = Mapping[str, Mapping[tuple[str, ...], Choice]]
 """The choices of access domains, by key and by the clients' lines. The brake keeps those that have a `hold`."""
@@ -58,21 +60,40 @@ class BrakeHold:
     moves: Mapping[str, History] = field(default_factory=dict)
 
 
-def answer_count(domain: AccessDomain, config: Config, views: Collection[Sequence[str]]) -> int:
+def answer_count(domain: AccessDomain, config: Config, views: Collection[View]) -> int:
     """How many answers the clients with these lines count as. Each line is one, but all lines with the same nearest
     site count once: otherwise one name with sites would outweigh dozens of others."""
     pools = pools_at_sites(domain, config)
     if not pools:
         return len(views)
-    orders = orders_by_line(sites_of(pools))
-    only_for_distance = orders.keys() - named_lines(domain, config)
+    enabled = tuple([pool.enabled for pool in pools])
+    return _count_by_site(tuple(views), sites_of(pools), enabled, named_lines(domain, config))
+
+
+@lru_cache(1024)
+def _count_by_site(views: tuple[View, ...], sites: Sites, enabled: tuple[bool, ...], named: frozenset[str]) -> int:
+    orders = orders_by_line(sites)
+    only_for_distance = orders.keys() - named
     answers = set()
     for view in views:
         origin = best_line(orders, view)
-        order = orders[origin] if origin else range(len(pools))
-        nearest = next((position for position in order if pools[position].enabled), None)
+        order = orders[origin] if origin else range(len(sites))
+        nearest = next((position for position in order if enabled[position]), None)
         answers.add((nearest, frozenset(view) - only_for_distance))
     return len(answers)
+
+
+def examples_of(
+    views: tuple[View, ...], domain: AccessDomain, config: Config, former: Iterable[Choice], *states: Availability
+) -> tuple[View, ...]:
+    """For each view, one for which `still_held` judges the same choices alike, in these states of health."""
+    pools = pools_at_sites(domain, config)
+    if not pools:
+        return views
+    statuses = [state.addresses.get(name) for state in states for name in _members(domain.settings.pool_names, config)]
+    statuses += [status for choice in former if choice.hold for status in choice.hold.statuses.values()]
+    other_lines = named_lines(domain, config) | lines_of_statuses(statuses)
+    return alike_clients(views, sites_of(pools), other_lines).example_of_view
 
 
 def refusal(brake: Brake, changed: int, changing: int, total: int) -> Reason | None:

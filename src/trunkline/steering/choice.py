@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
@@ -153,7 +153,7 @@ class Choice:
 
     `line` is the client's line that decided among the pools. If no line decided among the pools, it is the line that
     decided among the addresses. `served` is the line of the chosen pools. It differs from `line` if the pools on `line`
-    are not available.
+    are not available. If distance decided, `line` is OWN_REGION: see `line_of_choice`.
 
     `rule` is what decided, one of:
 
@@ -262,3 +262,8 @@ class Choice:
         if self.spill:  # the order of the shares changes with the demand, and no client notices it
             texts.sort()
         return WITHOUT_RECORDS.get(self.draw) or tuple(dict.fromkeys(texts))
+
+
+def distinct_choices(choices: Mapping[tuple[str, ...], Choice]) -> Collection[Choice]:
+    """Each choice once. Many classes of clients share one object, and comparing their contents would be slow."""
+    return dict(zip(map(id, choices.values()), choices.values(), strict=True)).values()

@@ -13,23 +13,27 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
+from functools import lru_cache
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.documents.line_names import lines_in
 from trunkline.documents.reference import Share
 from trunkline.health.availability import Availability, pool_status, stays_on_lines
-from trunkline.health.status import SIDELINED_RANKS, Rank, Status
+from trunkline.health.status import SIDELINED_RANKS, Rank, Status, lines_of_statuses
 from trunkline.lines.catalogue import DEFAULT
 from trunkline.policies import find_policy
 from trunkline.policies.policy import Member, Members, Picked
+from trunkline.policies.proximity import OWN_REGION
 from trunkline.policies.rule import Rule
 from trunkline.reasons.reason import Reason
+from trunkline.steering.alike_clients import alike_clients
 from trunkline.steering.candidates import (
     BestLines,
     CandidateList,
     Owner,
     address_members,
+    best_line,
     canonical_lines,
     pool_members,
     ranking_of,
@@ -63,7 +67,7 @@ from trunkline.steering.sidelined import (
     tolerated_rank,
     why_tolerated,
 )
-from trunkline.steering.site_orders import orders_by_line, pools_at_sites, sites_of
+from trunkline.steering.site_orders import Sites, orders_by_line, pools_at_sites, sites_of
 
 Lines = Sequence[str]
 """The lines of a client, the most specific first."""
@@ -71,6 +75,8 @@ Lines = Sequence[str]
 Choices = dict[tuple[str, ...], Choice]
 """The choice for each class of clients; the key is their lines."""
 
+_ChosenPools = dict[tuple[str, BestLines], tuple[ChosenPool, str | None]]
+"""By the name of a pool and a client's best lines in it: its chosen addresses, and the line that decided."""
 
 NOTHING_ON_OWN_LINES = Reason("nothing_on_own_lines")
 
@@ -79,7 +85,20 @@ def configured_lines(domain: AccessDomain, config: Config) -> frozenset[str]:
     """The lines that this access domain is configured with: its `named_lines`, and those with an order of its sites."""
     lines = named_lines(domain, config)
     pools = pools_at_sites(domain, config)
-    return lines.union(orders_by_line(sites_of(pools))) if pools else lines
+    return _with_regions(lines, sites_of(pools)) if pools else lines
+
+
+@lru_cache(256)
+def _with_regions(lines: frozenset[str], sites: Sites) -> frozenset[str]:
+    return lines.union(orders_by_line(sites))
+
+
+def line_of_choice(choice: Choice, domain: AccessDomain, lines: Lines, config: Config) -> str | None:
+    """Which of a client's lines has decided its choice."""
+    if choice.line != OWN_REGION:
+        return choice.line
+    sites = sites_of(pools_at_sites(domain, config))
+    return best_line(orders_by_line(sites), lines)
 
 
 def named_lines(domain: AccessDomain, config: Config) -> frozenset[str]:
@@ -93,7 +112,8 @@ def named_lines(domain: AccessDomain, config: Config) -> frozenset[str]:
             shares += pool.addresses
     lines: set[str] = set()
     for share in shares:
-        lines |= canonical_lines(share.lines)
+        if share.lines:
+            lines |= canonical_lines(share.lines)
     if config.rankings:
         owners: list[Owner] = [domain, *pools]
         for owner in owners:
@@ -126,12 +146,12 @@ def choose(domain: AccessDomain, lines: Lines, config: Config, availability: Ava
     None if no enabled pool has an enabled address. The records of the zone then answer, as if the access domain were
     disabled.
     """
-    return choose_for_each(domain, [lines], config, availability).get(tuple(lines))
+    return _choose_for_all(domain, [lines], config, availability).get(tuple(lines))
 
 
 def choose_for_each(
     domain: AccessDomain,
-    views: Iterable[Lines],
+    views: Iterable[tuple[str, ...]],
     config: Config,
     availability: Availability,
     earlier: Mapping[tuple[str, ...], Choice] | None = None,
@@ -141,6 +161,26 @@ def choose_for_each(
     `earlier` has choices that were made for the same configuration. With health by line, clients keep their earlier
     choice if the same addresses are still down for them.
     """
+    pools = pools_at_sites(domain, config)
+    if not pools:
+        return _choose_for_all(domain, views, config, availability, earlier)
+    statuses = address_statuses(domain, config, availability).values()
+    other_lines = named_lines(domain, config) | lines_of_statuses(statuses)
+    working = [position for position, pool in enumerate(pools) if availability.pools[pool.name].is_available_everywhere]
+    if config.flattened and any(status.types for status in statuses):  # a pool may be down for this record type
+        working = []
+    alike = alike_clients(tuple(views), sites_of(pools), other_lines, tuple(working))
+    choices = _choose_for_all(domain, alike.examples, config, availability)
+    return alike.spread(choices) if choices else {}
+
+
+def _choose_for_all(
+    domain: AccessDomain,
+    views: Iterable[Lines],
+    config: Config,
+    availability: Availability,
+    earlier: Mapping[tuple[str, ...], Choice] | None = None,
+) -> Choices:
     choices = _choose_among_up(domain, views, config, availability, earlier)
     if responding := responding_statuses(domain, config, availability):
         choices |= _choose_responding(domain, choices.keys(), config, responding)
@@ -230,7 +270,7 @@ def _for_type(domain: AccessDomain, config: Config, availability: Availability) 
     return availability.of_type(domain.type) if config.flattened else availability
 
 
-def _statuses(domain: AccessDomain, config: Config, availability: Availability) -> dict[str, Status]:
+def address_statuses(domain: AccessDomain, config: Config, availability: Availability) -> dict[str, Status]:
     """The status of each address in the pools of an access domain."""
     names = (member.address for ref in domain.pools for member in config.pools[ref.pool].addresses)
     return {name: availability.addresses[name] for name in names}
@@ -251,7 +291,7 @@ def _seen_on_own_lines(
     lines: Lines, domain: AccessDomain, config: Config, availability: Availability
 ) -> Availability | None:
     """The availability for a client on these lines; None if no pool is available for them."""
-    addresses = _statuses(domain, config, availability.seen_from(lines))
+    addresses = address_statuses(domain, config, availability.seen_from(lines))
     pools = {ref.pool: pool_status(config.pools[ref.pool], config, addresses) for ref in domain.pools}
     return Availability(addresses, pools) if any(pool.available for pool in pools.values()) else None
 
@@ -266,7 +306,7 @@ def _choose_by_line(
     """Chooses once for each set of clients that have the same addresses down. A choice in `earlier` is reused if it was
     made for the same configured lines and the same unavailable addresses."""
     configured = configured_lines(domain, config)
-    statuses = _statuses(domain, config, availability)
+    statuses = address_statuses(domain, config, availability)
     unhealthy = {name: status for name, status in statuses.items() if status.lines or not status.available}
 
     def configured_part(view: Lines) -> tuple[str, ...]:
@@ -330,15 +370,20 @@ def _choose_available(
     lists_with_lines: dict[BestLines, list[CandidateList]] = {}
     choices = Choices()
     by_best_lines: dict[tuple[BestLines, ...], Choice] = {}
+    chosen_pools: _ChosenPools = {}
     for lines in views:
         pool_line = pool_list.best(lines)
+        picked = pool_list.pick(pool_line, parent_lines=domain.parent_lines)
         if pool_line not in lists_with_lines:
-            pools = pool_list.pick(pool_line, parent_lines=domain.parent_lines).members
-            chosen_lists = [address_lists[pool.name] for pool in pools]
+            chosen_lists = [address_lists[pool.name] for pool in picked.members]
             lists_with_lines[pool_line] = [addresses for addresses in chosen_lists if addresses.has_lines]
         best_lines = pool_line, *[addresses.best(lines) for addresses in lists_with_lines[pool_line]]
         if best_lines not in by_best_lines:
-            by_best_lines[best_lines] = _choose(domain, pool_list, address_lists, lines, config, down, first_steps)
+            pools, address_line = _choose_addresses(domain, picked.members, address_lists, lines, config, chosen_pools)
+            line = picked.line or address_line
+            rule = _deciding_rule(picked.rule, pools)
+            steps = first_steps + picked.steps
+            by_best_lines[best_lines] = Choice(picked.draw, pools, line, rule, steps, picked.served, down)
         choices[tuple(lines)] = by_best_lines[best_lines]
     return choices
 
@@ -421,27 +466,27 @@ def _as_fallback(choices: Choices, rule: Rule, first_steps: tuple[Reason, ...]) 
     return {view: marked[id(choice)] for view, choice in choices.items()}
 
 
-def _choose(
+def _choose_addresses(
     domain: AccessDomain,
-    pool_list: CandidateList,
+    members: Members,
     address_lists: Mapping[str, CandidateList],
     lines: Lines,
     config: Config,
-    down: Down | None,
-    first_steps: tuple[Reason, ...],
-) -> Choice:
-    """Chooses pools for clients on `lines`, and addresses in each of them. `address_lists` are by pool."""
-    parent_lines = domain.parent_lines
-    picked = pool_list.pick(pool_list.best(lines), parent_lines=parent_lines)
-    deciding_line = picked.line
+    known: _ChosenPools,
+) -> tuple[tuple[ChosenPool, ...], str | None]:
+    """These pools with their addresses for clients on `lines`, and the first line that decided among addresses."""
+    deciding_line = None
     pools = []
-    for pool in picked.members:
-        addresses = address_lists[pool.name]
-        picked_addresses = addresses.pick(addresses.best(lines), parent_lines=parent_lines)
-        deciding_line = deciding_line or picked_addresses.line
-        pools.append(_chosen_pool(pool, picked_addresses, config))
-    rule = _deciding_rule(picked.rule, pools)
-    return Choice(picked.draw, tuple(pools), deciding_line, rule, first_steps + picked.steps, picked.served, down)
+    for member in members:
+        addresses = address_lists[member.name]
+        best = addresses.best(lines)
+        if (member.name, best) not in known:
+            picked = addresses.pick(best, parent_lines=domain.parent_lines)
+            known[member.name, best] = _chosen_pool(member, picked, config), picked.line
+        pool, line = known[member.name, best]
+        pools.append(pool)
+        deciding_line = deciding_line or line
+    return tuple(pools), deciding_line
 
 
 def _deciding_rule(rule: str, pools: Sequence[ChosenPool]) -> str:

@@ -45,7 +45,7 @@ from trunkline.snapshot.views import View
 from trunkline.steering.brake import HeldAnswers
 from trunkline.steering.candidates import CandidateList, pool_members, why_not
 from trunkline.steering.choice import Choice, ChosenPool
-from trunkline.steering.choose import choose, deciding_lines, seen_by, split_lines
+from trunkline.steering.choose import choose, deciding_lines, line_of_choice, seen_by, split_lines
 from trunkline.steering.ranking import Ranker
 from trunkline.store.contract import LogEntry, Store
 
@@ -178,7 +178,7 @@ def find_decision(state: DecisionState, names: Iterable[str], type_: str, match:
             lines_with_own_health = split_lines(domain, config, state.availability)
             health_line = next((line for line in view if line in lines_with_own_health), None)
             availability = seen_by(view, domain, config, state.availability)
-            line = choice.line or health_line
+            line = line_of_choice(choice, domain, view, config) or health_line
             return Decision(domain, choice, seen=availability, line=line, is_spilled=choice.spill is not None)
     return None
 

@@ -53,6 +53,7 @@ from trunkline.runtime.audit import audited
 from trunkline.snapshot.compile import Compiled
 from trunkline.snapshot.state import EngineState
 from trunkline.snapshot.step import Step
+from trunkline.steering.choice import distinct_choices
 
 MAX_NAMED_ADDRESSES = 5
 """The maximum number of addresses that a warning lists by name."""
@@ -224,8 +225,8 @@ def _server_names(changes: Sequence[AnswerChange], wildcards: Iterable[str], *si
     names_by_record: dict[str, set[str]] = {}
     for compiled in sides:
         all_choices = (compiled.choices.get(key, {}) for key in keys)
-        distinct_choices = {id(choices): choices for choices in all_choices}  # equal access domains share one dict
-        pools = (pool for choices in distinct_choices.values() for choice in choices.values() for pool in choice.pools)
+        shared = {id(choices): choices for choices in all_choices}  # equal access domains share one dict
+        pools = (pool for choices in shared.values() for choice in distinct_choices(choices) for pool in choice.pools)
         for address in {address for pool in pools for address in pool.addresses if address.name}:
             for record in address.shown:
                 names_by_record.setdefault(record, set()).add(address.name)
@@ -263,7 +264,7 @@ def _warn_of_fallbacks(before: Compiled, after: Compiled) -> list[Problem]:
 
 
 def _fallback_lines(compiled: Compiled, key: str) -> set[str]:
-    lines = (choice.fallback_line for choice in compiled.choices.get(key, {}).values())
+    lines = (choice.fallback_line for choice in distinct_choices(compiled.choices.get(key, {})))
     return {line for line in lines if line}
 
 

@@ -19,6 +19,7 @@ from trunkline.health.availability import Availability, domain_status
 from trunkline.health.status import Health, Status
 from trunkline.reasons.reason import Reason, several
 from trunkline.snapshot.compile import Compiled
+from trunkline.steering.choice import distinct_choices
 
 
 @dataclass(frozen=True, slots=True)
@@ -90,7 +91,7 @@ def _examine(
     """The corrected status of an access domain, if it needs one, and its addresses that lead nowhere."""
     domain = compiled.config.access_domains[key]
     endpoints: dict[str, str] = {}
-    for choice in compiled.choices.get(key, {}).values():
+    for choice in distinct_choices(compiled.choices.get(key, {})):
         for pool in choice.pools:
             endpoints |= {address.name: address.endpoint for address in pool.addresses}
     reasons = _reasons_by_address(endpoints, domain.type, finder)

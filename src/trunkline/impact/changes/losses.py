@@ -14,6 +14,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
+from functools import lru_cache
 from typing import NamedTuple
 
 from dns.rdatatype import RdataType
@@ -54,10 +55,15 @@ class Loss(NamedTuple):
 
     def of_some(self, views: Collection[View], among: Collection[View], old_lines: frozenset[str]) -> Loss:
         """This loss for only these clients. `old_lines` are the lines of the name before the change."""
-        old_views = frozenset(view_of(view, old_lines) for view in views)
-        lines = frozenset(view[0] if view else "default" for view in views)
-        summary = summarise_clients(views, among)
-        return Loss(self.service, old_views, lines, frozenset([summary] if summary else ()))
+        return _loss_of_some(self.service, frozenset(views), frozenset(among), old_lines)
+
+
+@lru_cache(256)
+def _loss_of_some(service: Service, views: frozenset[View], among: frozenset[View], old_lines: frozenset[str]) -> Loss:
+    old_views = frozenset(view_of(view, old_lines) for view in views)
+    lines = frozenset(view[0] if view else "default" for view in views)
+    summary = summarise_clients(views, among)
+    return Loss(service, old_views, lines, frozenset([summary] if summary else ()))
 
 
 def lines_to_name(losses: Collection[Loss]) -> tuple[str | Reason, ...]:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Hashable, Iterable, Iterator, Mapping, Sequence
 from functools import cache
 from typing import NamedTuple
 
@@ -23,7 +23,7 @@ from trunkline.documents.regions import (
     territories,
 )
 from trunkline.health.by_line import category_of, main_lines
-from trunkline.health.status import Health, Rank, Status
+from trunkline.health.status import Health, Rank, Status, lines_of_statuses
 from trunkline.impact.changes.dead_ends import DeadEnds
 from trunkline.impact.name_counts import names_of
 from trunkline.impact.problems.lost_pages import NO_LOST_PAGES, LostPages
@@ -32,8 +32,8 @@ from trunkline.impact.problems.outages import Outage, outages_among
 from trunkline.lines.catalogue import DEFAULT, Category, ancestors, chain
 from trunkline.results.incidents import Level
 from trunkline.snapshot.state import EngineState
-from trunkline.snapshot.views import View, view_of
-from trunkline.steering.choice import ONLY_UNSTEADY, Choice, ChosenAddress
+from trunkline.snapshot.views import View, first_alike, view_of
+from trunkline.steering.choice import ONLY_UNSTEADY, Choice, ChosenAddress, distinct_choices
 from trunkline.steering.choose import configured_lines
 
 MAX_TIMELINES = 8
@@ -164,7 +164,9 @@ def answered_among(addresses: Collection[str], state: EngineState) -> set[str]:
     """The names of those of the addresses that some users get."""
     pools = {pool for name in addresses for pool in state.config.pools_of_address.get(name, ())}
     all_choices = (state.compiled.choices[keys[0]] for keys in keys_by_choices(state.compiled, pools))
-    answered = (address for choices in all_choices for choice in choices.values() for address in _addresses(choice))
+    answered = (
+        address for choices in all_choices for choice in distinct_choices(choices) for address in _addresses(choice)
+    )
     return {address.name for address in answered}.intersection(addresses)
 
 
@@ -327,12 +329,23 @@ def _given_failing(
     """The users whose answers have an address that is `failing` for them, but not according to `known`."""
     config = state.config
     keys_by_effect: defaultdict[tuple[str, Audience], list[str]] = defaultdict(list)
+    audiences: dict[Hashable, list[Audience]] = {}
     for keys in groups:
         domain = config.access_domains[keys[0]]
-        choices = state.compiled.choices[domain.key].values()
-        for name in {address.name for choice in choices for address in _addresses(choice) if address.name in failing}:
-            for line, is_partial, excluded in _lines_that_get(name, failing[name], known.get(name), domain, state):
-                keys_by_effect[name, Audience(level, line, is_partial, excluded)] += keys
+        choices = state.compiled.choices[domain.key]
+        distinct = distinct_choices(choices)
+        for name in {address.name for choice in distinct for address in _addresses(choice) if address.name in failing}:
+            statuses = failing[name], known.get(name)
+            pattern: Hashable = domain.key, name
+            if not lines_of_statuses(statuses):  # names with other servers can then share the result
+                losses = tuple([_is_whole_loss(choice, (), name, *statuses, domain) for choice in distinct])
+                pattern = configured_lines(domain, config), tuple(choices), first_alike(choices.values()), losses
+            if pattern not in audiences:
+                audiences[pattern] = [
+                    Audience(level, *line) for line in _lines_that_get(name, *statuses, domain, state)
+                ]
+            for audience in audiences[pattern]:
+                keys_by_effect[name, audience] += keys
     return [
         _Effect(audience, keys, frozenset({("address", name)})) for (name, audience), keys in keys_by_effect.items()
     ]
@@ -349,10 +362,9 @@ def _lines_that_get(
     is_whole_by_client: dict[View, bool] = {}
     for client in clients:
         choice = _choice_for(view_of(client, deciding), choices)
-        if choice and (addresses := [address for address in _addresses(choice) if address.name == name]):
-            failed = _failed_records(addresses, status, domain.type, client)
-            if failed - _failed_records(addresses, known, domain.type, client):
-                is_whole_by_client[client] = failed.issuperset(choice.endpoints) and not status.on(client).unsteady
+        is_whole = _is_whole_loss(choice, client, name, status, known, domain) if choice else None
+        if is_whole is not None:
+            is_whole_by_client[client] = is_whole
     if len(is_whole_by_client) == len(clients):
         yield ANY, not all(is_whole_by_client.values()), None
         return
@@ -365,6 +377,17 @@ def _lines_that_get(
     for line in widest_lines(lines):
         on_line = [client for client in clients if line == _line_of(client, configured) or DEFAULT != line in client]
         yield line, not all(is_whole_by_client.get(client) for client in on_line), None
+
+
+def _is_whole_loss(
+    choice: Choice, client: View, name: str, status: Status, known: Status | None, domain: AccessDomain
+) -> bool | None:
+    """Whether the failure of an address leaves a client nothing of its choice. None if it takes nothing new."""
+    addresses = [address for address in _addresses(choice) if address.name == name]
+    failed = _failed_records(addresses, status, domain.type, client)
+    if failed <= _failed_records(addresses, known, domain.type, client):
+        return None
+    return failed.issuperset(choice.endpoints) and not status.on(client).unsteady
 
 
 def _clients(

@@ -31,7 +31,7 @@ from trunkline.results.answers import AnswerEffect, Incident, State
 from trunkline.results.shares import ClientShare
 from trunkline.snapshot.compile import Choices, Compiled
 from trunkline.snapshot.spill import SpillOver
-from trunkline.snapshot.views import View
+from trunkline.snapshot.views import View, views_by_objects
 from trunkline.steering.candidates import AnswerKey, answer_key
 from trunkline.steering.choice import UNSTEADY_KEPT, Choice
 from trunkline.steering.choose import choose_for_each
@@ -342,11 +342,17 @@ class _Change(NamedTuple):
         """The change with the lines of these clients."""
         if len(views) == len(choices):
             return self._replace(lines=(ANY,))
-        lines = {view[0] if view else DEFAULT for view in views}
-        if regions := summarise_clients(views, choices):
-            population = population_of_clients(views, choices)
-            return self._replace(lines=tuple(sorted(lines)), regions=regions, population=population)
-        return self._replace(lines=widest_lines(lines))
+        lines, regions, population = _describe_clients(frozenset(views), frozenset(choices))
+        return self._replace(lines=lines, regions=regions, population=population)
+
+
+@lru_cache(256)
+def _describe_clients(views: frozenset[View], among: frozenset[View]) -> tuple[tuple[str, ...], Reason | None, int]:
+    """The lines of these clients. For a name with many regions, also their summary and their population."""
+    lines = {view[0] if view else DEFAULT for view in views}
+    if regions := summarise_clients(views, among):
+        return tuple(sorted(lines)), regions, population_of_clients(views, among)
+    return widest_lines(lines), None, 0
 
 
 @dataclass(frozen=True)
@@ -477,13 +483,11 @@ class EffectFinder:
         """Each changed answer of a group, with the addresses that cause the change. These are the failing addresses
         that the clients would get if all addresses were up, and those that they get now."""
         usual = self._usual(group.domain)
-        by_choice: dict[tuple[int, int], tuple[Choice, Choice, list[View]]] = {}
-        for view, current in group.choices.items():
-            choice_pair = id(usual[view]), id(current)
-            _, _, views = by_choice.setdefault(choice_pair, (usual[view], current, []))
-            views.append(view)
+        usual_choices = map(usual.__getitem__, group.choices)
         by_answers: dict[_Change, tuple[set[str], list[View]]] = {}
-        for before, current, views in by_choice.values():
+        for views in views_by_objects(group.choices, usual_choices, group.choices.values()).values():
+            before = usual[views[0]]
+            current = group.choices[views[0]]
             is_same = before.answers == current.answers and not current.lacks_server
             suspects = self._served if is_same else self._down
             names = set(_names(before)) & suspects

@@ -12,6 +12,7 @@ from trunkline.health.availability import Availability, can_serve, missed_pools
 from trunkline.impact.changes.dead_ends import DeadEnds
 from trunkline.impact.problems.object_problems import keys_by_choices, widest_lines
 from trunkline.snapshot.compile import Choices, Compiled
+from trunkline.steering.choice import distinct_choices
 
 
 @dataclass(slots=True)
@@ -70,9 +71,9 @@ def _without_server(groups: Iterable[list[str]], compiled: Compiled, availabilit
     config = compiled.config
     for keys in groups:
         choices = compiled.choices[keys[0]]
-        down_views = [view for view, choice in choices.items() if choice.lacks_server]
-        if not down_views:
+        if not any(choice.lacks_server for choice in distinct_choices(choices)):
             continue
+        down_views = [view for view, choice in choices.items() if choice.lacks_server]
         domain = config.access_domains[keys[0]]
         pools = [config.pools[ref.pool] for ref in domain.pools]
         members = {ref.address for pool in pools if pool.enabled for ref in pool.addresses}

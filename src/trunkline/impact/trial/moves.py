@@ -14,8 +14,8 @@ from trunkline.impact.changes.services import Service
 from trunkline.snapshot.compile import Choices
 from trunkline.snapshot.sources import NO_SOURCE, Source, Sources
 from trunkline.snapshot.state import EngineState
-from trunkline.snapshot.views import View, view_of
-from trunkline.steering.choice import Choice
+from trunkline.snapshot.views import View, values_for, views_by_objects
+from trunkline.steering.choice import Choice, distinct_choices
 from trunkline.steering.shares import shares
 
 ROUNDING = 1e-9
@@ -91,22 +91,23 @@ def _endpoints_in(source: Source) -> tuple[str, ...]:
 
 def _moves_between(keys: tuple[str, ...], answers: _Answers, before: Config, after: EngineState) -> list[Move]:
     old, other, new = answers
-    if old and other and all(map(shares, old.values())):
+    if old and other and all(map(shares, distinct_choices(old))):
         other = {}
     old_lines, other_lines, new_lines = (frozenset[str]().union(*choices) for choices in (old, other, new))
     all_views = after.compiler.transient_views(old_lines | other_lines | new_lines).distinct
     views_by_way: defaultdict[tuple[tuple[str, ...], str | None], list[View]] = defaultdict(list)
-    for view in all_views:
-        old_parts, old_names = _endpoints_of(old.get(view_of(view, old_lines)), before)
-        new_parts, new_names = _endpoints_of(new.get(view_of(view, new_lines)), after.config)
+    old_choices, other_choices, new_choices = (values_for(all_views, choices) for choices in (old, other, new))
+    for first, alike in views_by_objects(all_views, old_choices, other_choices, new_choices).items():
+        old_parts, old_names = _endpoints_of(old_choices[first], before)
+        new_parts, new_names = _endpoints_of(new_choices[first], after.config)
         if new_parts and not old_parts:
-            old_parts, old_names = _endpoints_of(other.get(view_of(view, other_lines)), before)
+            old_parts, old_names = _endpoints_of(other_choices[first], before)
         origins = tuple(old_names[endpoint] for endpoint in _larger(old_parts, new_parts))
         if origins and not new_parts:
-            views_by_way[origins, None].append(view)
+            views_by_way[origins, None] += alike
         elif origins or not (old or other):
             for endpoint in _larger(new_parts, old_parts):
-                views_by_way[origins, new_names[endpoint]].append(view)
+                views_by_way[origins, new_names[endpoint]] += alike
     moves = []
     for (origins, target), views in views_by_way.items():
         loss = Loss(Service.DEAD_SERVER if target else Service.NO_SERVER)
