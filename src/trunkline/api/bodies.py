@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import asyncio
 import json
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import fields
 from functools import cache
 from http import HTTPStatus
+from io import BytesIO
 from itertools import groupby, islice
 from types import GenericAlias
 from typing import Any, TypeVar
@@ -177,23 +178,29 @@ async def respond_in_parts(value: Any, *, etag: int | None = None) -> Response:
 
 def encode_in_parts(value: Any) -> bytes:
     """A dataclass as JSON, with its tuples encoded in batches."""
-    members = []
-    for field in fields(value):
-        field_json = _encode_elements(getattr(value, field.name))
-        members.append(b'"%b":%b' % (field.name.encode(), field_json))
-    return b"{%b}" % b",".join(members)
+    body = BytesIO()  # joining the parts would need room for several copies
+    body.write(b"{")
+    for number, field in enumerate(fields(value)):
+        body.write(b'%b"%b":' % (b"," if number else b"", field.name.encode()))
+        member = getattr(value, field.name)
+        body.writelines(json_list(_batches(member)) if isinstance(member, tuple) else [encode(member, type(member))])
+    body.write(b"}")
+    return body.getvalue()
 
 
-def _encode_elements(value: Any) -> bytes:
-    if not isinstance(value, tuple):
-        return encode(value, type(value))
-    batches = []
-    for element_type, elements in groupby(value, type):
+def _batches(values: Iterable[Any]) -> Iterator[bytes]:
+    """Parts of a JSON list, without brackets."""
+    for element_type, elements in groupby(values, type):
         while batch := list(islice(elements, BATCH_SIZE)):
-            array = encode(batch, GenericAlias(list, element_type))
-            without_brackets = array[1:-1]
-            batches.append(without_brackets)
-    return b"[%b]" % b",".join(batches)
+            yield encode(batch, GenericAlias(list, element_type))[1:-1]
+
+
+def json_list(elements: Iterable[bytes], separator: bytes = b",") -> Iterator[bytes]:
+    """The pieces of a JSON list with these encoded elements."""
+    yield b"["
+    for number, element in enumerate(elements):
+        yield from (separator, element) if number else (element,)
+    yield b"]"
 
 
 def encode(value: Any, shape: Any) -> bytes:

@@ -20,7 +20,7 @@ from weakref import ref
 
 from fastapi import Query, Request, Response
 
-from trunkline.api.bodies import UNCHANGED, json_response, matches_etag, not_modified
+from trunkline.api.bodies import UNCHANGED, json_list, json_response, matches_etag, not_modified
 from trunkline.runtime.memory import Latest
 
 MAX_LIMIT = 1000
@@ -117,7 +117,8 @@ def page(
         return not_modified(revision)
     first_index = selection.first(keys)
     page_keys = keys[first_index : first_index + selection.limit]
-    body = b"[%b]" % b",\n".join(filter(None, map(row, page_keys)))
+    rows = filter(None, map(row, page_keys))
+    body = b"".join(json_list(rows, b",\n"))
     etag = sha256(body).hexdigest()[:32] if revision is None else revision
     if matches_etag(request, etag):
         return not_modified(etag)
