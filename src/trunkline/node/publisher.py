@@ -207,7 +207,7 @@ class Publisher:
         if len(names) > MAX_FAILOVER_IN_LOOP:
             return work + len(names)
         pools = (pool for name in names for pool in config.pools_of_address.get(name, ()))
-        return work + sum(len(config.domains_of_pool.get(pool, ())) for pool in pools)
+        return work + sum(_work_for_pool(pool, config) for pool in pools)
 
     def _send(self, step: Step) -> Step:
         """Gives the engine the answers after this step, and returns the step."""
@@ -252,6 +252,15 @@ class Publisher:
         with self._observers.guard("notifications"):
             self._notify(update)
         return update
+
+
+def _work_for_pool(pool: str, config: Config) -> int:
+    """One for each name. A name with sites has a choice for each, so it counts more unless others share its pools."""
+    keys = config.domains_of_pool.get(pool, ())
+    if not (keys and config.pools[pool].site):
+        return len(keys)
+    example = config.access_domains[next(iter(keys))]
+    return max(len(keys), len(example.pools))
 
 
 async def _promptly(work: Callable[[], T], count: int) -> T:

@@ -23,6 +23,7 @@ from trunkline.results.shares import ClientShare
 from trunkline.snapshot.compile import Compiled, Compiler
 from trunkline.snapshot.sources import Source, Sources
 from trunkline.snapshot.views import View, first_alike, view_of
+from trunkline.steering.alike_clients import AlikeClients, ByExample
 from trunkline.steering.candidates import answer_key
 from trunkline.steering.choice import Choice
 from trunkline.steering.choose import configured_lines
@@ -216,12 +217,17 @@ class Comparison:
         has_ttls = self._with_ttl and before.choices and after.choices
         has_new_ttl = has_ttls and self._before.ttl(before.key) != self._after.ttl(after.key)
         old_views, new_views = self._paired_views(before, after)
-        old_choices = list(map(before.choices.get, old_views))
-        new_choices = list(map(after.choices.get, new_views))
-        firsts = first_alike(old_choices, new_choices)
+        if not old_views:
+            return []
+        if isinstance(before.choices, ByExample) and isinstance(after.choices, ByExample) and old_views is new_views:
+            firsts = _first_with_same_examples(before.choices.alike, after.choices.alike)
+        else:
+            firsts = first_alike(map(before.choices.get, old_views), map(after.choices.get, new_views))
         switches = {}
         for first in set(firsts):
-            if switch := self._switch(old_choices[first], new_choices[first], has_new_ttl=bool(has_new_ttl)):
+            old = before.choices.get(old_views[first])
+            new = after.choices.get(new_views[first])
+            if switch := self._switch(old, new, has_new_ttl=bool(has_new_ttl)):
                 switches[first] = switch
         if not switches:
             return []
@@ -299,6 +305,11 @@ class Comparison:
     @cached_property
     def _client_classes(self) -> Iterable[Labels]:
         return dict.fromkeys([*self._before.compiler.table.classes, *self._after.compiler.table.classes])
+
+
+@lru_cache(256)
+def _first_with_same_examples(old: AlikeClients, new: AlikeClients) -> tuple[int, ...]:
+    return first_alike(old.example_of_view, [new.examples[new.positions[view]] for view in old.positions])
 
 
 @lru_cache(256)

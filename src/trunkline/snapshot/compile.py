@@ -467,7 +467,8 @@ def _served(views: Views, grouping: Grouping, choices: Choices, domain: AccessDo
     for choice in distinct_choices(choices):
         answer = answer_of(choice, names_apart=names_apart)
         number_of[id(choice)] = numbers.setdefault(answer, len(numbers))
-    answer_of_view = [number_of[id(choice)] for choice in values_for(views.distinct, choices)]
+    identities = map(id, values_for(views.distinct, choices))
+    answer_of_view = tuple(map(number_of.__getitem__, identities))
     return Served(choices, views.plan(answer_of_view, grouping), tuple(numbers))
 
 

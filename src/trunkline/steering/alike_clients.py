@@ -5,9 +5,10 @@ Three sites tell about 90 regions apart. But they have only six orders, and whil
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Mapping
-from functools import lru_cache
-from typing import NamedTuple, TypeVar
+from collections.abc import Hashable, Iterator, KeysView, Mapping, Sequence
+from dataclasses import dataclass
+from functools import cached_property, lru_cache
+from typing import TypeVar
 
 from trunkline.lines.catalogue import DEFAULT
 from trunkline.steering.candidates import best_line
@@ -18,16 +19,42 @@ T = TypeVar("T")
 View = tuple[str, ...]
 
 
-class AlikeClients(NamedTuple):
-    """The lines of each class of clients, and of the examples that stand for them."""
+@dataclass(frozen=True, eq=False)
+class AlikeClients:
+    """The lines of the clients who stand for all, and for each class of clients the position of its example."""
 
-    views: tuple[View, ...]
     examples: tuple[View, ...]
-    example_of_view: tuple[View, ...]
+    positions: dict[View, int]
 
-    def spread(self, by_example: Mapping[View, T]) -> dict[View, T]:
-        """Gives all clients the value of their example."""
-        return dict(zip(self.views, map(by_example.__getitem__, self.example_of_view), strict=True))
+    @cached_property
+    def example_of_view(self) -> tuple[View, ...]:
+        return tuple([self.examples[position] for position in self.positions.values()])
+
+
+@dataclass(frozen=True, eq=False, slots=True)
+class ByExample(Mapping[View, T]):
+    """Gives all clients the value of their example. A dict would take 5 kB for each name and state."""
+
+    alike: AlikeClients
+    of_examples: Sequence[T]
+
+    def __getitem__(self, view: View) -> T:
+        return self.of_examples[self.alike.positions[view]]
+
+    def __iter__(self) -> Iterator[View]:
+        return iter(self.alike.positions)
+
+    def __len__(self) -> int:
+        return len(self.alike.positions)
+
+    def keys(self) -> KeysView[View]:
+        return self.alike.positions.keys()
+
+    def values(self) -> list[T]:  # type: ignore[override]  # a view would call __getitem__ for each client
+        return list(map(self.of_examples.__getitem__, self.alike.positions.values()))
+
+    def items(self) -> list[tuple[View, T]]:  # type: ignore[override]  # like `values`
+        return list(zip(self, self.values(), strict=True))
 
 
 @lru_cache(1024)
@@ -40,13 +67,13 @@ def alike_clients(
     `working` are the positions of the sites that are available for everybody. Only a line leads past one of these.
     """
     orders = orders_by_line(sites)
-    examples: dict[Hashable, View] = {}
-    example_of_view = []
+    examples: dict[Hashable, tuple[int, View]] = {}
+    positions = {}
     for view in views:
         lines = tuple(filter(other_lines.__contains__, view))
         order = orders.get(best_line(orders, view) or DEFAULT, ())
         if order and working and lines in ((), (DEFAULT,)):
             nearest_working = min(map(order.index, working))
             order = order[: nearest_working + 1]
-        example_of_view.append(examples.setdefault((lines, order), view))
-    return AlikeClients(views, tuple(examples.values()), tuple(example_of_view))
+        positions[view], _ = examples.setdefault((lines, order), (len(examples), view))
+    return AlikeClients(tuple([view for _, view in examples.values()]), positions)

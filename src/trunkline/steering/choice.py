@@ -14,6 +14,7 @@ from trunkline.policies.policy import Draw as Draw
 from trunkline.policies.rule import RULE_NAMES, Rule
 from trunkline.reasons.reason import Reason, several, steps
 from trunkline.results.shares import ClientShare
+from trunkline.steering.alike_clients import ByExample
 
 FALLBACK_RULES = (
     Rule.ALL_OF_DEFAULT_LINE,
@@ -266,4 +267,5 @@ class Choice:
 
 def distinct_choices(choices: Mapping[tuple[str, ...], Choice]) -> Collection[Choice]:
     """Each choice once. Many classes of clients share one object, and comparing their contents would be slow."""
-    return dict(zip(map(id, choices.values()), choices.values(), strict=True)).values()
+    values = choices.of_examples if isinstance(choices, ByExample) else choices.values()
+    return {id(choice): choice for choice in values}.values()

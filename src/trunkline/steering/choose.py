@@ -27,7 +27,7 @@ from trunkline.policies.policy import Member, Members, Picked
 from trunkline.policies.proximity import OWN_REGION
 from trunkline.policies.rule import Rule
 from trunkline.reasons.reason import Reason
-from trunkline.steering.alike_clients import alike_clients
+from trunkline.steering.alike_clients import ByExample, alike_clients
 from trunkline.steering.candidates import (
     BestLines,
     CandidateList,
@@ -155,7 +155,7 @@ def choose_for_each(
     config: Config,
     availability: Availability,
     earlier: Mapping[tuple[str, ...], Choice] | None = None,
-) -> Choices:
+) -> Mapping[tuple[str, ...], Choice]:
     """The choices for several classes of clients; `views` has the lines of each. Empty if nothing can answer.
 
     `earlier` has choices that were made for the same configuration. With health by line, clients keep their earlier
@@ -171,7 +171,7 @@ def choose_for_each(
         working = []
     alike = alike_clients(tuple(views), sites_of(pools), other_lines, tuple(working))
     choices = _choose_for_all(domain, alike.examples, config, availability)
-    return alike.spread(choices) if choices else {}
+    return ByExample(alike, [choices[view] for view in alike.examples]) if choices else {}
 
 
 def _choose_for_all(

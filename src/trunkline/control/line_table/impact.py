@@ -72,7 +72,7 @@ def _changed_answers(view_changes: Moves, domain: AccessDomain, published: Engin
     A "view" consists of those lines of a client that the access domain uses.
     """
     views = dict.fromkeys(view for before_and_after in view_changes for view in before_and_after)
-    choices = choose_for_each(domain, views, published.compiled.config, published.availability)
+    choices = dict(choose_for_each(domain, views, published.compiled.config, published.availability))
     if not choices:
         return {}
     choices |= {

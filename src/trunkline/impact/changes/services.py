@@ -20,7 +20,7 @@ from trunkline.snapshot.compile import Choices
 from trunkline.snapshot.sources import Sources
 from trunkline.snapshot.state import EngineState
 from trunkline.snapshot.views import View, view_of
-from trunkline.steering.choice import WITHOUT_RECORDS, Choice, ChosenAddress
+from trunkline.steering.choice import WITHOUT_RECORDS, Choice, ChosenAddress, distinct_choices
 
 
 class Service(IntEnum):
@@ -103,7 +103,7 @@ class Services:
         return self.of(f"{name}/{type_}", depth + 1) if is_hosted else ELSEWHERE
 
     def _of_choices(self, choices: Choices, type_: str, depth: int) -> Outcomes:
-        distinct = {id(choice): choice for choice in choices.values()}
+        distinct = {id(choice): choice for choice in distinct_choices(choices)}
         servers = {identity: self._servers_of(choice, type_, depth) for identity, choice in distinct.items()}
         all_servers = set[Outcomes]().union(*servers.values())
         if all_servers == {WORKING} and not any(map(_service_of, distinct.values())):

@@ -31,7 +31,7 @@ from trunkline.results.answers import AnswerEffect, Incident, State
 from trunkline.results.shares import ClientShare
 from trunkline.snapshot.compile import Choices, Compiled
 from trunkline.snapshot.spill import SpillOver
-from trunkline.snapshot.views import View, views_by_objects
+from trunkline.snapshot.views import View, values_for, views_by_objects
 from trunkline.steering.candidates import AnswerKey, answer_key
 from trunkline.steering.choice import UNSTEADY_KEPT, Choice
 from trunkline.steering.choose import choose_for_each
@@ -483,7 +483,7 @@ class EffectFinder:
         """Each changed answer of a group, with the addresses that cause the change. These are the failing addresses
         that the clients would get if all addresses were up, and those that they get now."""
         usual = self._usual(group.domain)
-        usual_choices = map(usual.__getitem__, group.choices)
+        usual_choices = values_for(tuple(group.choices), usual)
         by_answers: dict[_Change, tuple[set[str], list[View]]] = {}
         for views in views_by_objects(group.choices, usual_choices, group.choices.values()).values():
             before = usual[views[0]]
