@@ -143,6 +143,7 @@ PARAMETERS: Mapping[str, dict[str, str]] = {
     "/explain": {"name": "www.example.com", "from": "192.0.2.1"},
     "/probe": {"name": "www.example.com"},
     "/sites": {"name": "www.example.org"},
+    "/servers/site": {"site": "frankfurt"},
     "/availability": {"name": "www.example.org"},
     "/price": {"address": "a"},
     "/checks": {"address": "a"},
@@ -161,6 +162,7 @@ def test_channel_urls_are_only_visible_to_admins(gtm: Client, clients: Mapping[R
     updates = [{"key": {"name": "dhcp", "secret": "c2VjcmV0"}}]
     updated = zone("example.org", updates=updates, dynamic_records=[records("pc", "A", "192.0.2.8")])
     gtm.apply([GROUP, SETTINGS, address("a"), updated, domain("www.example.org", enabled=False)])
+    gtm.apply({"pools": [{"name": "p", "site": "frankfurt", "addresses": ["a"]}]})
     revision = gtm.documents().revision
     gtm.put(ContactGroup.model_validate({**GROUP.model_dump(), "remark": "at night"}))
     gtm.test_contact_group("on-call")

@@ -19,6 +19,7 @@ pytestmark = pytest.mark.anyio
 
 HARMLESS = {
     "POST /logins": "only logs a line",
+    "POST /servers/statuses": "only reads statuses",
     "POST /line_table/test": "only reads the line table",
     "POST /line_table/diff": "only compares line tables",
     "POST /line_table/agreement": "only compares a file with the line table",
@@ -106,6 +107,7 @@ REFUSED: dict[str, tuple[str, Any]] = {
             "add": {"name": "new", "endpoints": ["127.9.9.9"], "beside": ["b2"]},
             "change": {"name": "b2", "endpoints": ["127.9.9.9"]},
             "remove": {"name": "b2"},
+            "retire": {"site": "frankfurt", "servers": ["b2"]},
         }.items()
     },
     "DELETE /dynamic_records": ("/dynamic_records?name=_acme.shop.example.com", None),

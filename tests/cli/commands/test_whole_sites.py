@@ -138,6 +138,6 @@ def test_the_list_of_servers_has_filters_and_a_limit(do, gtm, monkeypatch):
 
 def test_the_end_of_a_canary_says_that_answers_keep_one_address(do, gtm):
     install(gtm, 1)
-    do("server add second 127.96.1.1 --site frankfurt")
+    assert "if server second fails" in do("server add second 127.96.1.1 --site frankfurt")
     do("server add canary 127.96.1.2 --site frankfurt --share 15")
     assert "policy=round_robin" in do("server remove canary")

@@ -12,6 +12,7 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from trunkline.documents.access_domain import AccessDomain
+from trunkline.documents.config import Config
 from trunkline.documents.pool import Address
 from trunkline.errors import Problem
 from trunkline.impact.changes.forecast import Transition
@@ -54,7 +55,7 @@ def warn_of_weak_points(transition: Transition, cpu_time: Callable[[], float]) -
     steps = _find_created(before, after, keys, created)
     seconds = BASE_SECONDS + SECONDS_PER_DOMAIN * max(len(keys), len(before.counted.counts))
     is_complete = take_steps(steps, seconds, cpu_time)
-    reasons = [_warning(*weak_point) for weak_point in created[:MAX_WARNINGS]]
+    reasons = [_warning(*weak_point, after.state.config) for weak_point in created[:MAX_WARNINGS]]
     if not is_complete:
         reasons.append(Reason("weak_points_unchecked"))
     elif len(created) > MAX_WARNINGS:
@@ -62,8 +63,11 @@ def warn_of_weak_points(transition: Transition, cpu_time: Callable[[], float]) -
     return [Problem("", "", reason) for reason in reasons]
 
 
-def _warning(finding: Finding, keys: Collection[str]) -> Reason:
+def _warning(finding: Finding, keys: Collection[str], config: Config) -> Reason:
     (failure,) = finding.failures
+    server = config.servers.of(failure.name)
+    if failure.kind != "pool" and server.titles([failure.name]) == [server.name]:
+        failure = replace(failure, name=server.name)
     names = names_of(keys)
     shown = names if len(names) < len(keys) else keys  # A and AAAA of a name count once
     return Reason(
