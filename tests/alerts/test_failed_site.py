@@ -1,12 +1,14 @@
 """What operators read when a site of the policy proximity fails."""
 
 from random import Random
+from unittest.mock import patch
 
 import pytest
 
 from tests.alerts.edited_site import EditedSite, monitor
 from tests.support import given
 from trunkline.client.incident_report import merged_timelines, report_of
+from trunkline.impact.history import news
 from trunkline.lines.embedded import embedded
 
 SITES = ("Frankfurt", "Virginia", "Singapore")
@@ -128,8 +130,12 @@ def test_a_lost_site_with_1000_servers_is_one_incident_with_short_messages() -> 
         stop(site, *servers[wave::4], seconds=10)
     site.run(30)
     (problem,) = site.problems().problems
-    site.dead = set()
-    site.run(45)
+    with patch.object(news, "described", wraps=news.described) as describe:
+        for wave in range(4):
+            site.dead -= {site.config.addresses[server].endpoint for server in servers[wave::4]}
+            site.run(5)
+        site.run(40)
+    assert describe.call_count == 1, "only the last recovery changes the summary"
 
     (incident,) = site.incidents()
     assert (incident.cause, incident.cause_count, problem.address_count) == ("failure of Frankfurt", 1000, 1000)

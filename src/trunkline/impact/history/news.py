@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Sequence
 from dataclasses import dataclass
-from functools import cache
+from functools import cache, partial
 
 from trunkline.documents.config import Key
 from trunkline.impact.history.exposure import Exposure
@@ -146,8 +146,19 @@ class IncidentNews:
         return self._incident(max(failures, key=lambda failure: failure.detected).incident) if failures else None
 
     def _find_incident(self, id: str) -> LoggedIncident | None:
+        """The servers of a large site return one by one. While their users are elsewhere, that is no news for them,
+        and describing the incident for each would delay alerts by minutes."""
         incident = self.find(id)
-        return described(incident, (), self._now, self._naming) if incident else None
+        if incident is None:
+            return None
+        describe = partial(described, incident, (), self._now, self._naming)
+        is_large = len(incident.failures) > MAX_SMALL_GROUP and incident is self._tracker.incidents.find(id)
+        if not is_large or incident.ended or incident.level != "failover":
+            return describe()
+        version = id, incident.began, len(incident.failures), len(incident.interruptions), self._naming.config.revision
+        if version not in self._tracker.last_described:
+            self._tracker.last_described = {version: describe()}
+        return self._tracker.last_described[version]
 
     def _find_last_outage_length(self, id: str) -> Reason | None:
         incident = self.find(id)

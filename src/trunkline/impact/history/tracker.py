@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import math
 from collections import defaultdict, deque
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence
 from dataclasses import replace
 from functools import cache, cached_property
 from heapq import nsmallest
@@ -35,7 +35,7 @@ from trunkline.impact.history.following import Difference, Follower
 from trunkline.impact.history.grouping import Incidents
 from trunkline.impact.problems.lost_pages import NO_LOST_PAGES, LostPages
 from trunkline.impact.problems.object_problems import ANY, MAX_IN_SENTENCE
-from trunkline.results.incidents import Bounds
+from trunkline.results.incidents import Bounds, LoggedIncident
 from trunkline.snapshot.state import EngineState
 
 MAX_FAILURES = 20_000
@@ -116,6 +116,8 @@ class IncidentTracker:
         """No incident that ended after this time has been forgotten."""
         self.returns: dict[Key, Return] = {}
         """The outage that the recovery of a cause has ended, until that cause fails again."""
+        self.last_described: dict[Hashable, LoggedIncident | None] = {}
+        """Kept for `IncidentNews`, which lasts only for a moment."""
         self._follower = Follower()
         self.unserved_by = self._follower.unserved_by
         self._suffering: dict[str, set[FailureId]] = {}
