@@ -295,9 +295,9 @@ def _text_of_all(alerts: Sequence[Alert], limit: TextLimit, language_code: Langu
         title = language(common_title)
         server_ids = {alert.id for alert in servers}
         others = [alert for alert in alerts if alert.id not in server_ids]
-        details = _as_details(servers, common_title)
+        ordered = _as_details(servers, common_title)
         is_summed_up = site_title or len(servers) > MAX_SERVER_LINES
-        alerts = [_summed_up(details, common_title), *others] if is_summed_up else [*details, *others]
+        alerts = [_summed_up(ordered, common_title), *others] if is_summed_up else [*ordered, *others]
     if alerts[0].is_end and not alerts[0].is_unchecked and _begins_failure(first_by_id[alerts[0].id]):
         title = language(Reason("failure_came_and_went", title=title))
     alerts = [alert.written_in(language) for alert in alerts]

@@ -131,7 +131,8 @@ class Incident:
             return sentence
         parameters = dict(sentence.parameters)
         if self.doubted_location and sentence.code == "down_for_users":
-            return Reason("users_may_be_affected", **parameters)
+            users = parameters.pop("users")
+            return Reason("users_may_be_affected", users=users, **parameters)
         down = self.down_names or _names_in(period for period in self.interruptions if period.audience.level == "down")
         causes = {failure.cause[1]: failure.reason for failure in self.failures}
         names = uncertain_names(down, causes, config) if "names" in parameters else None
