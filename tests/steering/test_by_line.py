@@ -221,8 +221,10 @@ def test_a_change_on_one_line_computes_only_its_answers_that_depend_on_the_serve
     before = compiler.compile(config, judged(config, set()))
     keys = config.domains_of_pool["a3"]
     computed = []
-    original = choose._choose
-    monkeypatch.setattr(choose, "_choose", lambda *arguments: computed.append(arguments[3][0]) or original(*arguments))
+    original = choose._choose_addresses
+    monkeypatch.setattr(
+        choose, "_choose_addresses", lambda *arguments: computed.append(arguments[3][0]) or original(*arguments)
+    )
 
     for broken in ({(lines[3], "a3")}, set()):
         after = compiler.recompile(before, config, judged(config, broken), keys)
