@@ -37,13 +37,16 @@ from trunkline.client import Client  # noqa: E402
 from trunkline.console.doctor_card import WAY_IN  # noqa: E402
 from trunkline.console.i18n import Translator  # noqa: E402
 from trunkline.console.pages import all_pages  # noqa: E402
-from trunkline.demo.processes import ExampleSetup, free_ports, running, taken_ports  # noqa: E402
+from trunkline.demo.processes import CARRIERS, ExampleSetup, free_ports, running, taken_ports  # noqa: E402
+from trunkline.node.traffic.series import STEP, STEPS, SeriesTable  # noqa: E402
+from trunkline.node.traffic.series_recorder import SERIES  # noqa: E402
+from trunkline.results.series import SeriesKind  # noqa: E402
 from trunkline.results.status import DomainStatus  # noqa: E402
 
 ALL_PAGES_FOLDER = ROOT / "build" / "screenshots"
 DOCS_FOLDER = ROOT / "docs" / "pictures"
 SIZES: dict[str, ViewportSize] = {
-    "laptop": {"width": 1280, "height": 800},
+    "laptop": {"width": 1366, "height": 800},
     "phone": {"width": 390, "height": 844},
 }
 THEMES = ("light", "dark")
@@ -141,7 +144,7 @@ def _take_pictures_of_docs(browser: Browser, language: str) -> None:
         visit = partial(_logged_in, browser, url, token, language=language, scale=2)
         with visit("laptop", "light") as page:
             time.sleep(WARM_UP_SECONDS)
-            page.set_viewport_size({"width": 1280, "height": 1300})
+            page.set_viewport_size({"width": 1366, "height": 1300})
             _open(page, url, "/addresses")
             page.get_by_role("button", name=t("Drain {name}", name="telecom-1")).click()
             page.get_by_role("dialog").get_by_role("textbox").fill("更换硬盘" if is_chinese else "new disks")
@@ -150,7 +153,7 @@ def _take_pictures_of_docs(browser: Browser, language: str) -> None:
             time.sleep(FAULT_SECONDS)
             _open(page, url, "/")
             expect(page.locator(".health-grid")).to_contain_text(t("Failed over"))
-            _save(_down_to(page, ".figures"), f"home{suffix}")
+            _save(_down_to(page, ".board"), f"home{suffix}")
             with visit("phone", "light") as phone:
                 _open(phone, url, "/")
                 _save(phone.screenshot(animations="disabled"), f"home-phone{suffix}")
@@ -223,8 +226,18 @@ def _tutorial() -> Iterator[tuple[str, str, ExampleSetup]]:
         setup = ExampleSetup(folder, dns, http, console_port=console, log=folder / "node.log")
         if taken_ports(setup):  # pictures show the port of the servers, so it is the tutorial's if possible
             setup.server_port = servers
+        _record_calm_day(folder)
         with running(setup):
             yield f"http://127.0.0.1:{console}", (folder / "token").read_text().strip(), setup
+
+
+def _record_calm_day(state: Path) -> None:
+    """Gives the servers a past, as if the node had run for a day."""
+    table = SeriesTable()
+    uptimes = {f"www {carrier.title()} 1": (1.0, 1.0) for carrier in CARRIERS}
+    for age in reversed(range(STEPS)):
+        table.add(time.time() - age * STEP, {SeriesKind.ADDRESS_UPTIME: uptimes})
+    (state / SERIES).write_bytes(table.encode())
 
 
 @contextmanager

@@ -73,7 +73,7 @@ def main() -> None:
         _, url = start_console(stack, node)
         browser = stack.enter_context(httpx.Client(base_url=url, timeout=120))
         browser.post("/session", data={"token": (node.state / "token").read_text().strip(), "then": "/"})
-        _await_home(browser, "Busiest names", cards=0)
+        _await_home(browser, "No problems", cards=0)
         single = _measure(node, client, browser, 1)
         _report(client, range(1), "ok")
         tenth = _measure(node, client, browser, names // 5)
@@ -130,7 +130,7 @@ def _measure(node: Node, client: Client, browser: httpx.Client, count: int) -> F
     worked_before = node.worked()
     first_change = _report(client, range(count), "alert")
     last_change = time.perf_counter()
-    _await_home(browser, "Get this", cards=1)
+    _await_home(browser, "Answer:", cards=1)
     home = time.perf_counter() - last_change
     messages = 1 if count <= MAX_IN_FIRST_MESSAGE else 2
     wait_for(lambda: len(Webhook.arrivals) >= messages, "alerts about all servers")

@@ -114,5 +114,4 @@ def test_pasted_names_are_read_as_they_are(tmp_path: Path, shell: str) -> None:
     ids=["special", "option", "command"],
 )
 def test_names_in_the_commands_of_reasons_are_quoted(language: str, reason: Reason, command: str) -> None:
-    quotation_marks = "“”" if language == "zh" else "``"
-    assert command.join(quotation_marks) in Translator(language).reason(reason)
+    assert f"“{command}”" in Translator(language).reason(reason)

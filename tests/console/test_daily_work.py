@@ -54,7 +54,7 @@ def test_a_server_is_taken_out_with_three_clicks_and_put_back_with_two(
     node = console.tutorial.node
     page.add_init_script(COUNT_CLICKS)
     console.go(page, "/")
-    page.get_by_role("link", name="3 / 3").click()
+    page.get_by_role("navigation").get_by_role("link", name=t("Servers")).click()
     page.wait_for_function("location.pathname === '/addresses' && window.did_handshake")
     button(page, t("Drain {name}", name="server-unicom")).click()
     dialog = page.get_by_role("dialog")

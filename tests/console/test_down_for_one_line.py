@@ -58,6 +58,7 @@ def test_pages_say_for_whom_it_is_down(cut, open_page, locale, mobile, sentence)
     expect(problem).to_contain_text([sentence])
     expect(problem).to_contain_text([t("Failed over")])
     expect(problem.locator(".problem-summary")).to_contain_text([mobile])
+    problem.locator("summary").click()
     expect(problem.get_by_role("row").filter(has=page.locator("td.state-down"))).to_contain_text([mobile])
 
     page.goto("/addresses/server-mobile")

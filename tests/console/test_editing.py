@@ -24,7 +24,7 @@ def client(console: TutorialConsole) -> Client:
 def begin_drain(page: Page, name: str) -> Locator:
     choose(page, "Addresses", name).get_by_role("button", name="Drain").click()
     dialog = page.get_by_role("dialog", name=f"Drain {name}")
-    dialog.get_by_label("Reason").fill("a new power supply")
+    dialog.get_by_label("Reason").fill("power supply")
     return dialog
 
 
@@ -36,7 +36,7 @@ def test_an_address_is_drained_in_one_dialog_and_restored_by_undo(open_page: Ope
     expect(row).to_contain_text("127.1.1.1")
     assert console.tutorial.node.answers()["unicom"] == {"127.3.3.3"}
     dialog.get_by_role("button", name="Drain").click()
-    expect(card(page, "Addresses", "server-unicom")).to_contain_text("Draining")
+    expect(card(page, "Addresses", "server-unicom")).to_contain_text("Drained")
     expect(card(page, "Lines", "China Unicom")).to_contain_text("127.1.1.1")
     assert console.tutorial.node.answers()["unicom"] == {"127.1.1.1"}
     page.get_by_role("button", name="Undo").click()
@@ -201,7 +201,7 @@ def test_an_open_dialog_remains_while_others_change_the_document(open_page: Open
     expect(details(page).get_by_text("Enable", exact=True)).to_be_attached()
     dialog.get_by_role("button", name="Drain").click()
     expect(dialog).to_have_count(0)
-    assert client.get("override", "server-unicom").body["reason"] == "a new power supply"
+    assert client.get("override", "server-unicom").body["reason"] == "power supply"
 
 
 def test_an_override_leaves_the_draft_unapplied(open_page: Open, client: Client) -> None:

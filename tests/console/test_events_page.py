@@ -97,7 +97,7 @@ def test_a_server_that_fails_one_of_two_monitors_causes_an_alert(
     expect(entry(pages[0], "server-telecom is degraded")).to_contain_text("Clients still get it")
     expect(entry(pages[1], "server-telecom 部分异常")).to_contain_text("用户仍会解析到该地址")
     console.go(pages[0], "/events?log=standings&sought=server-telecom")
-    expect(entry(pages[0], "Failing server")).to_contain_text("shop: refused")
+    expect(entry(pages[0], "Degraded")).to_contain_text("shop: refused")
 
 
 def test_an_operator_is_not_led_to_a_change_that_needs_an_admin(open_page: Open, console: TutorialConsole) -> None:

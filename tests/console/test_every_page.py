@@ -36,9 +36,9 @@ SHOWN = {
         "en": [
             "201 names affected: clients on China Unicom now get server-mobile",
             "Queries by line",
-            "201 / 201",
+            "2 of 3 up",
         ],
-        "zh": ["影响 201 个域名：中国联通线路的用户现在解析到 server-mobile", "各线路查询量", "201 / 201"],
+        "zh": ["影响 201 个域名：中国联通线路的用户现在解析到 server-mobile", "各线路查询量", "3 台中 2 台正常"],
     },
     "/probe?view=places": {"en": ["Beijing"], "zh": ["北京"]},
     "/zones": {"en": ["201 names moved"], "zh": ["201 个域名已切换"]},

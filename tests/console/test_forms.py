@@ -149,11 +149,12 @@ def new_server(console: TutorialConsole):
 
 
 @pytest.mark.usefixtures("new_server")
-def test_an_ip_address_is_added_to_a_pool_with_four_clicks_after_its_answers_are_shown(
+def test_an_ip_address_is_added_to_a_pool_on_a_phone_after_its_answers_are_shown(
     open_page: Open, console: TutorialConsole
 ) -> None:
     page = open_page("/", viewport=PHONE, color_scheme="dark")
-    page.get_by_role("link", name="4 / 4").click()
+    page.get_by_role("button", name="Menu").click()
+    page.get_by_role("link", name="Pools").click()
     page.get_by_role("link", name="Unicom", exact=True).click()
     page.get_by_role("button", name="Edit …").click()
     form = page.get_by_role("dialog", name="Edit Unicom")

@@ -104,4 +104,4 @@ def test_latency_is_shown_in_milliseconds(seconds: float | None, shown: str) -> 
 def test_a_period_in_which_an_address_could_not_be_checked_is_not_shown_as_up() -> None:
     reason = Reason("cannot_check", cause=Reason("may_not_ping"))
     entry = LoggedStatus(1, 10.0, "address", "a", "ok", available=True, enabled=True, because="", reason=reason)
-    assert [period.state.label for period in periods(Translator(), [entry], 40.0)] == ["Not checked"]
+    assert [period.state.label for period in periods(Translator(), [entry], 40.0)] == ["Unchecked"]

@@ -1,4 +1,4 @@
-"""What Home shows at first sight: the problems that are not folded, the bars of a name, and the recent changes."""
+"""What Home shows at first sight: the problems that are not folded, the strip of a server, and the recent changes."""
 
 from __future__ import annotations
 
@@ -7,17 +7,19 @@ from collections import Counter
 
 import pytest
 
+from tests.support import given
 from trunkline.console.i18n import CHINESE, Translator
-from trunkline.console.incidents.busiest_names import PERIOD, name_markup
 from trunkline.console.pages.home import ACTIONS, describe_changes
 from trunkline.console.parts.formatting import percent_failed
-from trunkline.console.problem_panel import unfolded_problems
-from trunkline.console.readers import BusyName
+from trunkline.console.parts.state import BY_WORD
+from trunkline.console.problem_panel import by_card, is_lost_site, unfolded_problems
+from trunkline.console.servers.board import row_markup
+from trunkline.node.problem_list import ProblemLister, ProblemSources
 from trunkline.reasons.reason import text
 from trunkline.results import problem_kinds as kinds
 from trunkline.results.documents import RecordedChange
-from trunkline.results.incidents import Bounds, LineAvailability, NameAvailability
 from trunkline.results.problems import ProblemList
+from trunkline.results.servers import STATE_WORDS, ServerRow
 
 
 @pytest.mark.parametrize(("worst", "drains"), [(kinds.OVERLOAD, ["drain:moved"]), (kinds.FAILING_SERVER, [])])
@@ -56,22 +58,24 @@ def test_the_actions_of_changes_are_translated() -> None:
     assert set(ACTIONS.values()) <= set(CHINESE)
 
 
-def test_a_bar_shows_unknown_time_as_unknown_and_joins_close_interruptions() -> None:
-    third = PERIOD / 3
-    line = LineAvailability(
-        "mobile",
-        seconds=Bounds(20, 40),
-        percent=Bounds(99.9, 99.99),
-        unknown_seconds=70,
-        interrupted=(Bounds(2 * third, 2 * third + 20), Bounds(2 * third + 60, 2 * third + 80)),
-        unknown=(Bounds(2.4 * third, 2.4 * third + 70),),
-    )
-    availability = NameAvailability("<b>.example.com", third, PERIOD, 70, 2, (line,))
-    markup = name_markup(Translator(), BusyName("a.example.com/A", 5.0, availability))
-    bars = re.findall(r'class="(gap|certain)" style="left:min\((\d+)', markup)
-    assert bars == [("gap", "0"), ("gap", "80"), ("certain", "66")]
-    assert "Without service: 40 s; Unknown: 70 s" in markup
+def test_a_strip_ends_with_the_present_state_and_rounds_no_outage_away() -> None:
+    markup = row_markup(Translator(), ServerRow("<b>", "a", 1, "no page", (), None, (None, 0, 0.9, 1), 0.99999))
+    assert re.findall(r"bar-(\w+)", markup) == ["none", "down", "partly", "ok", "down"]
+    assert "99.99 %" in markup
     assert "<b>" not in markup
+
+
+def test_the_console_has_the_words_of_commands_for_all_states_of_servers() -> None:
+    assert BY_WORD.keys() >= set(STATE_WORDS)
+
+
+def test_a_problem_keeps_its_card_when_its_id_changes() -> None:
+    before = by_card([kinds.SPARE.problem("b", text(""), addresses=["b", "c"])], {})
+    grown = kinds.FAILOVER.problem("a", text(""), addresses=["a", "b"])
+    split_off = kinds.DRAIN.problem("c", text(""), addresses=["c"])
+    after = by_card([grown, split_off], before)
+    assert [after[key] for key in before] == [grown]
+    assert [*after.values()] == [grown, split_off]
 
 
 @pytest.mark.parametrize(
@@ -79,3 +83,12 @@ def test_a_bar_shows_unknown_time_as_unknown_and_joins_close_interruptions() -> 
 )
 def test_a_share_of_failed_checks_is_not_rounded_to_none_or_all(share: float, shown: str) -> None:
     assert percent_failed(Translator(), share) == f"{shown} failed"
+
+
+@pytest.mark.parametrize(("down", "is_lost"), [("a", False), ("ab", False), ("abc", True)])
+def test_the_buttons_of_a_card_are_for_a_site_only_if_all_of_it_is_down(down: str, is_lost: bool) -> None:
+    pools = given.pool("p", "abc", site="Paris"), given.pool("t", "d", site="Tokyo")
+    domain = given.domain(pools=["p", "t"], policy="proximity")
+    config = given.config(given.monitor(), given.addresses(*"abcd", monitors=["web"]), pools, domain)
+    (problem,) = ProblemLister().list(ProblemSources(given.state(config, down), config, None, (), (), {})).problems
+    assert is_lost_site(problem) == is_lost

@@ -7,7 +7,7 @@ import socket
 from types import SimpleNamespace
 
 import pytest
-from playwright.sync_api import Locator, expect
+from playwright.sync_api import expect
 
 from tests.console.company import FURTHER_NAMES
 from tests.console.conftest import Open
@@ -17,10 +17,12 @@ from tests.console.translated_steps import button, in_both_languages
 from tests.support import given
 from tests.support.processes import SERVERS
 from tests.support.real_site import FOR_DOCUMENTATION, real_site
+from tests.support.virtual_hosts import virtual_hosts
 from tests.support.waiting import eventually
 from trunkline.console.i18n import Translator
 from trunkline.console.problem_grid import grid_title
 from trunkline.documents.monitors.monitor import Location
+from trunkline.node.disk.name_faults_file import NAME_FAULTS
 from trunkline.results.problems import GridRow
 
 UNICOM = {"en": "China Unicom", "zh": "中国联通"}
@@ -40,26 +42,25 @@ def report_as_unsteady(console: TutorialConsole, server: str) -> None:
         client.report("far", [{**task, "endpoint": endpoint, **result}])
 
 
-def wait_for_incident(card: Locator) -> None:
-    """The buttons are replaced when the card gets its link to the incident. A click at that moment would be lost."""
-    expect(card.locator(".problem-actions a[href*='/incidents/']")).to_have_count(1)
-
-
 @in_both_languages
 def test_a_dead_server_is_a_column_and_can_be_drained(open_page: Open, console: TutorialConsole, t: Translator) -> None:
     with console.tutorial.node.client() as client:
         client.put(EVERY_CHANGE)
     page = open_page("/", locale=t.language, viewport=PHONE)
-    names = page.locator(".busiest-names")
-    expect(names.locator(".month")).to_contain_text(UNICOM[t.language])
-    expect(names.locator(".month .track").first).to_be_in_viewport()
+    servers = page.locator(".server-group")
+    expect(servers.last.get_by_role("heading")).to_have_text(UNICOM[t.language])
+    expect(servers.last.locator(".served")).to_contain_text(UNICOM[t.language])
+    expect(servers.last.locator(".bar-down").first).to_be_in_viewport()  # the outage of the recorded day
     assert page.evaluate(IS_AS_WIDE_AS_THE_WINDOW)
 
     console.tutorial.wait_until_failures_are_new()
     console.tutorial.servers["unicom"].kill()
     card = page.locator(".problem-list > li")
-    expect(card.get_by_role("heading")).to_contain_text(UNICOM[t.language])
-    expect(card.locator(".cause")).to_contain_text("server-unicom")
+    expect(card.locator(".outcome")).to_contain_text(UNICOM[t.language])
+    expect(card.get_by_role("heading")).to_contain_text("server-unicom")
+    expect(servers.first).to_contain_text(re.compile(f"server-unicom.*{t('Down')}"))
+    expect(servers.first).to_be_in_viewport(ratio=1)
+    card.locator("summary").click()
     expect(card.get_by_role("columnheader")).to_contain_text(["server-unicom", "server-mobile"])
     expect(card.locator("tbody td:nth-child(2)")).to_contain_text(
         [re.compile(t("Down") + t("for {count} s", count=r"\d+"))] * 4
@@ -68,19 +69,18 @@ def test_a_dead_server_is_a_column_and_can_be_drained(open_page: Open, console: 
     expect(row.get_by_role("rowheader")).to_contain_text(t("Failed over"))
     expect(row.get_by_role("rowheader")).to_contain_text(t("Answer:") + " server-mobile")
     expect(card).to_be_in_viewport(ratio=1)
-    expect(names).to_be_hidden()
     assert page.evaluate(IS_AS_WIDE_AS_THE_WINDOW)
 
-    wait_for_incident(card)
     button(card, t("Drain …")).click()
     page.get_by_label(t("Reason (visible to all users)")).fill("new disks")
     button(page.get_by_role("dialog"), t("Drain")).click()
     expect(card).to_contain_text(["new disks"])
     expect(button(card, t("Put back …"))).to_be_visible()
-    expect(names.locator(".month .certain").first).to_be_visible()
+    expect(servers.first).to_contain_text(t("Drained"))
 
     report_as_unsteady(console, "server-telecom")
-    card = card.filter(has=page.locator(".cause", has_text="server-telecom"))
+    card = card.filter(has=page.locator("h3", has_text="server-telecom"))
+    card.locator("summary").click()
     row = card.get_by_role("row").filter(has_text=TELECOM[t.language])
     expect(row.get_by_role("cell").first).to_contain_text(re.compile(rf"{t('Unsteady')}\d+ ?%"))
     button(card, t("Use it now …")).click()
@@ -112,24 +112,23 @@ def test_a_dead_machine_with_twenty_names_and_both_versions_is_one_column(
         console.tutorial.servers["unicom"].kill()
     card = page.locator(".problem-list > li")
     expect(card.locator(".cause")).to_contain_text(t("Cause: {text}", text="unicom-1 "))
-    expect(card.get_by_role("columnheader")).to_have_text([t("Users"), "unicom-1", "telecom-1", "mobile-1"])
+    expect(card.locator("thead th")).to_have_text([t("Users"), "unicom-1", "telecom-1", "mobile-1"])
     expect(card.locator("h3 + a")).to_have_text(re.compile(r"^\S+\.example\.\w+ \D+ 19 "))
-    row = card.get_by_role("row").filter(has_text=UNICOM[t.language])
-    expect(row.get_by_role("rowheader")).to_contain_text(t("Answer:") + " telecom-1")
+    row = card.locator("tbody th").filter(has_text=UNICOM[t.language])
+    expect(row).to_contain_text(t("Answer:") + " telecom-1")
     assert page.evaluate(IS_AS_WIDE_AS_THE_WINDOW)
     # The card appears with the first of the server's four checks that fails.
     node = console.tutorial.node
     eventually(lambda: node.run("status").stdout.splitlines()[0], lambda headline: "unicom-1 down" in headline)
     expect(card.locator("h3")).to_have_text(re.compile(r"^unicom-1 \D+20 "))
 
-    wait_for_incident(card)
     button(card, t("Drain …")).click()
     page.get_by_label(t("Reason (visible to all users)")).fill("new disks")
     button(page.get_by_role("dialog"), t("Drain")).click()
     expect(card).to_contain_text([re.compile("unicom-1 .*new disks")])
     button(card, t("Put back …")).click()
     button(page.get_by_role("dialog"), t("Apply")).click()
-    expect(card.get_by_role("columnheader")).to_have_count(4)
+    expect(card.locator("thead th")).to_have_count(4)
 
 
 @pytest.mark.parametrize(
@@ -146,3 +145,25 @@ def test_a_dead_machine_with_twenty_names_and_both_versions_is_one_column(
 def test_the_title_of_a_card_says_who_is_hurt_most(effects: dict[str, str], version: str, title: str) -> None:
     rows = [GridRow(line, effect, (), True, (), version=version) for line, effect in effects.items()]
     assert grid_title(Translator("en"), SimpleNamespace(rows=rows, more_lines=0, regions=None)) == title
+
+
+def test_a_server_without_the_page_is_drained_from_its_card(open_page: Open, console: TutorialConsole) -> None:
+    node = console.tutorial.node
+    name = "lost.example.com"
+    statuses = {name: 200}
+    with virtual_hosts(statuses) as port, node.client() as client:
+        monitor = given.monitor("lost", protocol="http", host=name, port=port, interval=1, timeout=1)
+        address = given.address("lost 1", "127.0.0.1", server="web-1", monitors=["lost"])
+        pool = given.pool("lost", ["lost 1", "server-mobile"])
+        client.apply([monitor, address, pool, given.domain(name, ["lost"])])
+        page = open_page("/")
+        eventually(lambda: any(name in path.read_text() for path in node.state.rglob(NAME_FAULTS)))
+        statuses[name] = 404
+        card = page.locator(".problem-list > li").filter(has_text=f"{name} get no page")
+        expect(page.locator(".server-group li").first).to_contain_text(re.compile("web-1.*No page"))
+        expect(card).to_contain_text("“trunkline drain")
+        expect(page.locator(".all-up")).to_be_hidden()
+        button(card, "Drain …").click()
+        page.get_by_label("Reason (visible to all users)").fill("no page")
+        button(page.get_by_role("dialog"), "Drain").click()
+        eventually(lambda: client.server("web-1").state == "drained")

@@ -43,7 +43,7 @@ DOCUMENTS = (
     ("health", "checks", "succeeding", "label", "why"),
     [
         ("exceptional", 1, 0, "Down", "0 of 1 addresses up"),
-        ("ok_alert", 2, 1, "Some servers fail", "1 of 2 addresses up"),
+        ("ok_alert", 2, 1, "Degraded", "1 of 2 addresses up"),
         ("ok_no_monitor", 0, 0, "Unknown", "No address uses it."),
     ],
 )

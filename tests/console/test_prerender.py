@@ -14,9 +14,9 @@ FRAMEWORK = "**/vue.*.js"
 
 
 def positions(page: Page) -> dict[str, tuple[int, int]]:
-    """The positions of the heading, of the row of numbers, and of the first link in it."""
+    """The positions of the heading, of the panel of servers, and of its first link."""
     found = {}
-    for selector in ("h1", ".figures", ".figure a"):
+    for selector in ("h1", ".board", ".board a"):
         box = page.locator(selector).first.bounding_box()
         assert box
         found[selector] = round(box["x"]), round(box["y"])
@@ -31,7 +31,9 @@ def test_a_page_is_readable_before_its_scripts_run_and_keeps_its_layout(open_pag
     expect(page.locator("#first-sight")).to_have_count(0)
     page.route(FRAMEWORK, lambda route: route.abort())
     page.reload()
-    expect(page.locator("#first-sight").get_by_text("4 / 4", exact=True)).to_be_visible()
+    expect(
+        page.locator("#first-sight").get_by_text("3 of 3 up" if size["locale"] == "en-US" else "3 台中 3 台正常")
+    ).to_be_visible()
     assert positions(page) == drawn
     assert page.locator("body.body--dark").count() == dark == (size["color_scheme"] == "dark")
 

@@ -172,7 +172,7 @@ def test_home_has_the_same_order_and_shows_the_outage_without_scrolling(
     rows = page.locator(".problem-summary")
     expect(headline).to_contain_text({"en": "20 names are down", "zh": "20 个域名不可用"}[t.language])
     expect(headline).to_be_in_viewport(ratio=1)
-    expect(rows.first).to_contain_text(re.compile("n0.example.com (and|及另外) 18 .*dead"))
+    expect(rows.first).to_contain_text(re.compile("dead.*n0.example.com (and|及另外) 18 "))
     expect(rows.first).to_be_in_viewport(ratio=1)
     assert page.evaluate("document.documentElement.scrollWidth") <= PHONE["width"]
     expect(rows).to_have_count(7)  # the six worst, and the drain because of the overload
@@ -190,7 +190,7 @@ def test_overload_and_flapping_are_states_and_flaps_are_one_event(scene: Scene, 
     banner = page.locator(".worst-problem .state-down")
     expect(banner).to_contain_text({"en": "20 names are down", "zh": "20 个域名不可用"}[t.language])
     expect(banner.get_by_role("link")).to_have_text(t("All {count} problems", count=len(KINDS)))
-    for name, label in (("small", "Overloaded"), ("shaky", "Flapping"), ("half", "Failing server")):
+    for name, label in (("small", "Overloaded"), ("shaky", "Flapping"), ("half", "Degraded")):
         row = page.get_by_role("row").filter(has=page.locator(f"th a[href='/addresses/{name}/server']"))
         expect(row.locator(".chip").first).to_contain_text(t(label))
     expect(page.locator("main")).to_contain_text({"en": "6 changes in 1 min", "zh": "1 分钟内变化 6 次"}[t.language])

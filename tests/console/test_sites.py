@@ -10,6 +10,7 @@ from tests.console.conftest import Open
 from tests.console.console_server import TutorialConsole
 from tests.console.steps import IS_AS_WIDE_AS_THE_WINDOW, PHONE, serious
 from tests.console.translated_steps import agree, button, choose_scenario, create, field
+from tests.support import given
 from tests.support.given import override
 from tests.support.processes import GTM, MOBILE, TELECOM, UNICOM
 from trunkline.console.i18n import Translator
@@ -81,3 +82,40 @@ def test_the_page_agrees_with_dns_while_sites_come_fail_and_go(open_page: Open, 
     expect(page.locator(".site-list li")).to_have_count(2)
     expect(page.locator(".site-notes")).to_be_empty()
     assert sites_by_dns() == without_sydney
+
+
+def test_a_site_is_drained_put_back_simulated_and_retired_in_one_step(
+    open_page: Open, console: TutorialConsole
+) -> None:
+    """Paris has more servers than a problem lists."""
+    paris = [f"paris-{number}" for number in range(12)]
+    pools = given.pool("Paris", paris, site="Paris"), given.pool("Tokyo", ["tokyo"], site="Tokyo")
+    domain = given.domain(NAME, ["Paris", "Tokyo"], policy="proximity")
+    with console.tutorial.node.client() as client:
+        client.apply([*given.addresses(*paris, "tokyo"), *pools, domain])
+        page = open_page("/")
+        dialog = page.get_by_role("dialog")
+        states = page.locator(".server-group").filter(has_text="Paris, France").locator(".chip span")
+
+        def choose(action: str) -> None:
+            expect(dialog).to_have_count(0)
+            button(page, "Actions for Paris, France").click()
+            page.get_by_role("menuitem", name=action).click()
+
+        choose("Drain …")
+        dialog.get_by_label("Reason (visible to all users)").fill("power")
+        button(dialog, "Drain").click()
+        expect(states).to_have_text(["Drained"] * 12)
+        button(page.locator(".problem-list"), "Put back …").click()
+        button(dialog, "Apply").click()
+        expect(states).to_have_text(["Not monitored"] * 12)
+
+        choose("Simulate its failure")
+        expect(page.locator(".effects")).to_contain_text(re.compile("unnoticed.*paris-11"))
+
+        console.go(page, "/")
+        choose("Retire …")
+        button(dialog, "Apply").click()
+        expect(states).to_have_count(0)
+        client.undo(client.documents().revision)
+        expect(states).to_have_count(12)

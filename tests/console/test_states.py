@@ -85,9 +85,9 @@ NO_ANSWER = Reason("no_answer", seconds=2)
     ("reason", "available", "label"),
     [
         (Reason("connected", milliseconds=1), True, "Up"),
-        (Reason("failing_at", cause=NO_ANSWER, failing=1, count=3), True, "Failing server"),
+        (Reason("failing_at", cause=NO_ANSWER, failing=1, count=3), True, "Degraded"),
         (Reason("forced", state="down", why="drill"), False, "Forced down"),
-        (Reason("draining", why="new disks"), False, "Draining"),
+        (Reason("draining", why="new disks"), False, "Drained"),
     ],
 )
 def test_the_state_agrees_with_the_reason_in_the_history_and_for_a_line(

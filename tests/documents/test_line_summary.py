@@ -60,3 +60,7 @@ def test_regions_are_covered_as_their_clients_are_steered(lines, others) -> None
     assert covered == expected
     assert sorted(region for part in territories(covered) for region in part.covered) == sorted(expected)
     assert not lines or len(str(summarise_lines(lines, among))) < 300
+
+
+def test_islands_beside_a_continent_are_only_counted() -> None:
+    assert str(summarise_lines(["os_euro", "os_oceanica_pf", "os_oceanica_pn"])) == "Europe and 2 more regions"

@@ -55,7 +55,10 @@ def test_a_page_that_has_worked_and_is_gone_is_critical_wherever_operators_look(
             assert (listed.kinds, listed.headline) == ({"failing_server": 1}, "www.example.com is down")
             assert client.summary().names.available == 0
             assert "no page" in node.run("show", "domains").stdout
-            assert "degraded" in node.run("show", "servers").stdout
+            assert "no page" in node.run("show", "servers").stdout
+            assert "no page" in node.run("show", "addresses").stdout
+            assert (client.server("shop").state, client.server_groups().states) == ("degraded", {"no page": 1})
+            assert listed.problems[0].addresses == ("shop",)
             eventually(lambda: "www.example.com is down" in node.run("log", "incidents").stdout)
 
             statuses["www.example.com"] = 200

@@ -21,6 +21,7 @@ from trunkline.control.documents.servers import change_server, remove_server, wi
 from trunkline.control.lookup import find_server
 from trunkline.control.object_status import address
 from trunkline.control.roles import OPERATORS, VIEWERS
+from trunkline.control.server_groups import server_groups
 from trunkline.control.server_status import server_statuses
 from trunkline.control.site_servers import site_servers
 from trunkline.control.traffic import present_loads
@@ -30,12 +31,18 @@ from trunkline.documents.reading.read import read_document
 from trunkline.errors import NotReady
 from trunkline.node.node import Node
 from trunkline.results.documents import ApplyResult, Plan
-from trunkline.results.servers import ServerStatus, SiteServers
+from trunkline.results.servers import ServerGroups, ServerStatus, SiteServers
 from trunkline.results.status import AddressStatus
 
 router = V1Router("addresses")
 
 Body = TypeVar("Body", bound=Part)
+
+
+@router.add("GET /servers/groups", VIEWERS, "The servers by site or carrier, as Home shows them")
+async def read_server_groups(node: ThisNode) -> ServerGroups:
+    """With more than 24 servers, those of a group that have the same state share a row."""
+    return await asyncio.to_thread(server_groups, node.published, node.lost_pages, node.traffic.recorder.tables["24h"])
 
 
 @router.add("GET /servers", VIEWERS, "The servers, with their state, names and load")

@@ -29,6 +29,7 @@ STYLES = {
     "not monitored": "cyan",
     "changed": "yellow",
     "degraded": "yellow",
+    "partly down": "yellow",
     "drain": "yellow",
     "drained": "yellow",
     "flapping": "yellow",

@@ -24,7 +24,18 @@ if TYPE_CHECKING:
 MAX_NAMED = 20
 MAX_NAMED_ADDRESSES = 4
 
-RANKS = {"down": 0, "degraded": 1, "drained": 2, "up": 3, "not monitored": 3, "disabled": 4, "unused": 4}
+RANKS = {
+    "down": 0,
+    "no page": 0,
+    "partly down": 1,
+    "unsteady": 1,
+    "degraded": 1,
+    "drained": 2,
+    "up": 3,
+    "not monitored": 3,
+    "disabled": 4,
+    "unused": 4,
+}
 """The states of servers, the most urgent first."""
 
 ORDER_TITLES = {"up": "forced up", "down": "forced down"}
@@ -36,7 +47,7 @@ def show_servers(session: Session, filters: Mapping[str, str | bool]) -> None:
 
     servers = _matching_servers(session.client, dict(filters))
     left_out = len(servers) - MAX_TABLE_ROWS
-    shown = sorted(servers, key=lambda server: RANKS.get(server.state, 0)) if left_out > 0 else servers
+    shown = sorted(servers, key=lambda server: RANKS.get(server.word, 0)) if left_out > 0 else servers
     rows = table("server", "IP addresses", "state", "names", "queries/s", "notes")
     for server in shown[:MAX_TABLE_ROWS]:
         notes = [] if server.state in ("up", server.because) else [server.because]
@@ -44,7 +55,7 @@ def show_servers(session: Session, filters: Mapping[str, str | bool]) -> None:
         notes += [order.kind for order in server.orders if order.kind in ("maintenance", "silence")]
         figures = f"{server.name_count:,}", rate_text(server.rate)
         endpoints = Text(", ".join(server.endpoints))
-        rows.add_row(Text(server.name), endpoints, state_text(server.state), *figures, Text("; ".join(notes)))
+        rows.add_row(Text(server.name), endpoints, state_text(server.word), *figures, Text("; ".join(notes)))
     rest = more(left_out, "servers; --json lists all")
     session.print(servers, [rows if servers else "no servers", *rest])
 
@@ -56,7 +67,7 @@ def _matching_servers(client: Client, filters: dict[str, str | bool]) -> Sequenc
         state = HEALTH.get(health, health.lower())
         if state not in RANKS:
             raise typer.BadParameter(f"a server has no state {health!r}: write one of {', '.join(RANKS)}")
-        servers = [server for server in servers if server.state == state]
+        servers = [server for server in servers if state in (server.state, server.word)]
     if "site" in filters:
         at_site = client.site(str(filters.pop("site")), whole=True).name
         servers = [server for server in servers if server.site == at_site]
@@ -76,7 +87,7 @@ def show_server(session: Session, server: ServerStatus) -> None:
         ("server", server.name),
         ("IP addresses", ", ".join(server.endpoints)),
         ("site", server.site or ""),
-        ("state", server.state if server.state == server.because else f"{server.state}: {server.because}"),
+        ("state", server.state if server.state == server.because else f"{server.word}: {server.because}"),
         *((ORDER_TITLES.get(order.kind, order.kind), _order_text(order, server)) for order in server.orders),
         ("names", ", ".join(server.names[:MAX_NAMED]) + (f" and {left_out:,} more" if left_out > 0 else "")),
         ("share", _shares(server)),

@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 _UNAVAILABLE_WITHOUT_FALLBACK = {"only_unsteady": "unsteady", "page_fails": "no page"}
 """The state of an access domain by the code of its reason."""
 
-URGENT_HEALTH = ("exceptional", "ok_alert", "unchecked", "overloaded", "flapping")
+URGENT_HEALTH = ("no page", "exceptional", "partly down", "ok_alert", "unchecked", "overloaded", "flapping")
 """The kinds of health with which an address is listed first, the worst first."""
 
 MAX_DOMAINS_WITH_LINES = 20
@@ -106,8 +106,12 @@ def _address_health(address: AddressStatus) -> str:
     """The health of an address, or else a state that matters more, such as "flapping" or "unchecked"."""
     if address.unsteady:
         return "unsteady"
+    if address.reason.code == "page_fails":
+        return "no page"
     if address.flapping:
         return "flapping"
+    if address.lines:
+        return "partly down"
     if address.overload and address.health in ("ok", "ok_no_monitor"):
         return "overloaded"
     return "unchecked" if address.unchecked and address.health == "ok" else address.health

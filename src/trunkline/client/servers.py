@@ -15,6 +15,10 @@ class ServerClient(HttpConnection):
         """All servers, by name."""
         return self.read(tuple[results.servers.ServerStatus, ...], "GET", "/v1/servers")
 
+    def server_groups(self) -> results.servers.ServerGroups:
+        """The servers in use in a few rows, by site or carrier."""
+        return self.read(results.servers.ServerGroups, "GET", "/v1/servers/groups")
+
     def server(self, name: str) -> results.servers.ServerStatus:
         """One server; raises NotFound."""
         response = self.request("GET", "/v1/servers", params={"name": name})

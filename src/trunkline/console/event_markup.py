@@ -15,7 +15,7 @@ from trunkline.console.parts.markup import Markup, html_tag, join_markup, span
 from trunkline.console.parts.relative_time import format_time
 from trunkline.console.parts.state import (
     DOWN_FOR_SOME,
-    DRAINING,
+    DRAINED,
     FLAPPING,
     FORCED_DOWN,
     FORCED_UP,
@@ -57,7 +57,7 @@ PLANNED = State("drained", "exit_to_app", "Maintenance")
 ANSWERS = State("unknown", "alt_route", "Answers")
 WRITE = State("unknown", "edit", "Configuration")
 
-OVERRIDES = {"drain": DRAINING, "down": FORCED_DOWN, "up": FORCED_UP}
+OVERRIDES = {"drain": DRAINED, "down": FORCED_DOWN, "up": FORCED_UP}
 
 
 def alert(row: LoggedAlert, deliveries: Sequence[LoggedDelivery], t: Translator) -> Markup:

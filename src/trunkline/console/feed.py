@@ -21,7 +21,7 @@ import structlog
 from trunkline.client import Client, Json, Rows
 from trunkline.console.console_state import ConsoleState, stored_documents
 from trunkline.console.pacing import CpuIdle, Pacing
-from trunkline.console.readers import Meter, NodeReader, RecentActivityReader
+from trunkline.console.readers import NodeReader, RecentActivityReader
 from trunkline.documents.kind_names import SECTION_OF
 from trunkline.documents.line import CustomLine
 from trunkline.errors import Forbidden, NotFound, TrunklineError, Unauthorized
@@ -74,7 +74,6 @@ class Feed:
     def __init__(self, client: Client, pacing: Pacing) -> None:
         self.client = client
         self._pacing = pacing
-        self.meter = Meter(client)
         self.recent = RecentActivityReader(client)
         self.reader = NodeReader(client)
         self.state: ConsoleState | None = None

@@ -133,11 +133,16 @@ class Translator:
             formatters["site"] = site_in_chinese
             formatters["region"] = region_in_chinese
             return chinese_language(formatters | dict.fromkeys(("location", "places"), self.location), ("“", "”"))
-        return Language(ENGLISH_REASONS, formatters)
+        return Language(ENGLISH_REASONS, formatters, ("“", "”"))
 
     def reason(self, reason: Reason) -> str:
         """The reason as a sentence."""
         return without_direction_marks(self._reasons(reason))
+
+    def without_remedy(self, reason: Reason) -> str:
+        """Only what is wrong."""
+        message, _ = self._reasons.parts(reason)
+        return without_direction_marks(message)
 
     def problem(self, problem: Problem) -> str:
         """What is wrong with a field, and the remedy. It is shown beside the field."""

@@ -95,7 +95,7 @@ def draw_login(t: Translator, then: str, refusal_text: str, provider: str) -> No
                 token_input.props("autofocus")
                 _draw_refusal(refusal_text)
             Text("button", t("Log in"), "primary").props("type=submit")
-        Text("p", t("You find a token in the file `token` of the node's state folder."), "quiet")
+        Text("p", t("You find a token in the file “token” of the node's state folder."), "quiet")
         for code, name in LANGUAGES.items():
             if code != t.language:
                 ui.button(name, on_click=partial(save_choice, "language", code)).props(f"flat lang={code}")

@@ -5,19 +5,19 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from trunkline.console.i18n import Translator
-from trunkline.console.parts.formatting import line_users, object_path, percent_failed, server_path
+from trunkline.console.parts.formatting import line_users, percent_failed, server_path
 from trunkline.console.parts.markup import Markup, html_tag, icon, join_markup, span
 from trunkline.console.parts.relative_time import duration
 from trunkline.console.parts.state import (
     BY_EFFECT,
+    DEGRADED,
     DOWN,
-    DRAINING,
+    DRAINED,
     FORCED_DOWN,
     NOT_MONITORED,
     UNKNOWN,
     UNSTEADY,
     UP,
-    State,
     chip,
 )
 from trunkline.reasons.reason import Reason
@@ -25,10 +25,10 @@ from trunkline.results.problems import Grid, GridCell, GridRow
 
 CELL_STATES = {
     "up": UP,
-    "failing": State("down", "error", "Failing"),
+    "failing": DEGRADED,
     "unsteady": UNSTEADY,
     "down": DOWN,
-    "drained": DRAINING,
+    "drained": DRAINED,
     "forced_down": FORCED_DOWN,
     "not_monitored": NOT_MONITORED,
 }
@@ -66,16 +66,12 @@ def _users_on(lines: Sequence[str]) -> Reason:
 def grid_markup(t: Translator, grid: Grid) -> Markup:
     """The table and its legend."""
     columns = zip(grid.servers, grid.titles or grid.servers, strict=True)
-    links = (html_tag("a", {"href": _column_path(name, title)}, title) for name, title in columns)
+    links = (html_tag("a", {"href": server_path(name)}, title) for name, title in columns)
     titles = (html_tag("th", {"scope": "col"}, title) for title in (t("Users"), *links))
     head = html_tag("thead", {}, html_tag("tr", {}, *titles))
     body = html_tag("tbody", {}, *(_row(t, row) for row in grid.rows))
     table = html_tag("table", {"class": "health-grid", "style": f"--servers:{len(grid.servers)}"}, head, body)
     return join_markup(table, html_tag("p", {"class": "quiet grid-legend"}, *_legend(t, grid)))
-
-
-def _column_path(address: str, title: str) -> str:
-    return object_path("address", address) if title == address else server_path(address)
 
 
 def _row(t: Translator, row: GridRow) -> Markup:

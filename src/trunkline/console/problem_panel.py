@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Awaitable, Callable, Iterator
+from collections.abc import Iterator, Mapping, Sequence
 from functools import partial
 from urllib.parse import quote
 
@@ -13,15 +13,16 @@ from trunkline.console.i18n import Translator
 from trunkline.console.page import PageContext
 from trunkline.console.parts.data_table import Rows
 from trunkline.console.parts.formatting import object_path
-from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, icon, item, join_markup, span
+from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, icon, item, join_markup, span, unbroken
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.relative_time import duration
 from trunkline.console.parts.state import (
     DOWN,
-    DRAINING,
+    DRAINED,
     FAILED_OVER,
     FAILING,
     FLAPPING,
+    NO_PAGE,
     SILENCED,
     SPILLING,
     State,
@@ -29,13 +30,21 @@ from trunkline.console.parts.state import (
 )
 from trunkline.console.parts.widgets import Text, on_page
 from trunkline.console.problem_grid import grid_markup, grid_title
-from trunkline.console.take_out.actions import SHORT_OVERRIDE, end_silence, force_up, put_back, silence_address
-from trunkline.console.take_out.drain import drain_address, drain_servers
+from trunkline.console.servers.actions import Action
+from trunkline.console.take_out.actions import (
+    SHORT_OVERRIDE,
+    end_silence,
+    force_up,
+    put_back,
+    put_site_back,
+    silence_address,
+)
+from trunkline.console.take_out.drain import drain_address, drain_servers, drain_site
 from trunkline.console.take_out.whole_servers import servers_of
 from trunkline.console.teams import if_addresses_are_owned
 from trunkline.reasons.reason import Reason
 from trunkline.results.problems import ListedProblem, ProblemList
-from trunkline.results.servers import ServerStatus
+from trunkline.results.servers import ServerStatus, SiteServers
 
 MAX_COLLAPSED_ROWS = 6
 """How many problems are shown at first. Critical problems are shown even beyond this number."""
@@ -64,7 +73,7 @@ LABELS = {
     "disabled_names": State("down", "cancel", "Not resolving"),
     "answering": State("down", "dns", "Answers affected"),
     "failing_server": FAILING,
-    "unchecked": State("down", "visibility_off", "Not checked"),
+    "unchecked": State("down", "visibility_off", "Unchecked"),
     "overload": State("down", "speed", "Overloaded"),
     "alerts": State("partly", "error", "Alerts missed"),
     "dnstap": State("partly", "error", "Log incomplete"),
@@ -78,10 +87,15 @@ LABELS = {
     "sign_in": State("partly", "login", "Sign-in"),
     "notice": State("partly", "error", "Warning"),
     "silenced": SILENCED,
-    "drain": DRAINING,
+    "drain": DRAINED,
     "maintenance": State("drained", "schedule", "Maintenance"),
 }
 """Kind of problem → its label."""
+
+HARMLESS_KINDS = frozenset(
+    {"failover", "spare", "spill_over", "silenced", "drain", "maintenance", "alerts", "dnstap", "sign_in"}
+)
+"""The kinds of problems with which all users still get an available server."""
 
 KINDS_TO_SILENCE = ("flapping", "failover", "spare")
 KINDS_TO_DRAIN = ("failing_server", "notice", *KINDS_TO_SILENCE)
@@ -94,18 +108,15 @@ class ProblemPanel(RefreshTask):
     def __init__(self, ctx: PageContext) -> None:
         super().__init__(self._read)
         self._ctx = ctx
-        self.affects_users = False
-        """Whether a failure of servers changes answers, or is in them."""
         self._has_grids = False
         self._shows_all = False
-        all_up = ctx.t("No problems: everything in use is available.")
         with ui.element("section").classes("problems").set_visibility(False) as self._section:
             self._title = MarkupElement("h2")
-            self._no_problems_note = MarkupElement("p", icon("check_circle"), span(all_up), classes="all-up state-ok")
             self._list = ui.element("ul").classes("problem-list")
+            self._good_news = MarkupElement("p", classes="all-up state-ok")
             self._more = ui.button(on_click=self._show_all).props("flat dense")
             self._unknown_note = Text("p", "", "quiet")
-        self._rows = Rows[str, ListedProblem](self._list, lambda id: _draw_card(ctx))
+        self._rows = Rows[object, ListedProblem](self._list, lambda id: _Card(ctx).show)
         ctx.run_every(UPDATE_INTERVAL, self._update_grids)
 
     async def _update_grids(self) -> None:
@@ -118,18 +129,20 @@ class ProblemPanel(RefreshTask):
         listed = await ctx.call(ctx.feed.recent.problems, ctx.state.read_at, limit, MAX_GRIDS)
         problems = listed.problems if self._shows_all else unfolded_problems(listed)
         self._has_grids = any(problem.grid for problem in problems)
-        self.affects_users = any(problem.cause and problem.access_domains for problem in listed.problems)
         self._section.set_visibility(ctx.state.has_domains or bool(problems or listed.unknown))
         for element in (self._title, self._list):
             element.set_visibility(bool(problems))
-        self._no_problems_note.set_visibility(not (problems or listed.unknown))
+        all_up = ctx.t("No problems: everything in use is available.")
+        served = ctx.t("Users are served: every name has an available server.")
+        self._good_news.show(icon("check_circle"), span(served if problems else all_up))
+        self._good_news.set_visibility(HARMLESS_KINDS.issuperset(listed.kinds) and not listed.unknown)
         self._unknown_note.set_text(ctx.t.reason(listed.unknown_reason) if listed.unknown_reason else "")
         self._unknown_note.set_visibility(bool(listed.unknown))
         self._show_title(listed)
         hidden_count = listed.count - len(problems)
         self._more.set_text(ctx.t("Show {count} more", count=hidden_count))
         self._more.set_visibility(hidden_count > 0 and not self._shows_all)
-        self._rows.show({problem.id: problem for problem in problems})
+        self._rows.show(by_card(problems, self._rows.current))
 
     def _show_title(self, listed: ProblemList) -> None:
         t = self._ctx.t
@@ -156,40 +169,71 @@ def unfolded_problems(listed: ProblemList) -> tuple[ListedProblem, ...]:
     return shown
 
 
-def _draw_card(ctx: PageContext) -> Callable[[ListedProblem], None]:
-    t = ctx.t
-    with ui.element("li") as card:
-        label = MarkupElement("span", classes="problem-label")
-        heading = MarkupElement("div", classes="problem-summary")
-        grid = MarkupElement("div", classes="problem-grid")
-        actions = ui.element("div").classes("row problem-actions")
-        # Only the content is replaced, so that open details stay open.
-        with ui.element("details").classes("problem-details") as details:
-            Text("summary", t("Details"))
-            sentences = MarkupElement("ul")
-    shown_target: tuple[object, ...] | None = None
+def by_card(problems: Sequence[ListedProblem], shown: Mapping[object, ListedProblem]) -> dict[object, ListedProblem]:
+    """The problems by the keys of their cards. The ID of a problem changes while a server's checks fail one by one. It
+    then keeps its card, or a click on that would be lost."""
+    keys = {problem.id: key for key, problem in shown.items()}
+    ids = {problem.id for problem in problems}
+    vacant = {name: key for key, problem in shown.items() if problem.id not in ids for name in problem.addresses}
+    cards: dict[object, ListedProblem] = {}
+    for problem in problems:
+        former = (key for key in (keys.get(problem.id), *map(vacant.get, problem.addresses)) if key not in cards)
+        cards[next(filter(None, former), object())] = problem
+    return cards
 
-    def show(problem: ListedProblem) -> None:
-        nonlocal shown_target
-        state = LABELS.get(problem.kind, NODE_PROBLEM)
-        card.classes(replace=f"panel problem-{state.code}")
-        label.show(chip(t, state))
-        heading.show(_heading(t, problem))
-        grid.show(grid_markup(t, problem.grid) if problem.grid else "")
-        sentences.show(*_details(t, problem))
-        details.set_visibility(bool(sentences.markup))
-        target = [label for label, _ in _actions(ctx, problem)], problem.addresses, _incident_path(problem)
-        if shown_target != target:
-            shown_target = target
-            with actions.clear():
-                _draw_actions(ctx, problem)
 
-    return show
+class _Card:
+    """The card of a problem. Its elements stay while their content changes, so that no click is lost."""
+
+    def __init__(self, ctx: PageContext) -> None:
+        self._ctx = ctx
+        self._owned: object = None
+        with ui.element("li") as self._card:
+            self._label = MarkupElement("span", classes="problem-label")
+            self._heading = MarkupElement("div", classes="problem-summary")
+            self._actions = ui.element("div").classes("row problem-actions")
+            with ui.element("details").classes("problem-details") as self._details:
+                Text("summary", ctx.t("Details"))
+                self._grid = MarkupElement("div", classes="problem-grid")
+                self._sentences = MarkupElement("ul")
+
+    def show(self, problem: ListedProblem) -> None:
+        ctx = self._ctx
+        t = ctx.t
+        state = NO_PAGE if _lost_page(problem) else LABELS.get(problem.kind, NODE_PROBLEM)
+        self._card.classes(replace=f"panel problem-{state.code}")
+        self._label.show(chip(t, state))
+        self._heading.show(_heading(t, problem))
+        self._grid.show(grid_markup(t, problem.grid) if problem.grid else "")
+        self._sentences.show(*_details(t, problem))
+        self._details.set_visibility(bool(self._sentences.markup))
+        owned = problem.addresses if ctx.user.teams else ()
+        if owned != self._owned:
+            self._owned = owned
+            with self._actions.clear(), if_addresses_are_owned(ctx, owned):
+                self._buttons = Rows[str, Action](ui.element("div").classes("row"), self._draw_button)
+        self._buttons.show(dict(_actions(ctx, problem)))
+
+    def _draw_button(self, label: str) -> None:
+        ui.button(label, on_click=on_page(lambda: self._buttons.current[label]())).props("outline dense")
+
+
+def _lost_page(problem: ListedProblem) -> Mapping[str, Reason]:
+    """The names, the cause and the way out if users get no page; otherwise empty."""
+    summary = problem.summary_reason
+    return dict(summary.parameters) if summary.code == "users_without_page" else {}
 
 
 def _heading(t: Translator, problem: ListedProblem) -> Markup:
-    """Above a grid: who is hurt, the names, and the cause. Otherwise the whole summary."""
+    """For failing servers: what is broken, the names, and who is hurt. Otherwise the whole summary."""
     age = html_tag("span", {"class": "quiet age"}, duration(t, problem.since)) if problem.since else Markup()
+    if path := _incident_path(problem):
+        age = join_markup(age, " ", span(html_tag("a", {"href": path}, t("Incident")), "quiet age"))
+    if lost := _lost_page(problem):
+        names_text = t.reason(lost["names"])
+        title = t("Users of {names} get no page", names=names_text)
+        cause = t("Cause: {text}", text=t.without_remedy(lost["cause"]))
+        return join_markup(html_tag("h3", {}, unbroken(title)), unbroken(cause), " ", age)
     if not (problem.grid and problem.cause_reason):
         return join_markup(t.reason(problem.summary_reason), " ", age)
     key = problem.grid.access_domain
@@ -199,13 +243,22 @@ def _heading(t: Translator, problem: ListedProblem) -> Markup:
         [t("{count} more with a milder effect", count=f"{problem.further_names:,}")] if problem.further_names else []
     )
     others = (join_markup(span(note, "quiet age"), " ") for note in notes)
-    title = grid_title(t, problem.grid)
-    cause = t.reason(problem.cause_reason)
-    explanation = html_tag("p", {"class": "cause"}, t("Cause: {text}", text=cause)) if title else ""
-    if problem.fault_reason and title:
-        explanation = join_markup(html_tag("p", {}, title), explanation)
-        title = t.reason(problem.fault_reason)
-    return join_markup(html_tag("h3", {}, title or cause), link, " ", *others, age, explanation)
+    title = t.reason(problem.fault_reason or problem.cause_reason)
+    paragraphs = []
+    if not (is_lost_site(problem) and problem.kind == "failover"):  # that title says where the users are
+        paragraphs.append(html_tag("p", {"class": "outcome"}, grid_title(t, problem.grid)))
+    if problem.fault_reason:
+        cause = t("Cause: {text}", text=t.reason(problem.cause_reason))
+        paragraphs.append(html_tag("p", {"class": "cause"}, unbroken(cause)))
+    elif "cause_carrier" in problem.cause_reason.codes:  # other titles may begin with a name
+        title = title[:1].upper() + title[1:]
+    return join_markup(html_tag("h3", {}, unbroken(title)), link, " ", *others, age, *paragraphs)
+
+
+def is_lost_site(problem: ListedProblem) -> bool:
+    """Whether a whole site is down. The failure of one of its servers has the same code, with another subject."""
+    fault = problem.fault_reason
+    return fault is not None and fault.code == "site_is_down" and "site" in dict(fault.parameters)["name"].codes
 
 
 def _may_drain_all(problem: ListedProblem) -> bool:
@@ -220,36 +273,29 @@ def _is_out_as_unsteady(problem: ListedProblem) -> bool:
     return problem.kind in ("failover", "flapping") and bool(problem.reason and "unsteady" in problem.reason.codes)
 
 
-def _draw_actions(ctx: PageContext, problem: ListedProblem) -> None:
-    if problem.addresses and ctx.may_change("override"):
-        with if_addresses_are_owned(ctx, problem.addresses):
-            for label, action in _actions(ctx, problem):
-                ui.button(label, on_click=on_page(action)).props("outline dense")
-    if path := _incident_path(problem):
-        ui.link(ctx.t("Incident"), path)
-
-
 def _incident_path(problem: ListedProblem) -> str:
     """Empty if the problem has no incident with a page, which only those have that reached users."""
     return f"/incidents/{quote(problem.incident, safe='')}" if problem.incident and problem.access_domains else ""
 
 
-def _actions(ctx: PageContext, problem: ListedProblem) -> Iterator[tuple[str, Callable[[], Awaitable[object]]]]:
+def _actions(ctx: PageContext, problem: ListedProblem) -> Iterator[tuple[str, Action]]:
     """The buttons. Several addresses are drained, put back and silenced together."""
-    if not problem.addresses:
+    if not (problem.addresses and ctx.may_change("override")):
         return
     t = ctx.t
     name, *others = problem.addresses
     has_recovered = problem.kind == "flapping" and not problem.cause  # it may have taken over from another server
     may_drain = problem.kind in KINDS_TO_DRAIN and not (problem.overridden or has_recovered)
+    if lost := _lost_page(problem):
+        may_drain = may_drain and "way_out" in lost
     if may_drain and (not others or _may_drain_all(problem)):
         yield t("Drain …"), partial(_drain, ctx, problem)
     if problem.overridden:
-        yield t("Put back …"), partial(put_back, ctx, name, *others)
+        yield t("Put back …"), partial(_put_back, ctx, problem)
     if not (others or problem.overridden) and _is_out_as_unsteady(problem):
         yield t("Use it now …"), partial(force_up, ctx, name, SHORT_OVERRIDE)
     if problem.kind == "silenced":
-        yield t("End silence"), partial(end_silence, ctx, name, *others)
+        yield t("End silence"), partial(_end_silence, ctx, problem)
     elif problem.kind in KINDS_TO_SILENCE:
         yield t("Silence …"), partial(_silence, ctx, problem)
     if not others and problem.kind in KINDS_TO_EDIT and ctx.may_change("address"):
@@ -265,21 +311,45 @@ async def _failed_servers(ctx: PageContext, problem: ListedProblem) -> list[Serv
     return servers if are_groups and (is_shortened or are_whole) else []
 
 
+async def _whole_site(ctx: PageContext, problem: ListedProblem) -> SiteServers | None:
+    """The site, if the problem is about all its servers. The problem itself lists only the first addresses."""
+    servers = await servers_of(ctx, problem.addresses)
+    if not servers or not servers[0].site or any(server.site != servers[0].site for server in servers):
+        return None
+    site = await ctx.call(ctx.client.site, servers[0].site)
+    return site if is_lost_site(problem) or len(site.addresses) == problem.address_count else None
+
+
+async def _put_back(ctx: PageContext, problem: ListedProblem) -> None:
+    is_drain = problem.kind == "drain" and "servers_drained" in problem.summary_reason.codes
+    if is_drain and (site := await _whole_site(ctx, problem)):
+        await put_site_back(ctx, site.name)
+    else:
+        await put_back(ctx, *problem.addresses)
+
+
 async def _drain(ctx: PageContext, problem: ListedProblem) -> None:
-    if servers := await _failed_servers(ctx, problem):
+    if site := await _whole_site(ctx, problem):
+        await drain_site(ctx, site.name)
+    elif servers := await _failed_servers(ctx, problem):
         await drain_servers(ctx, servers)
     else:
         await drain_address(ctx, *problem.addresses, whole_servers=False)
 
 
 async def _silence(ctx: PageContext, problem: ListedProblem) -> None:
-    await silence_address(ctx, *problem.addresses, whole_servers=bool(await _failed_servers(ctx, problem)))
+    addresses = (await _whole_site(ctx, problem) or problem).addresses
+    await silence_address(ctx, *addresses, whole_servers=bool(await _failed_servers(ctx, problem)))
+
+
+async def _end_silence(ctx: PageContext, problem: ListedProblem) -> None:
+    await end_silence(ctx, *(await _whole_site(ctx, problem) or problem).addresses)
 
 
 def _details(t: Translator, problem: ListedProblem) -> list[Markup]:
     """The causes and effects in sentences, with links to the addresses, their events, and the access domains."""
     sentences = t.reason(problem.reason).split("\n") if problem.reason else []
-    if problem.grid:
+    if problem.grid or _lost_page(problem):
         sentences.insert(0, t.reason(problem.summary_reason))
     rows = [*map(item, sentences)]
     for name in problem.addresses:

@@ -2,16 +2,15 @@
 
 from __future__ import annotations
 
-import math
 import time
-from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterable
 from concurrent.futures import Future
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import partial
 from itertools import chain, islice
 from threading import Lock
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, TypeVar
 
 from trunkline.client import Client, Json, StatusPage
 from trunkline.client.user_writes import is_by_user, recent_writes
@@ -23,12 +22,11 @@ from trunkline.console.console_state import (
     row_key,
     stored_documents,
 )
-from trunkline.documents.kind_names import ACCESS_DOMAIN_TYPES
 from trunkline.errors import NotFound
 from trunkline.results.documents import HistoryEntry
-from trunkline.results.incidents import NameAvailability
 from trunkline.results.problems import ProblemList
-from trunkline.results.status import DomainStatus, StatusRows
+from trunkline.results.servers import ServerGroups
+from trunkline.results.status import StatusRows
 
 T = TypeVar("T")
 
@@ -39,17 +37,14 @@ MAX_CACHED_RESULTS = 200
 """The maximum number of cached results, which limits the cache while the node's state does not change."""
 
 
-RATES_LIFETIME = 1.8
-"""Seconds for which query rates and grids are reused."""
+GRIDS_LIFETIME = 1.8
+"""Seconds for which grids are reused."""
 
-MAX_WRITES = 8
+MAX_WRITES = 5
 """How many writes of users are shown."""
 
-MAX_NAMES = 6
-"""How many of the busiest names are read."""
-
-NAMES_LIFETIME = 9.0
-"""Seconds for which they are reused."""
+SERVERS_LIFETIME = 30.0
+"""Seconds for which the servers and the query rate are reused while the node reports no change."""
 
 MAX_CHANGES = 3
 """How many changed documents are read for each write in the history. The others are only counted."""
@@ -152,24 +147,6 @@ def _rows_by_id(status: StatusRows) -> dict[DocumentId, ObjectStatus]:
     return {DocumentId(kind_by_row_type[type(row)], row_key(row)): row for row in rows}
 
 
-class Meter:
-    """Reads the query rate of the whole node. `read` can be called from any thread."""
-
-    def __init__(self, client: Client) -> None:
-        self._client = client
-        self._lock = Lock()
-        self._read_at = -math.inf
-        self._rate: float | None = None
-
-    def read(self) -> float | None:
-        """Queries per second in the last minute; None if the node is too old to tell. Raises TrunklineError."""
-        with self._lock:
-            if time.monotonic() - self._read_at >= RATES_LIFETIME:
-                self._rate = self._client.traffic().queries_per_second
-                self._read_at = time.monotonic()
-            return self._rate
-
-
 @dataclass(frozen=True, slots=True, eq=False)
 class RecentActivity:
     """The latest writes, newest first.
@@ -178,15 +155,6 @@ class RecentActivity:
     """
 
     writes: tuple[HistoryEntry, ...] = ()
-
-
-class BusyName(NamedTuple):
-    """A name with the key of its busiest access domain, and its queries per second."""
-
-    key: str
-    rate: float
-    availability: NameAvailability
-    typed_name: str = ""
 
 
 class RecentActivityReader:
@@ -200,9 +168,9 @@ class RecentActivityReader:
         self._problems_lock = Lock()
         self._problems: ProblemList | None = None
         self._problems_version: object = None
-        self._names_lock = Lock()
-        self._names: Sequence[BusyName] = ()
-        self._names_version: object = None
+        self._servers_lock = Lock()
+        self._servers = ServerGroups((), {}), 0.0
+        self._servers_version: object = None
 
     def read(self, revision: int) -> RecentActivity:
         """The latest writes of users at that revision. It is the same object until the revision changes."""
@@ -218,28 +186,17 @@ class RecentActivityReader:
     def problems(self, read_at: float, limit: int, grids: int) -> ProblemList:
         """The list of problems with its grids. It is read again if the feed's state has a new `read_at`."""
         with self._problems_lock:
-            version = read_at, limit, grids, time.monotonic() // RATES_LIFETIME
+            version = read_at, limit, grids, time.monotonic() // GRIDS_LIFETIME
             if self._problems is None or version != self._problems_version:
                 self._problems = self._client.problems(limit=limit, grids=grids)
                 self._problems_version = version
             return self._problems
 
-    def busiest_names(self, revision: int) -> Sequence[BusyName]:
-        """The enabled names with the most queries at that revision, and their availability."""
-        with self._names_lock:
-            version = revision, time.monotonic() // NAMES_LIFETIME
-            if version != self._names_version:
-                self._names = tuple(_busiest_names(self._client))
-                self._names_version = version
-            return self._names
-
-
-def _busiest_names(client: Client) -> Iterator[BusyName]:
-    limit = MAX_NAMES * len(ACCESS_DOMAIN_TYPES)
-    rows_by_name: dict[str, list[DomainStatus]] = {}
-    for row in client.status_page(DomainStatus, limit=limit, order="queries", enabled=True).rows:
-        rows_by_name.setdefault(row.name, []).append(row)
-    for name, rows in islice(rows_by_name.items(), MAX_NAMES):
-        rate = sum(row.queries_per_second or 0.0 for row in rows)
-        with suppress(NotFound):  # it was deleted meanwhile
-            yield BusyName(row_key(rows[0]), rate, client.availability(name), next(iter(rows[0].typed_names), name))
+    def servers(self, read_at: float) -> tuple[ServerGroups, float]:
+        """The servers, and the node's queries per second. They are read again if the feed has a new `read_at`."""
+        with self._servers_lock:
+            version = read_at, time.monotonic() // SERVERS_LIFETIME
+            if version != self._servers_version:
+                self._servers = self._client.server_groups(), self._client.traffic().queries_per_second or 0.0
+                self._servers_version = version
+            return self._servers

@@ -168,11 +168,14 @@ def draw_present_traffic(ctx: PageContext, id: DocumentId) -> None:
 
 def draw_uptime(session: DraftSession, id: DocumentId) -> None:
     """Draws the latency and the uptime of an address, combined over all monitors and locations."""
-    ctx = session.ctx
-    t = session.ctx.t
-    _, address = id
+    draw_uptime_of(session.ctx, id.key)
+
+
+def draw_uptime_of(ctx: PageContext, address: str, suffix: str = "") -> None:
+    """Like `draw_uptime`, with a `suffix` after the title."""
+    t = ctx.t
     read = partial(ctx.client.series, [SeriesKind.ADDRESS_LATENCY, SeriesKind.ADDRESS_UPTIME], [address])
-    heading = _heading(t("Latency and uptime"))
+    heading = _heading(t("Latency and uptime") + suffix)
     RangedChart(ctx, heading, read, partial(checks_of, t), empty_text=t("No checks were counted yet."))
 
 

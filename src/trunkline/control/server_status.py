@@ -43,7 +43,7 @@ def server_statuses(
         addresses = sorted(address.name for address in server.addresses)
         pools = pools_using(addresses, config)
         names, name_count = names_using(tuple(pool.name for pool in pools))
-        state, reason = _state(server, published, lost)
+        state, reason = server_state(server, published, lost)
         endpoints = sorted({(address.type, address.endpoint) for address in server.addresses})
         site = config.sites.site_of.get(server)
         return ServerStatus(
@@ -65,8 +65,9 @@ def server_statuses(
     return tuple(map(status_of, sorted(servers, key=lambda server: server.name)))
 
 
-def _state(server: Server, published: EngineState, lost: LostPages) -> tuple[str, Reason]:
-    """Only addresses in use count. Their health is as checked, also while the brake keeps them in answers."""
+def server_state(server: Server, published: EngineState, lost: LostPages) -> tuple[str, Reason]:
+    """The state and its reason. Only addresses in use count. Their health is as checked, also while the brake keeps
+    them in answers."""
     if not any(address.enabled for address in server.addresses):
         return "disabled", published.availability.addresses[server.addresses[0].name].reason
     if not server.types:
@@ -88,7 +89,8 @@ def _state(server: Server, published: EngineState, lost: LostPages) -> tuple[str
     if impaired:
         parts = server.titles(impaired)
         more = len(parts[MAX_NAMED_PARTS:]) or None
-        cause = statuses[impaired[0]].reason
+        worst = next(filter(lost.by_address.__contains__, impaired), impaired[0])
+        cause = statuses[worst].reason
         return "degraded", Reason("server_impaired", names=tuple(parts[:MAX_NAMED_PARTS]), more=more, cause=cause)
     checked = next((status for status in statuses.values() if status.health is Health.OK), None)
     return ("up", checked.reason) if checked else ("not monitored", first.reason)

@@ -26,6 +26,9 @@ from trunkline.reasons.reason import Reason
 
 T = TypeVar("T")
 
+NEGLIGIBLE = 0.001
+"""Parts with less than this share of the people of the largest part are only counted."""
+
 MAX_NAMED = 4
 """The number of regions that a summary names. The others are counted."""
 
@@ -187,7 +190,9 @@ def _to_name(parts: Sequence[_Part]) -> list[_Part]:
     provinces = [part for part in parts if part.covered < within(CHINA) and population_of(part.covered)]
     others = [part for part in parts if part not in provinces]
     room = max(MAX_NAMED - len(provinces), MIN_BESIDE_PROVINCES)
-    named = [*provinces[:MAX_NAMED], *others[:room]]
+    largest = max((population_of(part.covered) for part in others), default=0)
+    notable = [part for part in others if not 0 < population_of(part.covered) < NEGLIGIBLE * largest]
+    named = [*provinces[:MAX_NAMED], *notable[:room]]
     return named if len(parts) - len(named) > 1 else [*provinces, *others]
 
 

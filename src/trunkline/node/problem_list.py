@@ -28,7 +28,15 @@ from trunkline.node.problems import NodeProblem
 from trunkline.reasons.flapping import Flaps
 from trunkline.reasons.reason import Reason, several
 from trunkline.results import problem_kinds as kinds
-from trunkline.results.problem_types import BRAKE, CHECKS_OFTEN_FAIL, DISABLED_NAMES, OVERLOAD, SPILLING, ProblemType
+from trunkline.results.problem_types import (
+    BRAKE,
+    CHECKS_OFTEN_FAIL,
+    DISABLED_NAMES,
+    OVERLOAD,
+    SPILLING,
+    WITHOUT_PAGE,
+    ProblemType,
+)
 from trunkline.results.problems import ListedProblem, ProblemList
 from trunkline.runtime.memory import Latest
 from trunkline.snapshot.state import EngineState
@@ -117,6 +125,7 @@ def _examine(sources: ProblemSources) -> _ServerProblems:
     outages = outages_of(published)
     recorded = _just_failed(published) | _by_failing_object(sources.open_incidents.values(), published.config)
     recorded |= _of_lost_sites(recorded, published)
+    recorded |= _of_same_servers(recorded, published)
     problems = server_problems(
         outages, object_problems_of(published), sources.flapping, published.compiled.config, recorded
     )
@@ -158,6 +167,13 @@ def _by_failing_object(incidents: Iterable[Incident], config: Config) -> dict[Ke
     return recorded
 
 
+def _of_same_servers(recorded: Mapping[Key, OpenIncident], published: EngineState) -> dict[Key, OpenIncident]:
+    """The checks of a dead server fail one by one. Those that are not recorded yet join the server's incident."""
+    servers = {key: published.config.servers.of(key[1]) for key in recorded if key[0] == "address"}
+    known = {server: recorded[key] for key, server in servers.items() if recorded[key].id}
+    return {key: known[server] for key, server in servers.items() if server in known and not recorded[key].id}
+
+
 def _with_disabled_names(names_down: int, disabled: Reason) -> tuple[int, Reason]:
     """The number of names that are down and the headline, including the disabled names that are still queried."""
     parameters = dict(disabled.parameters)
@@ -172,7 +188,7 @@ def own_problems(sources: ProblemSources) -> Iterator[tuple[ListedProblem, bool]
     yield from ((row, False) for row in _not_ready(sources))
     for problem in sources.node_problems:
         if problem.type is not OVERLOAD:
-            yield _row_of(problem), problem.type.shared
+            yield from ((row, problem.type.shared) for row in _rows_of(problem, sources))
     yield from ((row, True) for row in _overloads(sources))
 
 
@@ -181,9 +197,17 @@ def _not_ready(sources: ProblemSources) -> Iterator[ListedProblem]:
         yield kinds.ANSWERING.problem("not_ready", Reason("not_answering", cause=sources.not_ready))
 
 
-def _row_of(problem: NodeProblem) -> ListedProblem:
+def _rows_of(problem: NodeProblem, sources: ProblemSources) -> Iterator[ListedProblem]:
+    """One row. Half-dead servers have none while they are down: that is another row, and their users have left."""
     row = problem.type.kind.problem(problem.code, problem.reason, problem.type.advice, since=problem.since)
-    return _about_servers(row) if problem.type is CHECKS_OFTEN_FAIL else row
+    if problem.type is CHECKS_OFTEN_FAIL:
+        statuses = [*map(sources.published.availability.addresses.get, problem.objects.get("address", ()))]
+        if not statuses or any(status and status.anywhere.available for status in statuses):
+            yield _about_servers(row)
+        return
+    pages = (page for page in sources.lost_pages.pages if WITHOUT_PAGE.get(page.problem_type) is problem.type)
+    addresses = sorted({page.address for page in pages})
+    yield replace(row, addresses=tuple(addresses[: kinds.MAX_LISTED_ADDRESSES]), address_count=len(addresses))
 
 
 def _about_servers(row: ListedProblem) -> ListedProblem:
@@ -202,7 +226,7 @@ def _node_problems(sources: ProblemSources) -> Iterator[ListedProblem]:
     yield from _not_ready(sources)
     for problem in sources.node_problems:
         if problem.type not in (BRAKE, OVERLOAD, SPILLING):  # `_brake`, `_overloads` and `_spills` make their rows
-            yield _row_of(problem)
+            yield from _rows_of(problem, sources)
 
 
 def _brake(sources: ProblemSources, listed: Iterable[ListedProblem]) -> Iterator[ListedProblem]:

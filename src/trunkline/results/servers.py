@@ -7,6 +7,57 @@ from dataclasses import dataclass
 
 from trunkline.reasons.reason import Reason
 
+STATE_WORDS = ("no page", "down", "partly down", "unsteady", "degraded", "drained", "up", "not monitored")
+"""What commands and the console call the states of a server in use, the worst first."""
+
+WITHOUT_TROUBLE = frozenset({"up", "not monitored"})
+
+_EXACT_WORDS = {"page_fails": "no page", "up_for": "partly down", "unsteady": "unsteady"}
+
+
+def state_word(state: str, reason: Reason) -> str:
+    """The word for the state of a server, which is more exact than the value in `ServerStatus`."""
+    if state not in ("degraded", "down"):
+        return state
+    return next((word for code, word in _EXACT_WORDS.items() if code in reason.codes), state)
+
+
+@dataclass(frozen=True)
+class ServerRow:
+    """`count` servers with the same `state`: no page, down, partly down, unsteady, degraded, drained, up or not
+    monitored. `name` and `address` are those of the first.
+
+    `users` says who gets them now, judged by the first ten access domains with different settings; null if that is
+    unknown. `uptime` is the share of the last 24 hours in which checks found them up, and `day` has that share for the
+    worst five minutes of each half hour. Both are null where nothing was recorded.
+    """
+
+    name: str
+    address: str
+    count: int
+    state: str
+    down_lines: tuple[str, ...]
+    users: Reason | None
+    day: tuple[float | None, ...]
+    uptime: float | None
+
+
+@dataclass(frozen=True)
+class ServerGroup:
+    """The servers of a site, or else those for the line of a carrier. For all others, both are empty."""
+
+    site: str
+    carrier: str
+    rows: tuple[ServerRow, ...]
+
+
+@dataclass(frozen=True)
+class ServerGroups:
+    """The first 24 groups, the worst first. `states` counts all servers in use."""
+
+    groups: tuple[ServerGroup, ...]
+    states: Mapping[str, int]
+
 
 @dataclass(frozen=True)
 class ServerOrder:
@@ -50,6 +101,11 @@ class ServerStatus:
     orders: tuple[ServerOrder, ...] = ()
     teams: tuple[str, ...] = ()
     site: str | None = None
+
+    @property
+    def word(self) -> str:
+        """What commands and the console call its state."""
+        return state_word(self.state, self.reason)
 
 
 @dataclass(frozen=True)

@@ -16,8 +16,8 @@ from trunkline.console.i18n import Translator
 from trunkline.console.parts.formatting import policy_name, site_name
 from trunkline.console.parts.state import (
     ALL_DOWN,
+    DEGRADED,
     DOWN,
-    SOME_FAIL,
     UNKNOWN,
     UP,
     State,
@@ -180,15 +180,16 @@ def _card(t: Translator, document: Document, facts: tuple[str, ...], state: Cons
     id = DocumentId.of(document)
     has_drafted_override = id.kind == "address" and DocumentId("override", id.key) in draft.changes
     drafted = id in draft.changes or has_drafted_override
+    title = document.server if isinstance(document, Address) and document.server else document.name
     row = state.rows.get(id)
     if row is None or isinstance(row, MonitorStatus):
-        return Card(id, document.name, UNKNOWN, facts, drafted=drafted)
+        return Card(id, title, UNKNOWN, facts, drafted=drafted)
     notes = (row.flapping, row.overload, row.check_warning) if isinstance(row, AddressStatus) else ()
     reason = t.reason(several([*filter(None, notes), row.reason]))
     if not isinstance(row, AddressStatus) and row.on_duty:
         reason = t("{why}; active: {name}", why=reason, name=row.on_duty)
     failover = t.reason(row.failover) if isinstance(row, DomainStatus) and row.failover else ""
-    return Card(id, document.name, state_of(row), facts, reason, drafted, failover)
+    return Card(id, title, state_of(row), facts, reason, drafted, failover)
 
 
 def _facts(t: Translator, document: Document, domain: AccessDomain) -> tuple[str, ...]:
@@ -235,5 +236,5 @@ def _monitor_card(state: ConsoleState, id: DocumentId, states: list[State], draf
 def _monitor_state(states: list[State]) -> State:
     """The state of a monitor: down only if all of its checks fail."""
     if DOWN in states:
-        return DOWN if all(state is DOWN for state in states) else SOME_FAIL
+        return DOWN if all(state is DOWN for state in states) else DEGRADED
     return UNKNOWN if UNKNOWN in states else UP

@@ -18,6 +18,7 @@ from trunkline.console.page import PageContext
 from trunkline.console.parts.fields import search_select
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.widgets import Text
+from trunkline.documents.pool import Address
 from trunkline.errors import TrunklineError
 from trunkline.results.status import DomainStatus
 
@@ -108,7 +109,7 @@ async def read_addresses(ctx: PageContext, access_domains: Iterable[str]) -> Con
 
 
 def names_by_endpoint(state: ConsoleState, name: str = "", type: str = "A") -> Mapping[str, str]:
-    """Maps each endpoint, in the form that answers show, to the name of its address.
+    """Maps each endpoint, in the form that answers show, to the name of its server or address.
 
     If several addresses share an endpoint, the addresses of the access domain `name`/`type` are preferred.
     """
@@ -117,8 +118,10 @@ def names_by_endpoint(state: ConsoleState, name: str = "", type: str = "A") -> M
     addresses_by_endpoint: defaultdict[str, list[str]] = defaultdict(list)
     for row in state.addresses:
         addresses_by_endpoint[endpoint_of(row)].append(row.name)
+    servers = {address.name: address.server for address in state.of_kind(Address).values()}
     names = {}
     for endpoint, addresses in addresses_by_endpoint.items():
         used_addresses = [address for address in addresses if address in domain_addresses]
-        names[endpoint] = " / ".join(used_addresses or addresses)
+        titles = (servers.get(address) or address for address in used_addresses or addresses)
+        names[endpoint] = " / ".join(dict.fromkeys(titles))
     return names

@@ -24,6 +24,7 @@ from trunkline.console.parts.widgets import Text, panel
 from trunkline.console.previews.confirm import draw_answer_rows, draw_answer_table
 from trunkline.console.traffic import loads_markup
 from trunkline.errors import TrunklineError
+from trunkline.reasons.reason import Reason
 from trunkline.results.answers import AnswerChange
 from trunkline.results.diagnostics import Simulation
 from trunkline.results.status import AddressStatus
@@ -45,7 +46,7 @@ class _Choice:
         self.value = split(ctx.query.get(field, ""))
         with ui.element("div").classes("chosen"):
             Text("span", label, "quiet").props("aria-hidden=true")
-            if field != "cut":  # "cut" holds ADDRESS:LINE pairs from the URL; users can remove pairs but not add any
+            if field not in ("cut", "site"):  # these come from the URL; users can remove them but not add any
                 Picker(ctx.t, label, self._suggest, self._add, ctx.t("Search"))
             self._chips = Chips(ctx.t, self._label, self._remove)
         self._chips.show(self.value)
@@ -73,6 +74,8 @@ class _Choice:
         self._on_change()
 
     def _label(self, name: str) -> str:
+        if self._kind == "site":
+            return self._ctx.t.reason(Reason("site", site=name))
         if self._kind == "cut":
             address, _, line = name.rpartition(":")
             return f"{self._ctx.t.line(line)} → {address}"
@@ -94,6 +97,8 @@ class SimulateView:
                     "pool": self._choice("pool", t("Failed pools")),
                     "line": self._choice("line", t("Lines whose own pools fail")),
                 }
+                if ctx.query.get("site"):
+                    self._fields["site"] = self._choice("site", t("Failed sites"))
             # These two inputs belong together. A "cut" makes an address fail only for the clients on certain lines.
             with ui.element("div").classes("columns"):
                 self._fields["cut_address"] = self._choice("cut_address", t("Addresses that only some lines lose"))
@@ -127,14 +132,15 @@ class SimulateView:
         cuts = [f"{address}:{line}" for address in cut_addresses for line in cut_lines]
         if "cut" in self._fields:
             cuts += self._fields["cut"].value
-        if not (addresses or pools or lines or cuts):
+        sites = self._fields["site"].value if "site" in self._fields else []
+        if not (addresses or pools or lines or cuts or sites):
             is_incomplete = cut_addresses or cut_lines
             self._clear(
                 self._t("Choose both an address and a line that loses it." if is_incomplete else "Nothing selected.")
             )
             return
         try:
-            simulation = await self._ctx.call(self._ctx.client.simulate, addresses, pools, lines, cuts)
+            simulation = await self._ctx.call(self._ctx.client.simulate, addresses, pools, lines, cuts, sites=sites)
         except TrunklineError:
             self._clear("")  # the last result belongs to another selection
             raise

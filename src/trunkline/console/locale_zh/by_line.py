@@ -5,7 +5,7 @@ WORDS = {
     "Decide for each line": "按线路分别判定",
     "A server stays down for their line (seconds)": "服务器对其线路保持异常的时长（秒）",
     "Down for some lines": "对部分线路异常",
-    "Not checked": "未能检查",
+    "Unchecked": "未能检查",
     "Partly down": "对部分线路异常",
     "On the lines: {lines}": "所在线路：{lines}",
     "Codes or names, one per line. Empty: the lines of its own address.": "线路代码或名称，每行一个。留空则按探测点自身的地址确定。",

@@ -1,4 +1,4 @@
-"""The first page: what is wrong now, drafts, numbers, the busiest names, recent changes, gaps, and queries by line."""
+"""The first page: what is wrong now, the servers, drafts, recent changes, gaps, and queries by line."""
 
 from __future__ import annotations
 
@@ -11,15 +11,12 @@ from urllib.parse import unquote
 
 from nicegui import ui
 
-from trunkline.client import Client
 from trunkline.console.console_state import CACHED_STATES
 from trunkline.console.doctor_card import DoctorCard
 from trunkline.console.drafts.storage import draft_paths
 from trunkline.console.event_markup import change_kind
 from trunkline.console.i18n import Translator
-from trunkline.console.incidents.busiest_names import BusiestNames
 from trunkline.console.page import Page, PageContext
-from trunkline.console.pages.objects import UNAVAILABLE
 from trunkline.console.parts import formatting
 from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, item, span
 from trunkline.console.parts.refresh import RefreshTask
@@ -28,14 +25,10 @@ from trunkline.console.parts.widgets import Text, panel, title_row
 from trunkline.console.problem_panel import ProblemPanel
 from trunkline.console.readers import RecentActivity
 from trunkline.console.series_panels import draw_queries_by_line
+from trunkline.console.servers.board import ServerBoard
 from trunkline.documents.kind_names import SECTION_OF
 from trunkline.errors import TrunklineError
 from trunkline.results.documents import HistoryEntry, RecordedChange
-from trunkline.results.status import StatusCount
-from trunkline.results.traffic import rate_text
-
-UPDATE_INTERVAL = 2.0
-"""Seconds between two updates of query rates and recent changes."""
 
 ACTIONS = {
     "created": "created {what}",
@@ -53,13 +46,10 @@ async def build(ctx: PageContext) -> None:
     """Builds the page; later changes update it in place."""
     if not (await ctx.feed.current_state()).has_domains:
         _draw_welcome(ctx)
-    problems = ProblemPanel(ctx)
-    await problems.follow(ctx)
+    await ProblemPanel(ctx).follow(ctx)
+    await ServerBoard(ctx).follow(ctx)
     steps = ui.element("div").classes("steps")
     await _draw_drafts(ctx)
-    figures = _Figures(ctx)
-    await figures.follow(ctx)
-    names = BusiestNames(ctx)
     show_changes = _draw_changes(ctx)
     if ctx.state.has_domains and ctx.may_change("access_domain"):
         with ui.element("p"):
@@ -67,18 +57,10 @@ async def build(ctx: PageContext) -> None:
     DoctorCard(ctx, steps)
     await draw_queries_by_line(ctx)
 
-    def read() -> tuple[float | None, RecentActivity]:
-        return ctx.feed.meter.read(), ctx.feed.recent.read(ctx.state.revision)
-
     async def update() -> None:
-        rate, activity = await ctx.call(read)
-        figures.rate.set_text("–" if rate is None else rate_text(rate))
-        show_changes(activity)
-        await names.show_if(not problems.affects_users)
+        show_changes(await ctx.call(ctx.feed.recent.read, ctx.state.revision))
 
-    with suppress(TrunklineError):  # the frame reports that the node does not respond
-        await update()
-    ctx.run_every(UPDATE_INTERVAL, update)
+    await RefreshTask(update).follow(ctx)
 
 
 def _draw_welcome(ctx: PageContext) -> None:
@@ -113,49 +95,6 @@ async def _exists(ctx: PageContext, path: str) -> bool:
             await ctx.call(ctx.client.get, *id)
             return True
     return False
-
-
-UNAVAILABLE_QUERY = f"?state={UNAVAILABLE}"
-
-
-class _Figures(RefreshTask):
-    """A row of numbers: the query rate, and how many of the enabled objects of each kind are available. The counts
-    link to the lists of those objects."""
-
-    def __init__(self, ctx: PageContext) -> None:
-        super().__init__(self._read)
-        self._ctx = ctx
-        t = ctx.t
-        with ui.element("dl").classes("figures"):
-            self.rate = _figure(t("Queries per second"))
-            self._counts = {
-                "names": _figure(t("Names available"), "/domains"),
-                "pools": _figure(t("Pools available"), formatting.OBJECT_PATHS["pool"]),
-                "addresses": _figure(t("Addresses available"), formatting.OBJECT_PATHS["address"]),
-            }
-        self.rate.set_text("–")
-
-    async def _read(self) -> None:
-        state = self._ctx.state
-        summary = await self._ctx.call(self._ctx.feed.reader.result, state.read_at, Client.summary)
-        counts = {**summary.status, "names": summary.names}
-        for section, figure in self._counts.items():
-            count = counts.get(section) or StatusCount(0, 0, 0)
-            is_all_up = count.available == count.enabled
-            figure.set_text(f"{count.available} / {count.enabled}")
-            figure.classes(replace="all-up" if is_all_up else "some-down")
-            list_path, _, _ = figure.props["href"].partition("?")
-            figure.props["href"] = list_path if is_all_up else list_path + UNAVAILABLE_QUERY
-
-
-def _figure(title: str, path: str = "") -> Text:
-    with ui.element("div").classes("figure"):
-        Text("dt", title)
-        with ui.element("dd"):
-            figure = Text("a" if path else "span")
-    if path:
-        figure.props["href"] = path
-    return figure
 
 
 def _draw_changes(ctx: PageContext) -> Callable[[RecentActivity], None]:

@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import partial
 from typing import NamedTuple
 
 from nicegui import ui
 
 from trunkline.client import Json, StatusPage
-from trunkline.console.canvas.operations import OperationButtons
+from trunkline.console.canvas.operations import Action, OperationButtons
 from trunkline.console.console_state import STATUS_TYPES, ConsoleState, DocumentId, ObjectStatus
 from trunkline.console.diagnostics.query_form import page_url, set_page_url
 from trunkline.console.drafts.draft import USER_KINDS
@@ -69,7 +69,7 @@ class StateFilter(NamedTuple):
 MONITOR_STATES = {
     "": StateFilter("All states", {}),
     "down": StateFilter("Down", {"health": "exceptional"}),
-    "partly": StateFilter("Some servers fail", {"health": "ok_alert"}),
+    "partly": StateFilter("Degraded", {"health": "ok_alert"}),
     "ok": StateFilter("Up", {"health": "ok"}),
 }
 
@@ -77,18 +77,17 @@ POOL_STATES = {
     "": StateFilter("All states", {}),
     UNAVAILABLE: StateFilter("Not available", {"enabled": True, "available": False}),
     "down": StateFilter("Down", {"enabled": True, "health": "exceptional"}),
-    "partly": StateFilter("Fewer servers", {"enabled": True, "health": "ok_alert"}),
+    "partly": StateFilter("Degraded", {"enabled": True, "health": "ok_alert"}),
     "ok": StateFilter("Up", {"enabled": True, "health": "ok"}),
     "off": StateFilter("Disabled", {"enabled": False}),
 }
 
 ADDRESS_STATES = {
     **POOL_STATES,
-    "partly": StateFilter("Failing or degraded", POOL_STATES["partly"].parameters),
     "unmonitored": StateFilter("Not monitored", {"enabled": True, "health": "ok_no_monitor"}),
     "forced-up": StateFilter("Forced up", {"override": "up"}),
     "forced-down": StateFilter("Forced down", {"override": "down"}),
-    "drained": StateFilter("Draining", {"override": "drain"}),
+    "drained": StateFilter("Drained", {"override": "drain"}),
 }
 
 STATES = {"monitor": MONITOR_STATES, "pool": POOL_STATES, "address": ADDRESS_STATES}
@@ -110,9 +109,10 @@ async def build_object(ctx: PageContext, kind: str) -> None:
 
 class ObjectPage:
     """The page of a pool, an address or a monitor. It draws itself into the current element, and draws its sections as
-    soon as the object exists."""
+    soon as the object exists. `server_actions` are further entries for the menu of an address."""
 
-    def __init__(self, ctx: PageContext, kind: str) -> None:
+    def __init__(self, ctx: PageContext, kind: str, server_actions: Iterable[tuple[str, Action]] = ()) -> None:
+        self._server_actions = dict(server_actions)
         self._ctx = ctx
         self._t = ctx.t
         self._id = DocumentId(kind, ctx.path["name"])
@@ -141,8 +141,6 @@ class ObjectPage:
                 self._sections.append(self._draw_unsteady_note())
             if self.session.may_change(self._id):
                 self._sections.append(self._draw_buttons())
-            if self._id.kind == "address":
-                ui.link(self._t("Show the whole server"), server_path(self._id.key))
             draw_owner_note(self._ctx, self.session.state.rows[self._id].team)
         if self._id.kind == "address":
             draw_planned(self._ctx, self._id.key.__eq__)
@@ -206,7 +204,8 @@ class ObjectPage:
             if id.kind != "address":
                 return buttons.draw(id)
             show_domains = partial(ui.navigate.to, domains_url)
-            return buttons.draw_with_menu(id, {t("Its access domains"): show_domains, t("Rename …"): rename})
+            own_actions: dict[str, Action] = {t("Its access domains"): show_domains, t("Rename the address …"): rename}
+            return buttons.draw_with_menu(id, self._server_actions | own_actions)
 
 
 def _override_note(t: Translator, override: OverrideStatus | None) -> Iterator[Markup]:
@@ -419,6 +418,13 @@ def _pages(
 
 PAGES = (
     *_pages("pool", "Pools", "Pool", icon="workspaces", position=10),
-    *_pages("address", "Addresses", "Address", icon="computer", position=11, other_title="Servers"),
+    Page(
+        "/addresses",
+        "Servers",
+        "computer",
+        partial(build_list, kind="address"),
+        position=1,
+        parts={"Addresses": "/addresses"},
+    ),
     *_pages("monitor", "Monitors", "Monitor", icon="monitor_heart", position=12, other_title="Health check templates"),
 )

@@ -1,7 +1,11 @@
-"""The page of a server. Its path has one of the server's addresses, because a server is not stored."""
+"""The page of a server. Its path has one of the server's addresses, because a server is not stored.
+
+A server with one address has one page, which is that of the address.
+"""
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from functools import partial
 
 from nicegui import ui
@@ -9,28 +13,32 @@ from nicegui import ui
 from trunkline.console.diagnostics.query_form import page_url
 from trunkline.console.i18n import Translator
 from trunkline.console.page import Page, PageContext
-from trunkline.console.parts.formatting import object_path, shorten_list
+from trunkline.console.pages.objects import ObjectPage
+from trunkline.console.parts.formatting import object_path, server_path, shorten_list
 from trunkline.console.parts.markup import Markup, MarkupElement, facts, html_tag, item, span
 from trunkline.console.parts.price import draw_price
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.relative_time import format_time
 from trunkline.console.parts.widgets import Text, on_page, panel
-from trunkline.console.series_panels import LOADS_INTERVAL
-from trunkline.console.servers.actions import all_actions, buttons_key, state_markup
+from trunkline.console.series_panels import LOADS_INTERVAL, draw_uptime_of
+from trunkline.console.servers.actions import Action, all_actions, buttons_key, machine_actions, state_markup
+from trunkline.console.servers.dialogs import edit_server
 from trunkline.console.take_out.planned import draw_planned
+from trunkline.console.take_out.whole_servers import servers_of
 from trunkline.errors import NotFound
 from trunkline.results.servers import ServerOrder, ServerStatus
 
 MAX_ADDRESSES = 100
+MAX_CHARTS = 2
 
-ORDERS = {"drain": "Draining", "down": "Forced down", "up": "Forced up", "silence": "Silenced"}
+ORDERS = {"drain": "Drained", "down": "Forced down", "up": "Forced up", "silence": "Silenced"}
 """Maintenance has a panel of its own."""
 
 
 class ServerPage(RefreshTask):
-    """Draws itself into the current element."""
+    """Draws itself into the current element, with the history of the `charted` addresses."""
 
-    def __init__(self, ctx: PageContext) -> None:
+    def __init__(self, ctx: PageContext, charted: Sequence[str]) -> None:
         super().__init__(self._read)
         t = ctx.t
         self._ctx = ctx
@@ -46,6 +54,9 @@ class ServerPage(RefreshTask):
                 self._state = MarkupElement("div")
                 self._buttons = ui.element("div").classes("row object-actions")
             self._show_planned = draw_planned(ctx, lambda name: name in self._all_addresses)
+            for name in charted:
+                with ui.element("section").classes("panel"):
+                    draw_uptime_of(ctx, name, f" · {name}")
             with panel(t("Names")):
                 self._names = MarkupElement("ul", classes="server-parts")
             with panel(t("Addresses")):
@@ -66,7 +77,7 @@ class ServerPage(RefreshTask):
         ctx = self._ctx
         t = ctx.t
         self._all_addresses = server.addresses
-        self._title.set_text(f"{t('Server')} {server.name}")
+        self._title.set_text(server.name)
         figures = {t("IP addresses"): ", ".join(server.endpoints), t("Queries/s"): f"{server.rate:,.1f}"}
         if server.shares:
             figures[t("Share of its pools' users (%)")] = ", ".join(map(str, server.shares))
@@ -101,11 +112,45 @@ def _links(t: Translator, urls: dict[str, str], count: int) -> list[Markup]:
     return links
 
 
-async def build(ctx: PageContext) -> None:
-    """Builds the page; later changes update it in place."""
-    page = ServerPage(ctx)
-    ctx.run_every(LOADS_INTERVAL, page.run_once)
-    await page.follow(ctx)
+async def _build_only_address(ctx: PageContext, server: ServerStatus) -> None:
+    t = ctx.t
+    (address,) = server.addresses
+    title = Text("h1", server.name)
+
+    def actions(server: ServerStatus) -> dict[str, Action]:
+        found = dict(machine_actions(ctx, server))
+        return found | {t("Change its share …"): partial(edit_server, ctx, server)} if found else {}
+
+    async def act(label: str) -> None:
+        await actions(await ctx.call(ctx.client.server, address))[label]()
+
+    async def update() -> None:
+        title.set_text((await ctx.call(ctx.client.server, address)).name)
+
+    await ObjectPage(ctx, "address", [(label, partial(act, label)) for label in actions(server)]).session.start()
+    await RefreshTask(update).follow(ctx)
 
 
-PAGE = Page("/addresses/{name}/server", "Server", "computer", build, has_own_heading=True)
+async def build(ctx: PageContext, *, is_whole: bool) -> None:
+    """Builds the page of the whole server, or of one of its addresses. Later changes update it in place."""
+    address = ctx.path["name"]
+    server = next(iter(await servers_of(ctx, [address])), None)
+    ui.page_title(f"{server.name if server else address} · trunkline")
+    if server and server.addresses == (address,):
+        await _build_only_address(ctx, server)
+    elif is_whole:
+        page = ServerPage(ctx, server.addresses[:MAX_CHARTS] if server else ())
+        ctx.run_every(LOADS_INTERVAL, page.run_once)
+        await page.follow(ctx)
+    else:
+        Text("h1", address)
+        if server:
+            with ui.element("p"):
+                ui.link(ctx.t("An address of the server {name}", name=server.name), server_path(address))
+        await ObjectPage(ctx, "address").session.start()
+
+
+PAGES = (
+    Page("/addresses/{name}", "Address", "computer", partial(build, is_whole=False), has_own_heading=True),
+    Page("/addresses/{name}/server", "Server", "computer", partial(build, is_whole=True), has_own_heading=True),
+)

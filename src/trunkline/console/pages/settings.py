@@ -237,7 +237,7 @@ async def show_secret(t: Translator, token: MadeToken) -> None:
     with widgets.titled_dialog(t("The secret of {name}", name=token.name)) as dialog:
         dialog.props("persistent")
         widgets.Text("p", t("Copy it now: it is shown only once, because the node stores only its hash."))
-        secret = ui.input(t("Secret"), value=token.secret).props("readonly autofocus").classes("wide mono")
+        secret = ui.input(t("Secret"), value=token.secret or "").props("readonly autofocus").classes("wide mono")
         copied = widgets.Text("p", "", "quiet").props("role=status")
 
         with ui.row().classes("actions"):

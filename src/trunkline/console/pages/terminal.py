@@ -23,7 +23,7 @@ async def build(ctx: PageContext) -> None:
     user = ctx.user
     ticket = ctx.query.get("ticket", "")
     if not ticket:
-        Text("p", t("Run `trunkline login`, and open the link that it shows."))
+        Text("p", t("Run “trunkline login”, and open the link that it shows."))
         return
     terminal = await ctx.call(ctx.client.terminal_request, ticket)
     if terminal.confirmed:
@@ -54,7 +54,7 @@ async def build(ctx: PageContext) -> None:
         MarkupElement("dl", facts(texts), classes="facts")
         outcome = Text("p").props("role=status")
         with ui.element("div").classes("terminal-form") as form:
-            Text("p", t("Continue only if you ran `trunkline login` yourself. Never type a code that others send you."))
+            Text("p", t("Continue only if you ran “trunkline login” yourself. Never type a code that others send you."))
             fields = Fields(t)
             code = fields.text("code", t("Code shown in the terminal")).props("autofocus").on("keydown.enter", confirm)
             ui.button(t("Log in the terminal"), on_click=confirm).props("unelevated")

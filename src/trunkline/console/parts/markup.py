@@ -57,6 +57,12 @@ def _escaped_text(text: str) -> str:
     return escape(without_direction_marks(text))
 
 
+def unbroken(text: str) -> Markup:
+    """A text in which names such as mobile-2 are not broken at their hyphens, unless they are wider than a line."""
+    parts = re.split(r"((?a:\b\w+(?:-\w+)+[,;:]?))", text)
+    return join_markup(*(span(part, "unbroken") if index % 2 else part for index, part in enumerate(parts)))
+
+
 def with_note(text: str | Markup, note: str) -> Markup:
     """A text and a note below it."""
     return join_markup(text, span(note, "quiet block"))

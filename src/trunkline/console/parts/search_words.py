@@ -17,9 +17,8 @@ from trunkline.console.parts.state import (
     DEGRADED,
     DOWN_FOR_SOME,
     FAILED_OVER,
-    FAILING,
+    NO_PAGE,
     REDUCED,
-    SOME_FAIL,
     UNSTEADY,
 )
 from trunkline.documents.values.words import words_of
@@ -31,10 +30,11 @@ _LABEL_BY_CODE = {
     **{f"state:{code}": state.label for code, state in BY_CODE.items()},
     **{f"policy:{code}": label for code, label in POLICIES.items()},
     "reason:unsteady": UNSTEADY.label,
+    "reason:page_fails": NO_PAGE.label,
     "reason:up_for": DOWN_FOR_SOME.label,
 }
 
-_PARTLY_FAILING_LABELS = [state.label for state in (FAILING, DEGRADED, FAILED_OVER, REDUCED, SOME_FAIL)]
+_PARTLY_FAILING_LABELS = [state.label for state in (DEGRADED, FAILED_OVER, REDUCED)]
 """The labels for the health `ok_alert`, which depend on the kind of object."""
 
 _ASCII_TEXT = "[ -~]+"

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from trunkline.console.console_state import ObjectStatus
 from trunkline.console.i18n import Translator
 from trunkline.console.parts.markup import Markup, icon, join_markup, span
-from trunkline.reasons.causes import DEAD_ENDS, fails_somewhere, spares_users
+from trunkline.reasons.causes import DEAD_ENDS, fails_somewhere
 from trunkline.reasons.line_effect import line_effect, skips_enabled_member, step_codes
 from trunkline.reasons.reason import Reason
 from trunkline.results.logs import LoggedStatus
@@ -35,13 +35,12 @@ class State:
 UP = State("ok", "check_circle", "Up")
 NOT_MONITORED = State("unmonitored", "help", "Not monitored")
 FAILING = State("down", "error", "Failing server")
-"""An address that clients get, although one of its checks fails."""
+"""What users get if their answer has a server that fails a check."""
+NO_PAGE = State("down", "error", "No page")
 DEGRADED = State("partly", "error", "Degraded")
-"""A flattened address that has failures, but whose clients get only working IP addresses."""
+"""A server, an address, a pool or a monitor with failures that do not make all of it unavailable."""
 REDUCED = State("partly", "error", "Fewer servers")
-"""A pool, an access domain or a line that works without some of its servers."""
-SOME_FAIL = State("partly", "error", "Some servers fail")
-"""A monitor that finds some of its addresses down."""
+"""An access domain or a line that works without some of its servers."""
 FLAPPING = State("partly", "swap_vert", "Flapping")
 UNSTEADY = State("partly", "network_check", "Unsteady")
 """An address that fails many of its checks, but not all, or whatever has only such addresses left."""
@@ -51,13 +50,14 @@ OVERLOADED = State("down", "speed", "Overloaded")
 DOWN_FOR_SOME = State("partly", "error", "Partly down")
 DOWN = State("down", "cancel", "Down")
 DISABLED = State("off", "pause_circle", "Disabled")
+UNUSED = State("off", "pause_circle", "Unused")
 SILENCED = State("drained", "notifications_off", "Silenced")
-DRAINING = State("drained", "exit_to_app", "Draining")
+DRAINED = State("drained", "exit_to_app", "Drained")
 FORCED_UP = State("forced", "back_hand", "Forced up")
 FORCED_DOWN = State("forced", "back_hand", "Forced down")
 HELD_BY_BRAKE = State("down", "pan_tool", "Down, held by the brake")
 UNKNOWN = State("unknown", "pending", "Unknown")
-UNCHECKED = State("partly", "visibility_off", "Not checked")
+UNCHECKED = State("partly", "visibility_off", "Unchecked")
 
 NORMAL = State("ok", "check_circle", "Normal")
 FAILED_OVER = State("partly", "alt_route", "Failed over")
@@ -74,10 +74,13 @@ BY_EFFECT = {
 }
 """What an answer means for the users on a line → its state."""
 
-_BY_HEALTH = {"ok": UP, "ok_alert": FAILING, "ok_no_monitor": NOT_MONITORED, "exceptional": DOWN}
-_BY_MONITOR_HEALTH = {"ok": UP, "ok_alert": SOME_FAIL, "exceptional": DOWN}
+_OF_SERVERS = UP, DEGRADED, DOWN_FOR_SOME, NO_PAGE, UNSTEADY, DOWN, DRAINED, DISABLED, UNUSED, NOT_MONITORED
+BY_WORD = {state.label.lower(): state for state in _OF_SERVERS}
+"""The word that commands print for a server → its state."""
+
+_BY_HEALTH = {"ok": UP, "ok_alert": DEGRADED, "ok_no_monitor": NOT_MONITORED, "exceptional": DOWN}
 _BY_RESULT = {"ok": UP, "alert": DOWN}
-_BY_OVERRIDE = {"up": FORCED_UP, "down": FORCED_DOWN, "drain": DRAINING}
+_BY_OVERRIDE = {"up": FORCED_UP, "down": FORCED_DOWN, "drain": DRAINED}
 BY_CODE = {**_BY_HEALTH, **_BY_OVERRIDE, "disabled": DISABLED}
 """State code in the API's searches → state."""
 
@@ -92,7 +95,7 @@ def urgency(state: State) -> int:
 def state_of(row: ObjectStatus | LoggedStatus) -> State:
     """The state of a status row. What an operator set for an address takes precedence over its health."""
     if isinstance(row, MonitorStatus):
-        return _BY_MONITOR_HEALTH.get(row.health, UNKNOWN)
+        return UNKNOWN if row.health == "ok_no_monitor" else _BY_HEALTH.get(row.health, UNKNOWN)
     if not row.enabled:
         return DISABLED
     if isinstance(row, AddressStatus) and row.override:
@@ -105,6 +108,8 @@ def state_of(row: ObjectStatus | LoggedStatus) -> State:
         return UNSTEADY
     if row.reason.code == "only_unsteady":
         return UNSTEADY
+    if row.reason.code == "page_fails":
+        return NO_PAGE
     if isinstance(row, AddressStatus) and row.flapping:
         return FLAPPING
     if isinstance(row, AddressStatus) and row.overload and row.health in ("ok", "ok_no_monitor"):
@@ -119,12 +124,10 @@ def state_of(row: ObjectStatus | LoggedStatus) -> State:
     if isinstance(row, LoggedStatus) and next(step_codes(row.reason), "") == "up_for":
         return DOWN_FOR_SOME
     is_address = isinstance(row, AddressStatus) or (isinstance(row, LoggedStatus) and row.kind == "address")
-    if row.reason.code == "page_fails":
-        return _BY_HEALTH[row.health]
     if isinstance(row, DomainStatus) and changed_within_pools(row):
         return _reduced_state(row)
-    if row.health == "ok_alert" and not is_address:
-        return _reduced_state(row) if isinstance(row, DomainStatus) else REDUCED
+    if row.health == "ok_alert" and isinstance(row, DomainStatus):
+        return _reduced_state(row)
     return _health_state(row.health, row.reason) if is_address else _BY_HEALTH.get(row.health, UNKNOWN)
 
 
@@ -133,7 +136,7 @@ def _set_by_operator(reason: Reason, *, available: bool) -> State | None:
     if reason.code == "for_line":
         reason = dict(reason.parameters)["cause"]
     if reason.code == "draining":
-        return DRAINING
+        return DRAINED
     if reason.code in ("forced", "manual"):
         return FORCED_UP if available else FORCED_DOWN
     return None
@@ -143,8 +146,6 @@ def _health_state(health: str, reason: Reason) -> State:
     if health == "exceptional" and reason.code == "unsteady":  # a log entry has only the reason
         return UNSTEADY
     if health == "ok" and fails_somewhere(reason):
-        return FAILING
-    if health == "ok_alert" and spares_users(reason):
         return DEGRADED
     return _BY_HEALTH.get(health, UNKNOWN)
 
@@ -168,7 +169,7 @@ def line_health_state(row: LineHealth) -> State:
     if row.unsteady:
         return UNSTEADY
     if "some_addresses_available" in row.reason.codes:
-        return REDUCED
+        return DEGRADED
     return _set_by_operator(row.reason, available=row.available) or _health_state(row.health, row.reason)
 
 

@@ -8,31 +8,28 @@ from functools import partial
 from trunkline.console.forms.rename import ask_and_rename
 from trunkline.console.page import PageContext
 from trunkline.console.parts.markup import Markup, join_markup, span
-from trunkline.console.parts.state import DEGRADED, DISABLED, DOWN, DRAINING, NOT_MONITORED, UNKNOWN, UP, State, chip
+from trunkline.console.parts.state import (
+    BY_WORD,
+    UNKNOWN,
+    State,
+    chip,
+)
 from trunkline.console.servers.dialogs import add_server, edit_server, remove_server
 from trunkline.console.take_out.actions import end_silence, put_back, silence_address
 from trunkline.console.take_out.drain import drain_servers
 from trunkline.console.take_out.whole_servers import OUT, own_addresses
 from trunkline.results.servers import ServerStatus
 
-STATES = {
-    "up": UP,
-    "degraded": DEGRADED,
-    "down": DOWN,
-    "drained": DRAINING,
-    "disabled": DISABLED,
-    "unused": State("off", "pause_circle", "Not in use"),
-    "not monitored": NOT_MONITORED,
-}
-
 Action = Callable[[], Awaitable[object]]
+
+
+def server_state(server: ServerStatus) -> State:
+    return BY_WORD.get(server.word, UNKNOWN)
 
 
 def state_markup(ctx: PageContext, server: ServerStatus) -> Markup:
     """The state with its reason."""
-    return join_markup(
-        chip(ctx.t, STATES.get(server.state, UNKNOWN)), span(ctx.t.reason(server.reason), "quiet block why")
-    )
+    return join_markup(chip(ctx.t, server_state(server)), span(ctx.t.reason(server.reason), "quiet block why"))
 
 
 def _drain_actions(ctx: PageContext, server: ServerStatus) -> Iterator[tuple[str, str, Action]]:
@@ -63,6 +60,13 @@ def all_actions(ctx: PageContext, server: ServerStatus) -> Iterator[tuple[str, A
             yield t("Silence …"), partial(_on_own, ctx, silence_address, [*server.addresses])
     if _may_change(ctx, server, "address"):
         yield t("Edit …"), partial(edit_server, ctx, server)
+        yield from machine_actions(ctx, server)
+
+
+def machine_actions(ctx: PageContext, server: ServerStatus) -> Iterator[tuple[str, Action]]:
+    """The actions that the page of its only address would otherwise lack."""
+    t = ctx.t
+    if _may_change(ctx, server, "address"):
         yield t("Rename …"), partial(ask_and_rename, ctx, "server", server.name)
         yield t("Add a server beside it …"), partial(add_server, ctx, server)
         yield t("Remove …"), partial(remove_server, ctx, server)

@@ -10,6 +10,7 @@ from nicegui import ui
 from trunkline.console.i18n import Translator
 from trunkline.console.page import PageContext
 from trunkline.console.parts.fields import Fields, field_error, fill_in, read_number
+from trunkline.console.parts.formatting import site_name
 from trunkline.console.parts.widgets import Text
 from trunkline.console.previews.confirm import confirm_write
 from trunkline.console.sites.site_input import suggest_sites
@@ -80,19 +81,11 @@ async def remove_server(ctx: PageContext, server: ServerStatus) -> None:
     )
 
 
-async def retire_site(ctx: PageContext, site: str, servers: Sequence[str]) -> None:
-    """Removes the servers of a site, each after its own preview. The site goes with the last one."""
-    for number, name in enumerate(servers, start=1):
-        plan = await ctx.call(ctx.client.plan_remove_server, name)
-        subject = ctx.t(
-            "Retire {site}: remove {name} ({number} of {count})",
-            site=site,
-            name=name,
-            number=number,
-            count=len(servers),
-        )
-        if not await confirm_write(ctx, plan, ctx.client.remove_server, name, subject=subject):
-            return
+async def retire_site(ctx: PageContext, site: str, servers: Sequence[str] = ()) -> None:
+    """Removes all servers of a site, or only these."""
+    plan = await ctx.call(ctx.client.plan_retire_site, site, servers=servers)
+    subject = ctx.t("Retire {site}", site=site_name(ctx.t, site))
+    await confirm_write(ctx, plan, ctx.client.retire_site, site, servers=servers, subject=subject)
 
 
 def _draw_endpoints(t: Translator, fields: Fields, value: str = "") -> Callable[[], list[str]]:

@@ -8,11 +8,12 @@ from nicegui import ui
 
 from trunkline.console.page import PageContext
 from trunkline.console.parts.data_table import Cell, ListPager, TableRows, draw_table
-from trunkline.console.parts.formatting import server_path
+from trunkline.console.parts.formatting import server_path, site_name
 from trunkline.console.parts.markup import html_tag, with_note
 from trunkline.console.parts.refresh import RefreshTask
+from trunkline.console.parts.state import urgency
 from trunkline.console.parts.widgets import row_button
-from trunkline.console.servers.actions import buttons_key, row_actions, state_markup
+from trunkline.console.servers.actions import buttons_key, row_actions, server_state, state_markup
 from trunkline.console.teams import TeamFilter
 from trunkline.console.traffic import rate_markup
 from trunkline.reasons.reason import Reason
@@ -50,7 +51,7 @@ class ServerTable(RefreshTask):
             servers = [server for server in servers if team in server.teams]
         if servers:
             self._pager = self._pager or self._draw()
-            self._pager.show(servers)
+            self._pager.show(sorted(servers, key=lambda server: urgency(server_state(server))))
         self._box.set_visibility(bool(servers))
         self._addresses.set_visibility(not servers)
 
@@ -67,8 +68,9 @@ class ServerTable(RefreshTask):
         names = Reason(
             "first_names", names=server.names[:MAX_NAMES], more=max(server.name_count - MAX_NAMES, 0) or None
         )
+        site = f" · {site_name(t, server.site)}" if server.site else ""
         return [
-            Cell(with_note(link, ", ".join(server.endpoints)), tag="th"),
+            Cell(with_note(link, ", ".join(server.endpoints) + site), tag="th"),
             state_markup(self._ctx, server),
             rate_markup(t, Load(server.name, server.rate)),
             Cell(t.reason(names) if server.names else "–", title=t("Names")),

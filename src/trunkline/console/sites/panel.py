@@ -125,7 +125,7 @@ class SitePanel(RefreshTask):
 
     async def _retire(self, site: str) -> None:
         servers = [server for row in self._map.sites if row.site == site for server in row.servers]
-        await retire_site(self._ctx, site_name(self._ctx.t, site), servers)
+        await retire_site(self._ctx, site, servers)
 
 
 def _notes(t: Translator, site_map: SiteMap, assumed: str) -> Iterator[Markup]:

@@ -11,7 +11,7 @@ from nicegui import ui
 from trunkline.console.console_state import ObjectStatus
 from trunkline.console.page import PageContext
 from trunkline.console.parts.fields import Fields, fill_in
-from trunkline.console.parts.formatting import shorten_list
+from trunkline.console.parts.formatting import shorten_list, site_name
 from trunkline.console.parts.relative_time import HOUR, MINUTE
 from trunkline.console.parts.widgets import Text, row_button
 from trunkline.console.previews.confirm import confirm_write, draw_answers, draw_consequences, draw_later_answers
@@ -109,6 +109,22 @@ async def put_back(ctx: PageContext, *addresses: str) -> None:
     fetched = await ctx.get(Override, name)
     plan = await ctx.call(ctx.client.plan_deletion, Override.kind, name)
     await confirm_write(ctx, plan, ctx.client.delete, Override.kind, name, expected=fetched.revision)
+
+
+async def put_site_back(ctx: PageContext, name: str) -> None:
+    """Ends the drains of a site's servers after a preview, as far as the user may change them."""
+    t = ctx.t
+    site = await ctx.call(ctx.client.site, name)
+    stored = await ctx.call(ctx.client.list, Override.kind)
+    drained = {body["name"] for body in stored.body if body["state"] == "drain"}
+    names = sorted(drained.intersection(site.addresses))
+    for reason in site.left_out:
+        ui.notify(t.reason(reason))
+    if not names:
+        ui.notify(t("None of your servers at this site is drained."))
+        return
+    plan = await ctx.call(ctx.client.plan_undrain, names)
+    await confirm_write(ctx, plan, ctx.client.undrain, names, subject=t("Put {name} back", name=site_name(t, name)))
 
 
 def draw_drain_buttons(ctx: PageContext, name: str) -> Callable[[ObjectStatus], None]:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import time
 from collections.abc import Awaitable, Callable, Sequence
 from datetime import datetime, tzinfo
+from functools import partial
 from zoneinfo import ZoneInfo
 
 from nicegui import ui
@@ -13,7 +14,7 @@ from trunkline.client import Json
 from trunkline.client.drains import DrainPreview, preview_drain
 from trunkline.console.page import PageContext
 from trunkline.console.parts.fields import Fields, fill_in, search_select
-from trunkline.console.parts.formatting import shorten_list
+from trunkline.console.parts.formatting import shorten_list, site_name
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.widgets import Text
 from trunkline.console.previews.confirm import (
@@ -50,7 +51,9 @@ async def drain_address(ctx: PageContext, name: str, *others: str, whole_servers
     def draw(fields: Fields) -> Callable[[], Awaitable[ApplyResult | None]]:
         return _DrainForm(ctx, [name], others, fields, preview, whole_servers).write
 
-    return await fill_in(ctx, t("Drain {name}", name=shorten_list([name, *others])), t("Drain"), draw, "plan")
+    titles = {server.addresses: server.name for server in await servers_of(ctx, [name, *others])}
+    title = shorten_list([titles.get((address,), address) for address in (name, *others)])
+    return await fill_in(ctx, t("Drain {name}", name=title), t("Drain"), draw, "plan")
 
 
 async def drain_servers(ctx: PageContext, servers: Sequence[ServerStatus]) -> ApplyResult | None:
@@ -65,6 +68,21 @@ async def drain_servers(ctx: PageContext, servers: Sequence[ServerStatus]) -> Ap
 
     title = shorten_list([server.name for server in servers])
     return await fill_in(ctx, t("Drain {name}", name=title), t("Drain"), draw, "plan")
+
+
+async def drain_site(ctx: PageContext, name: str) -> ApplyResult | None:
+    """Like `drain_servers`, for a site. It says which servers are left out. Those that are out keep their drains."""
+    t = ctx.t
+    site = await ctx.call(ctx.client.site, name)
+    preview = await ctx.call(preview_drain, ctx.client, site.addresses)
+
+    def draw(fields: Fields) -> Callable[[], Awaitable[ApplyResult | None]]:
+        Text("p", t("Servers") + t(": ") + shorten_list([*site.servers]))
+        for reason in site.left_out:
+            draw_warning(t.reason(reason))
+        return partial(_DrainForm(ctx, site.addresses, (), fields, preview, whole_servers=False).write, skips_out=True)
+
+    return await fill_in(ctx, t("Drain {name}", name=site_name(t, name)), t("Drain"), draw, "plan")
 
 
 class _DrainForm:
@@ -162,9 +180,10 @@ class _DrainForm:
             draw_answers(t, preview.plan.answers, servers=preview.plan.server_titles)
             draw_later_answers(t, preview.plan)
 
-    async def write(self) -> ApplyResult | None:
+    async def write(self, *, skips_out: bool = False) -> ApplyResult | None:
         """Writes the drain or the maintenance of all chosen addresses in one revision. Returns None if the drain would
-        do harm and the user does not confirm it. Raises TrunklineError."""
+        do harm and the user does not confirm it. `skips_out` leaves out the addresses that are drained or forced down.
+        Raises TrunklineError."""
         ctx = self._ctx
         reason = self._read_reason()
         document = self._read_maintenance(reason) if self._is_planned.value else self._read_override(reason)
@@ -177,6 +196,9 @@ class _DrainForm:
             with as_previewed(preview.plan.harm):
                 return await ctx.write(ctx.client.put, document, why=reason, expected=0)
         stored = await ctx.call(ctx.client.list, document.kind)
+        if skips_out:
+            out = {body["name"] for body in stored.body if body.get("state") in OUT}
+            names = [name for name in names if name not in out] or names
         states = {body["name"]: body.get("state") for body in stored.body if body["name"] in names}
         servers = await servers_of(ctx, [name for name, state in states.items() if state in OUT])
         wider = (server for server in servers if set(server.addresses).intersection(names) - states.keys())

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Collection, Sequence
 from contextlib import suppress
 
 from trunkline.console.console_state import DocumentId
@@ -11,14 +11,19 @@ from trunkline.documents.pool import Address
 from trunkline.errors import NotFound, NotReady
 from trunkline.results.servers import ServerStatus
 
+MAX_SINGLE_READS = 10
+
 OUT = ("drain", "down")
 """The kinds of orders that keep an address out of the answers."""
 
 
-async def servers_of(ctx: PageContext, addresses: Iterable[str]) -> list[ServerStatus]:
+async def servers_of(ctx: PageContext, addresses: Collection[str]) -> list[ServerStatus]:
     """The servers of these addresses. A node of an earlier release knows none."""
     servers: list[ServerStatus] = []
     with suppress(NotFound, NotReady):
+        if len(addresses) > MAX_SINGLE_READS:
+            wanted = set(addresses)
+            return [server for server in await ctx.call(ctx.client.servers) if not wanted.isdisjoint(server.addresses)]
         for name in addresses:
             if not any(name in server.addresses for server in servers):
                 servers.append(await ctx.call(ctx.client.server, name))

@@ -110,6 +110,15 @@ class SeriesTable:
             )
             return Day(float(self._first_step * self._step_seconds), self._step_seconds, series)
 
+    def mean_of(self, kind: SeriesKind, keys: Collection[str]) -> list[float | None]:
+        """The value of each step for these series together; None for a step without data. Not for SPARSE_KINDS."""
+        with self._lock:
+            found = [self._series[kind][key] for key in keys if key in self._series[kind]]
+            amounts = map(sum, zip(*(steps.amounts for steps in found), strict=True))
+            divisors = map(sum, zip(*(steps.divisors for steps in found), strict=True))
+            means = [amount / divisor if divisor else None for amount, divisor in zip(amounts, divisors, strict=True)]
+        return means or [None] * self._step_count
+
     def encode(self) -> bytes:
         """The contents of a file: a line with a checksum, a line of JSON with the keys, and the numbers."""
         with self._lock:

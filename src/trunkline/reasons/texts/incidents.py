@@ -19,6 +19,7 @@ TEXTS = {
         "only the location {location} refuses the certificates: check its clock and root certificates",
         "只有探测点 {location} 拒绝这些证书：请检查其时钟和根证书",
     ),
+    "no_users": Text("no users", "没有用户"),
     "all_users": Text("all users", "所有用户"),
     "some_users": Text("some users", "部分用户"),
     "other_users": Text("users on other lines", "其他线路的用户"),

@@ -1,0 +1,76 @@
+"""The servers as Home shows them: by site or carrier, the worst first, and in a few rows however many they are."""
+
+from unittest.mock import Mock
+
+import pytest
+
+from tests.support import given
+from trunkline.control.server_groups import server_groups
+from trunkline.impact.problems.lost_pages import NO_LOST_PAGES
+from trunkline.node.problem_list import ProblemLister, ProblemSources
+from trunkline.node.problems import NodeProblem
+from trunkline.node.traffic.series import STEP, SeriesTable
+from trunkline.reasons.reason import Reason, text
+from trunkline.results.problem_types import CHECKS_OFTEN_FAIL
+from trunkline.results.series import SeriesKind
+
+TOKYO = [f"t{number}" for number in range(20)]
+PARIS = [f"p{number}" for number in range(20)]
+
+
+def groups(config, down=(), day=None):
+    return server_groups(given.state(config, down), NO_LOST_PAGES, day or SeriesTable()).groups
+
+
+def test_servers_are_grouped_by_carrier_with_their_present_users():
+    found = groups(given.tutorial_config(), ["server-unicom"])
+    assert [(group.carrier, row.name, row.state, str(row.users)) for group in found for row in group.rows] == [
+        ("unicom", "server-unicom", "down", "no users"),
+        ("mobile", "server-mobile", "up", "users on mobile, unicom and other lines"),
+        ("telecom", "server-telecom", "up", "users on telecom"),
+    ]
+
+
+@pytest.mark.parametrize(
+    ("down", "rows"),
+    [
+        ([], [("Paris, France", "up", 20), ("Tokyo, Japan", "up", 20)]),
+        (TOKYO[:2], [*[("Tokyo, Japan", "down", 1)] * 2, ("Tokyo, Japan", "up", 18), ("Paris, France", "up", 20)]),
+        (TOKYO, [("Tokyo, Japan", "down", 20), ("Paris, France", "up", 20)]),
+    ],
+)
+def test_many_servers_share_rows_unless_few_are_in_trouble(down, rows):
+    config = given.config(
+        given.monitor(),
+        given.addresses(*TOKYO, *PARIS, "unused", monitors=["web"]),
+        given.pool("t", TOKYO, site="Tokyo"),
+        given.pool("p", PARIS, site="Paris"),
+        given.domain(pools=["t", "p"], policy="proximity"),
+    )
+    assert [(group.site, row.state, row.count) for group in groups(config, down) for row in group.rows] == rows
+
+
+def test_a_bar_has_the_worst_step_of_its_half_hour_and_unrecorded_time_is_unknown():
+    day = SeriesTable()
+    for step in range(10):
+        day.add(step * STEP, {SeriesKind.ADDRESS_UPTIME: {"server-mobile": (0 if step == 2 else 60, 60)}})
+    mobile, telecom, _ = (group.rows[0] for group in groups(given.tutorial_config(), day=day))
+    assert (mobile.day, mobile.uptime) == ((*[None] * 46, 0, 1), 0.9)
+    assert (telecom.day, telecom.uptime) == ((None,) * 48, None)
+
+
+@pytest.mark.parametrize(("down", "kind"), [([], "notice"), (["server-unicom"], "failover")])
+def test_users_are_not_said_to_stay_on_a_server_that_has_died(down, kind):
+    state = given.state(given.tutorial_config(), down)
+    reason = Reason("checks_often_fail", addresses=("server-unicom",), places=("a",), per_cent=50, cause=text("x"))
+    problem = NodeProblem(type=CHECKS_OFTEN_FAIL, reason=reason, since=0.0, objects={"address": {"server-unicom"}})
+    assert ProblemLister().list(ProblemSources(state, state.config, None, (problem,), (), {})).kinds == {kind: 1}
+
+
+def test_a_server_is_one_problem_while_only_its_first_failure_is_recorded():
+    addresses = given.addresses("a", "b", "c", monitors=["web"])
+    named = [address.model_copy(update={"server": "web-1"}) for address in addresses[:2]]
+    config = given.config(given.monitor(), named, addresses[2], given.pool("p", "abc"), given.domain(pools=["p"]))
+    recorded = {"1": Mock(id="1", failing={("address", "a")})}
+    sources = ProblemSources(given.state(config, "ab"), config, None, (), (), {}, open_incidents=recorded)
+    assert [problem.addresses for problem in ProblemLister().list(sources).problems] == [("a", "b")]
