@@ -52,6 +52,7 @@ def create_console(url: str, cookie_secret: str, pacing: Pacing) -> ASGIApp:
     pages = all_pages()
     pages_app.colors(primary="#0b5cad", positive="#17703a", negative="#b42318")
     ui.button.default_props("no-caps unelevated")
+    ui.menu.default_props("role=menu")
     for field in (ui.input, ui.textarea, ui.number, ui.select):
         field.default_props("outlined dense hide-bottom-space")
     # Keep the framework's loading bar hidden during requests, because the bar has no name for screen readers.
