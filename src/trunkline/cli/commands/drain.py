@@ -248,6 +248,8 @@ def _way_back(selection: Selection, result: ApplyResult, tag: str | None, drains
     option = f"--tag {shell_word(tag)} " if tag else ""
     if not tag and any(given_tag(drain.tag) for override in drains.values() for drain in _all_of(override)):
         option = "--untagged "
+    if selection.has_long_arguments:
+        return "to end the drain, name the same servers or pools: " + hint(f"trunkline undrain {option}…")
     return "to end the drain: " + hint(f"trunkline undrain {option}{selection.arguments}")
 
 
