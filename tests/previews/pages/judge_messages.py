@@ -90,7 +90,7 @@ def _warns_of(page: Page, alert: Json, scene: Scene, paragraph: str) -> bool:
     if alert["kind"] not in ("address", "pool"):
         return page.name in paragraph and "closed without a repair" in paragraph
     is_named = any(_is_named(use.address, paragraph) for use in _uses_of(alert, scene) if use.page == page)
-    return is_named and "does not mean that it works" in paragraph
+    return is_named and ("does not mean that it works" in paragraph or "may still fail" in paragraph)
 
 
 def _is_repaired(alert_id: str, error: str) -> bool:
@@ -106,7 +106,8 @@ def _subjects(alert: Json, message: Message) -> set[Page]:
     errors = next((errors for word, errors in ERRORS_OF_PROBLEMS.items() if word in alert["id"]), ())
     names = [name for name in NAMES if name in message.text] or NAMES
     on_named_servers = [use for use in scene.uses() if _is_named(use.address, message.text)]
-    pages = (use.page for use in on_named_servers or scene.uses())
+    is_of_check = "status" in alert["id"]
+    pages = (use.page for use in on_named_servers or scene.uses() if not is_of_check or _is_checked(use, scene))
     return {page for page in pages if page.name in names and scene.errors[page].startswith(errors)}
 
 
