@@ -327,13 +327,20 @@ def _without_consequences(alerts: Sequence[Alert]) -> list[Alert]:
     """Leaves out the alerts of pools that have failed or recovered with one of these addresses, or in its incident."""
     addresses = {(alert.key, alert.event in BAD) for alert in alerts if alert.kind == "address"}
     incidents = {(alert.incident_id, alert.event in BAD) for alert in alerts if alert.kind == "address"}
+    is_fault_told = any(_warns_of_fault(alert) for alert in alerts if alert.kind == "address")
 
     def follows_from_address(alert: Alert) -> bool:
+        if _warns_of_fault(alert) and not is_fault_told:
+            return False
         if alert.kind == "pool" and alert.incident_id and (alert.incident_id, alert.event in BAD) in incidents:
             return True
         return any((address, alert.event in BAD) in addresses for address in alert.caused_by_addresses)
 
     return [alert for alert in alerts if not follows_from_address(alert)]
+
+
+def _warns_of_fault(end: Alert) -> bool:
+    return end.reasons is not None and end.reasons.title.code == "passes_with_fault"
 
 
 def _by_server(alerts: Sequence[Alert]) -> list[Alert]:
