@@ -228,9 +228,10 @@ TEXTS = {
     ),
     "nodes_differ": Text(
         "node {nodes:, } gives different answers from the same revision, probably because health reports "
-        "do not reach it: check the connections between the nodes, and see its log",
+        "do not reach it: check the connections between the nodes, and see its log. "
+        "During an upgrade, releases can also differ: then finish the upgrade",
         "节点 {nodes:、} 按同一配置版本给出不同解析结果，"
-        "可能是健康检查结果没有送达：请检查节点之间的连接，并查看其日志",
+        "可能是健康检查结果没有送达：请检查节点之间的连接，并查看其日志。升级期间，不同版本的结果也可能不同，此时请完成升级",
     ),
     "serials_differ": Text(
         "node {nodes:, } runs an older release that answers with other zone serials than this node, so secondary "
