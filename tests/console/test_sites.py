@@ -93,6 +93,7 @@ def test_a_site_is_drained_put_back_simulated_and_retired_in_one_step(
     domain = given.domain(NAME, ["Paris", "Tokyo"], policy="proximity")
     with console.tutorial.node.client() as client:
         client.apply([*given.addresses(*paris, "tokyo"), *pools, domain])
+        client.apply({"overrides": [{"name": "paris-0", "state": "drain", "reason": "bad disk"}]})
         page = open_page("/")
         dialog = page.get_by_role("dialog")
         states = page.locator(".server-group").filter(has_text="Paris, France").locator(".chip span")
@@ -106,9 +107,9 @@ def test_a_site_is_drained_put_back_simulated_and_retired_in_one_step(
         dialog.get_by_label("Reason (visible to all users)").fill("power")
         button(dialog, "Drain").click()
         expect(states).to_have_text(["Drained"] * 12)
-        button(page.locator(".problem-list"), "Put back …").click()
+        button(page.locator(".problem-list > li").filter(has_text="power"), "Put back …").click()
         button(dialog, "Apply").click()
-        expect(states).to_have_text(["Not monitored"] * 12)
+        expect(states).to_have_text(["Drained", *["Not monitored"] * 11])
 
         choose("Simulate its failure")
         expect(page.locator(".effects")).to_contain_text(re.compile("unnoticed.*paris-11"))

@@ -311,19 +311,26 @@ async def _failed_servers(ctx: PageContext, problem: ListedProblem) -> list[Serv
     return servers if are_groups and (is_shortened or are_whole) else []
 
 
+async def _site_of(ctx: PageContext, problem: ListedProblem) -> str | None:
+    """The site that all listed addresses share."""
+    sites = {server.site for server in await servers_of(ctx, problem.addresses)}
+    return sites.pop() if len(sites) == 1 else None
+
+
 async def _whole_site(ctx: PageContext, problem: ListedProblem) -> SiteServers | None:
     """The site, if the problem is about all its servers. The problem itself lists only the first addresses."""
-    servers = await servers_of(ctx, problem.addresses)
-    if not servers or not servers[0].site or any(server.site != servers[0].site for server in servers):
+    name = await _site_of(ctx, problem)
+    if name is None:
         return None
-    site = await ctx.call(ctx.client.site, servers[0].site)
+    site = await ctx.call(ctx.client.site, name)
     return site if is_lost_site(problem) or len(site.addresses) == problem.address_count else None
 
 
 async def _put_back(ctx: PageContext, problem: ListedProblem) -> None:
     is_drain = problem.kind == "drain" and "servers_drained" in problem.summary_reason.codes
-    if is_drain and (site := await _whole_site(ctx, problem)):
-        await put_site_back(ctx, site.name)
+    is_shortened = problem.address_count > len(problem.addresses)
+    if is_drain and is_shortened and (site := await _site_of(ctx, problem)):
+        await put_site_back(ctx, site, address=problem.addresses[0])
     else:
         await put_back(ctx, *problem.addresses)
 

@@ -47,8 +47,10 @@ class ServerBoard(RefreshTask):
         t = ctx.t
         servers, rate = await ctx.call(ctx.feed.recent.servers, ctx.state.read_at)
         count = sum(servers.states.values())
-        up = t("{up} of {count} up", up=f"{servers.states.get('up', 0):,}", count=f"{count:,}")
-        self._figures.set_text(f"{up} · " + t("{rate} queries/s", rate=rate_text(rate)))
+        monitored = count - servers.states.get("not monitored", 0)
+        up = t("{up} of {count} up", up=f"{servers.states.get('up', 0):,}", count=f"{monitored:,}")
+        load = t("{rate} queries/s", rate=rate_text(rate))
+        self._figures.set_text(f"{up} · {load}" if monitored else load)
         self._section.set_visibility(count > 0)
         self._groups.show({(group.site, group.carrier): group for group in servers.groups})
         left_out = count - sum(row.count for group in servers.groups for row in group.rows)

@@ -18,6 +18,7 @@ from trunkline.console.previews.confirm import confirm_write, draw_answers, draw
 from trunkline.console.take_out.drain import drain_address
 from trunkline.console.take_out.inputs import NO_END, draw_reason, durations
 from trunkline.console.take_out.whole_servers import OUT, own_addresses, servers_of, with_same_orders
+from trunkline.documents.drains.drain_tags import given_tag
 from trunkline.documents.pool import Override
 from trunkline.documents.reading.read import read_document
 from trunkline.documents.silence import Silence
@@ -111,20 +112,26 @@ async def put_back(ctx: PageContext, *addresses: str) -> None:
     await confirm_write(ctx, plan, ctx.client.delete, Override.kind, name, expected=fetched.revision)
 
 
-async def put_site_back(ctx: PageContext, name: str) -> None:
-    """Ends the drains of a site's servers after a preview, as far as the user may change them."""
+async def put_site_back(ctx: PageContext, name: str, *, address: str = "") -> None:
+    """Ends one drain at a site after a preview: that of this address, or else the newest. Servers that are out for
+    another reason stay out."""
     t = ctx.t
     site = await ctx.call(ctx.client.site, name)
-    stored = await ctx.call(ctx.client.list, Override.kind)
-    drained = {body["name"] for body in stored.body if body["state"] == "drain"}
-    names = sorted(drained.intersection(site.addresses))
+    rows = await ctx.call(ctx.client.address_statuses, site.addresses)
+    drains = {row.name: row.override for row in rows if row.override and row.override.state == "drain"}
     for reason in site.left_out:
         ui.notify(t.reason(reason))
-    if not names:
+    if not drains:
         ui.notify(t("None of your servers at this site is drained."))
         return
-    plan = await ctx.call(ctx.client.plan_undrain, names)
-    await confirm_write(ctx, plan, ctx.client.undrain, names, subject=t("Put {name} back", name=site_name(t, name)))
+    meant = drains.get(address) or max(drains.values(), key=lambda drain: drain.since)
+    names = [other for other, drain in drains.items() if (drain.reason, drain.tag) == (meant.reason, meant.tag)]
+    if len(names) < len(drains):
+        ui.notify(t("Only the drain “{reason}” ends. The others continue.", reason=meant.reason))
+    tag = given_tag(meant.tag)
+    plan = await ctx.call(ctx.client.plan_undrain, names, tag=tag, untagged=not tag)
+    subject = t("Put {name} back", name=site_name(t, name))
+    await confirm_write(ctx, plan, ctx.client.undrain, names, tag=tag, untagged=not tag, subject=subject)
 
 
 def draw_drain_buttons(ctx: PageContext, name: str) -> Callable[[ObjectStatus], None]:
