@@ -368,8 +368,8 @@ def _server_causes(incident: Incident, config: Config) -> tuple[Cause, ...]:
         names = groups[cause.name] if cause.kind == "address" else [cause.name]
         subjects = faults.subjects(names)
         title = first_names(subjects) if cause.kind == "address" and subjects != [cause.name] else None
-        beside = config.servers.names(name for name in cause.beside if ("address", name) not in followers)
-        causes.append(replace(cause, beside=tuple(beside), title=title, count=len(names)))
+        beside = tuple(name for name in cause.beside if ("address", name) not in followers)
+        causes.append(replace(cause, beside=beside, title=title, count=len(names)))
     return tuple(causes)
 
 
