@@ -171,7 +171,7 @@ def _without_area(text: str) -> str | None:
     if len(parts) != 2:
         return None
     if _AREA_OF_CLOUD.fullmatch(_key_of(parts[0])):
-        return _stored_name(parts[1])
+        return None if _key_of(parts[1]) in _OTHER_MEANINGS else _stored_name(parts[1])
     for place, area in (parts, parts[::-1]):
         if stored := _stored_name(place):
             country = find_site(stored).country
