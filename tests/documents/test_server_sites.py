@@ -15,6 +15,7 @@ CASES = {
     "a server of two sites": (["frankfurt: f1 x", "tokyo: t1 x"], "f1", "x"),
     "a standby of two sites": (["frankfurt: f1 > x", "tokyo: t1 > t2 > x"], "f1", "x"),
     "the only server helps another site": (["frankfurt: f1", "tokyo: t1 f1"], "f1", ""),
+    "the only server of another site": (["frankfurt: f1 x", "germany: x"], "f1", "x"),
     "one server for both": (["frankfurt: x", "tokyo: x"], "", "x"),
 }
 

@@ -16,6 +16,8 @@ from trunkline.results.servers import SiteServers
 def site_servers(config: Config, text: str, teams: Collection[str] = ()) -> SiteServers:
     """With `teams`, only their addresses. Raises DocumentError, NotFound or Forbidden if there are none."""
     site = read_parameter("site", find_site, text)
+    if site not in config.sites.servers:  # the name of a site has rounded coordinates
+        site = next((other for other in config.sites.servers if other.name == site.name), site)
     if site not in config.sites.servers:
         used = tuple(other.description for other in config.sites.servers)
         raise NotFound(Reason("site_not_used", site=site.name, names=used or None))

@@ -36,7 +36,7 @@ class ServerSites:
         self.servers: dict[Site, list[Server]] = {site: [] for site in sorted(set(site_of_pool.values()))}
         """The servers of each site that a pool names. Both are ordered by name."""
         self.shared: dict[Site, list[Server]] = {site: [] for site in self.servers}
-        """The servers that have the same role for another site, so that their place is unknown."""
+        """The servers that have the same role for another site, and may be there."""
         self.site_of: dict[Server, Site] = {}
         roles = _roles_of_pools(site_of_pool, domains) if site_of_pool else {}
         candidates = _candidates([(pools[name], site, roles[name]) for name, site in site_of_pool.items()], servers)
@@ -45,8 +45,8 @@ class ServerSites:
             sites = [site for site in candidates[server] if site not in with_own_server] or candidates[server]
             if len(sites) == 1:
                 self.site_of[server] = sites[0]
-            for site in sites:
-                (self.servers if len(sites) == 1 else self.shared)[site].append(server)
+            for site in candidates[server]:
+                (self.servers if sites == [site] else self.shared)[site].append(server)
 
 
 def _roles_of_pools(site_of_pool: Mapping[str, Site], domains: Iterable[AccessDomain]) -> dict[str, _Role]:

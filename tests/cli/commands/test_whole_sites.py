@@ -88,7 +88,9 @@ def test_a_member_changes_only_the_part_of_the_team_and_is_told_the_rest(do, run
     rest = "not owned by your teams: frankfurt-1, video too"
     assert rest in do("drain --site frankfurt --reason power", TRUNKLINE_TOKEN=token)
     assert drained(gtm) == {"n0 frankfurt"}
-    assert rest in do("server remove --site frankfurt", TRUNKLINE_TOKEN=token)
+    output = do("server remove --site frankfurt", TRUNKLINE_TOKEN=token)
+    assert rest in output
+    assert "no longer send users to virginia-0 either" in output
     assert [body["name"] for body in gtm.list("pool", contains="frankfurt").body] == ["n1 frankfurt"]
     assert "frankfurt-1" in do("drain --site frankfurt --reason power", 12, TRUNKLINE_TOKEN=token)
     assert "frankfurt-1: no monitor" in do("simulate --site frankfurt", TRUNKLINE_TOKEN=token)
@@ -107,6 +109,11 @@ def test_a_site_is_retired_in_one_write(do, gtm):
     assert [body["name"] for body in gtm.list("pool", contains="frankfurt").body] == ["n1 frankfurt"]
     do("server remove --site virginia")
     assert "Singapore has all servers of n0.shop" in do("server remove --site singapore", 3)
+
+
+def test_a_site_with_exact_coordinates_is_found_by_the_name_that_is_shown(gtm):
+    gtm.apply([given.address("a"), given.pool("exact", ["a"], site="50.1109,8.6821,DE")])
+    assert gtm.site(gtm.server("a").site).addresses == ["a"]
 
 
 def test_mistakes_get_a_remedy(do, gtm):

@@ -107,7 +107,8 @@ def _by_site(addresses: Iterable[str], config: Config) -> dict[Site | None, list
 
 
 def _addresses_at(site: Site, config: Config) -> list[str]:
-    return [name for server in config.sites.servers[site] for name in server.types]
+    servers = *config.sites.servers[site], *config.sites.shared[site]
+    return [name for server in servers for name in server.types]
 
 
 def _whole_servers(addresses: Iterable[str], config: Config) -> int:

@@ -28,6 +28,10 @@ TEXTS = {
         "by one",
         "已跳过{site}中同时属于其他站点的 {names:、}[ 及另外 {more} 台] | 这类服务器请逐台指定",
     ),
+    "retired_pools_had": Text(
+        "the pools of the site are deleted, so they no longer send users to {names:, }[ and {more} more] either",
+        "该站点的地址池将被删除，因此也不再把用户解析到 {names:、}[ 及另外 {more} 台服务器]",
+    ),
     "last_site": Text(
         "{site} has all servers of {domain}[ and {more} more] | add a site or delete the access domain first",
         "{domain}[ 及另外 {more} 个]的服务器全部位于{site} | 请先添加其他站点，或删除接入域名",
