@@ -7,6 +7,7 @@ from hypothesis import given as for_all
 from hypothesis import strategies as st
 
 from tests.alerts.sent_alerts import alert
+from trunkline.alerts.ends import with_site_fault
 from trunkline.alerts.limits import TextLimit, characters, json_bytes, sms_size, utf8_bytes
 from trunkline.alerts.text import Alert, IncidentTitle, message_of_all
 from trunkline.documents.contact_group import Event, LanguageCode
@@ -166,3 +167,9 @@ def test_an_alert_that_cannot_be_translated_is_sent_in_english() -> None:
     untranslatable = replace(alert(1, title="a test", body="5 a"), reasons=reasons)
     message = message_of_all([untranslatable], ROOMY, "zh")
     assert (message.title, message.body.splitlines()[0]) == ("trunkline: a test", "5 a")
+
+
+def test_the_recovery_of_one_address_does_not_hide_that_its_pool_may_still_fail() -> None:
+    pool = replace(about(2, Event.ADDR_POOL_AVAILABLE, "p"), caused_by_addresses=("a",))
+    alerts = [about(1, Event.ADDR_RESUME, "a"), with_site_fault(pool, Reason("certificate_self_signed"))]
+    assert "may still fail" in message_of_all(alerts, ROOMY).body
