@@ -116,14 +116,15 @@ class Findings:
         example_by_code = {cause.code: cause for cause in reversed(self._untried.values())}
         commonest = Counter(cause.code for cause in self._untried.values()).most_common(MAX_CAUSES)
         left_out = list(_left_out(self._untried))
+        shown = left_out if len(left_out) <= MAX_LEFT_OUT else left_out[:MAX_CAUSES]  # it cannot be complete
         return Reason(
             "trial_incomplete",
             place=self._location,
             parts=tuple(parts),
             servers=named_servers({request.endpoint for request in self._untried}),
             causes=tuple(example_by_code[code] for code, _ in commonest),
-            requests=tuple(left_out[:MAX_LEFT_OUT]),
-            more=len(left_out[MAX_LEFT_OUT:]) or None,
+            requests=tuple(shown),
+            more=len(left_out) - len(shown) or None,
         )
 
 
