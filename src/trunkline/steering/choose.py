@@ -159,7 +159,7 @@ def choose_for_each(
     """The choices for several classes of clients; `views` has the lines of each. Empty if nothing can answer.
 
     `earlier` has choices that were made for the same configuration. With health by line, clients keep their earlier
-    choice if the same addresses are still down for them.
+    choice if the same addresses are still down for them. A name with sites chooses anew, for a few examples.
     """
     pools = pools_at_sites(domain, config)
     if not pools:
