@@ -20,7 +20,6 @@ from trunkline.control.diagnostics.explain import explain
 from trunkline.control.diagnostics.simulate import Failing, simulate
 from trunkline.control.dns_requests.transfer import Copies
 from trunkline.control.documents import new_hosts
-from trunkline.documents.failover_time import monitor_detection_time
 from trunkline.documents.host import Host
 from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.settings import Brake, Settings
@@ -251,9 +250,10 @@ async def test_a_lookup_that_arrives_with_the_verdict_does_not_hide_when_the_fai
         await harness.first_checks()
         monkeypatch.setattr(incidents, "advance", record_after_a_lookup)
         harness.prober.set_result(NEAR_NODE, DOWN)
+        broken_at = time.time()
         (incident,) = await wait_until(lambda: list(incidents.open.values()))
         (failure,) = incident.failures
-    assert failure.began.low <= failure.detected - monitor_detection_time(web())
+    assert failure.began.low <= broken_at
 
 
 async def test_ipv6_fails_over_alone_and_is_resolved_as_soon_as_a_pool_needs_it(tmp_path):
