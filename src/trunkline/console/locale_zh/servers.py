@@ -29,6 +29,6 @@ WORDS = {
     "{count} servers": "{count} 台服务器",
     "Other servers": "其他服务器",
     "All servers": "全部服务器",
-    "Down for {lines}": "{lines}无法访问",
+    "Down for {lines}": "{lines}线路不可达",
     "All addresses of {name}": "{name} 的所有地址",
 }

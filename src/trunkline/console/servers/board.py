@@ -113,7 +113,7 @@ def _last_day(t: Translator, row: ServerRow, present: str) -> tuple[Markup, Mark
     percent = "–"
     description = t("No checks were counted yet.")
     if row.uptime is not None:
-        is_perfect = row.uptime >= 1 and row.state not in ("down", "partly down")
+        is_perfect = row.uptime >= 1 and row.state not in ("down", "partly down", "no page")
         share = "100" if is_perfect else f"{min(100 * row.uptime, 99.99):.2f}"  # rounding must hide no outage
         percent = f"{share} %"
         description = t("Uptime {share} %", share=share)
