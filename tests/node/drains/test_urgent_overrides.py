@@ -112,3 +112,11 @@ async def test_override_that_bypasses_a_long_write_reports_its_harm(tmp_path: Pa
         result = await apply(harness.node, [given.override(name, "down") for name in ("left", "right")])
         assert result.harm
         assert "one.example.com/A" in result.harm.groups[0].examples
+
+
+async def test_many_overrides_give_the_store_more_time(tmp_path, monkeypatch):
+    monkeypatch.setattr(submit, "URGENT_TIMEOUT", 0)
+    monkeypatch.setattr(submit, "SECONDS_PER_OBJECT", 30)
+    async with healthy(NodeHarness(tmp_path)) as harness:
+        result = await apply(harness.node, [given.override("left", "drain"), given.override("right", "up")])
+        assert not any("written to the store later" in str(warning) for warning in result.warnings)

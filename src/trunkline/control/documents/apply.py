@@ -62,7 +62,8 @@ def apply(
 
     has_only_overrides = {document.kind for document in documents} == {Override.kind}
     has_tags = any(type(document) is Override and document.tag for document in documents)
-    return ConfigChange(derive, overwrites=not has_tags, covers_all=prune, is_urgent=has_only_overrides and not prune)
+    is_urgent = has_only_overrides and not prune
+    return ConfigChange(derive, overwrites=not has_tags, covers_all=prune, is_urgent=is_urgent, size=len(documents))
 
 
 def delete(kind: str, name: str, *, with_unused: bool = False) -> ConfigChange:

@@ -108,6 +108,8 @@ class ConfigChange:
     is_urgent: bool = False
     """Whether the change must not wait for a slow store. It may only set or clear overrides, or else sign a user in or
     revoke tokens."""
+    size: int = 0
+    """For an urgent change: how many objects it names."""
     is_undoable: bool = True
     """Whether an undo can revert the change. An undo never changes the records from dynamic updates."""
     revision_only: bool = False

@@ -59,6 +59,9 @@ RETRY_TIMEOUT = 20.0
 URGENT_TIMEOUT = 0.6
 """Seconds that an override waits for the store before it takes effect without it."""
 
+SECONDS_PER_OBJECT = 0.002
+"""Added to that wait, because a healthy store also needs longer for the overrides of a whole site."""
+
 ORDERED_TIMEOUT = 5.0
 """Seconds that a sign-in, a revocation or an override that refuses harm waits for the store before it takes effect
 without it. They wait longer than other overrides, because only the store can order them against simultaneous ones."""
@@ -202,6 +205,7 @@ class _Submission:
             return nullcontext()
         needs_order = self._change.revision_only or self._change.refuses_harm
         seconds = ORDERED_TIMEOUT if needs_order else URGENT_TIMEOUT
+        seconds += SECONDS_PER_OBJECT * self._change.size
         return deadline(seconds, lambda: StoreUnreadable(self._node.storage.documents.cause_of_delay()))
 
     async def _write_with_retries(self) -> ApplyResult:

@@ -49,7 +49,8 @@ def undrain(request: Undrain, caller: Principal | None = None) -> ConfigChange:
             raise NotFound(_nothing_to_end(names, request, present))
         return draft
 
-    return ConfigChange(derive, overwrites=ends_overrides and not ends_one_drain, is_urgent=ends_overrides)
+    overwrites = ends_overrides and not ends_one_drain
+    return ConfigChange(derive, overwrites=overwrites, is_urgent=ends_overrides, size=len(request.addresses))
 
 
 def _put_back(request: Undrain, caller: Principal | None, config: Config) -> dict[str, Override | None]:
