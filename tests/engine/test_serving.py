@@ -19,6 +19,7 @@ import pytest
 
 from tests.support.hosting import TIMEOUT, Host, answer, change, client_table, data, group, steered, zone
 from tests.support.ports import free_port
+from tests.support.waiting import eventually
 from trunkline.engine import Engine
 from trunkline.errors import AddressInUse
 
@@ -215,6 +216,8 @@ def test_python_gets_signals_and_the_serving_threads_do_not() -> None:
     with subprocess.Popen([sys.executable, "-c", INTERRUPTED], stdout=subprocess.PIPE, text=True) as process:
         assert process.stdout is not None
         assert process.stdout.readline() == "ready\n"
+        # Python misses a signal that arrives just before its sleep begins.
+        eventually(lambda: "(sleeping)" in Path(f"/proc/{process.pid}/status").read_text())
         os.kill(process.pid, signal.SIGINT)
         assert process.communicate(timeout=10)[0] == "stopped\n"
 
