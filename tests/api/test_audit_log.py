@@ -23,7 +23,7 @@ from trunkline.runtime.logs import set_up_logs
 pytestmark = pytest.mark.anyio
 
 NOT_LOGGED = re.compile(
-    r"POST /(plan|plan/.*|scenarios/.*|line_table/(test|diff|agreement)|reports"
+    r"POST /(plan|plan/.*|scenarios/.*|servers/statuses|line_table/(test|diff|agreement)|reports"
     r"|replication/(nodes|promotion|reports|unwritten|demand.*))"
 )
 """Routes that change nothing unless asked to, and the messages of nodes and agents."""
