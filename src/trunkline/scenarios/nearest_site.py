@@ -16,6 +16,9 @@ from trunkline.reasons.reason import Reason
 from trunkline.scenarios.pool_plan import PoolPlan, numbered_servers
 from trunkline.scenarios.server_scenario import Endpoints, ServerScenario
 
+MAX_SITES = 1000
+"""An access domain can have no more pools. Building them to find that out would take seconds."""
+
 
 class SiteServers(Part):
     """A site with the addresses of its servers."""
@@ -38,10 +41,16 @@ class NearestSite(ServerScenario):
             SiteServers.model_construct(site="Virginia", addresses=("127.2.2.2",)),
             SiteServers.model_construct(site="Singapore", addresses=("127.3.3.3",)),
         ),
-        max_length=1000,
         description="each site with its addresses. A site is a city, a Chinese province, a country or a cloud's "
         "region, in English or Chinese, or coordinates with a country, such as 50.1,8.7,DE",
     )
+
+    @field_validator("sites", mode="before")
+    @classmethod
+    def _are_few_enough(cls, sites: object) -> object:
+        if isinstance(sites, list | tuple) and len(sites) > MAX_SITES:
+            raise ValueError(Reason("too_long", max_length=MAX_SITES, count=len(sites)))
+        return sites
 
     @field_validator("sites")
     @classmethod
