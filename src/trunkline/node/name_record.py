@@ -30,7 +30,7 @@ from trunkline.node.loops.loop import Now
 from trunkline.node.name_problems import as_critical, finding_of
 from trunkline.node.problems import Finding, NodeProblem
 from trunkline.reasons.reason import Reason
-from trunkline.results.problem_types import WITHOUT_PAGE, ProblemType
+from trunkline.results.problem_types import UNEXPECTED_STATUS, WITHOUT_PAGE, ProblemType
 from trunkline.runtime.threads import off_loop
 from trunkline.snapshot.state import EngineState
 
@@ -166,7 +166,12 @@ class NameRecord:
 
     def as_ended(self, problem: NodeProblem) -> NodeProblem:
         """Any problem of the node, as the alert about its end should tell it."""
-        lasting = {type_.code for (_, type_), fault in self.faults.faults.items() if fault.takes_page}
+        faults = self.faults.faults
+        lasting = {type_.code for (_, type_), fault in faults.items() if fault.takes_page}
+        # A deleted check has shown no repair, if the name's other checks get an unexpected status too.
+        visits = (page.visit for page in self._last_lost.get(UNEXPECTED_STATUS, ()))
+        unwatched = {visit.name for visit in visits if visit not in self.faults.server_of}
+        lasting |= {type_.code for visit, type_ in faults if type_ is UNEXPECTED_STATUS and visit.name in unwatched}
         is_only_left = problem.type.is_critical and problem.code in lasting
         if self.faults.was_repaired.get(problem.code, True) and not is_only_left:
             return problem
