@@ -6,8 +6,8 @@ from contextlib import asynccontextmanager
 from zoneinfo import ZoneInfo
 
 from tests.support.waiting import TIMEOUT
+from trunkline.alerts.alert import Alert
 from trunkline.alerts.delivery import Delivery
-from trunkline.alerts.text import Alert
 from trunkline.documents.contact_group import Channel, ContactGroup, Event
 from trunkline.results.logs import DeliveryResult
 

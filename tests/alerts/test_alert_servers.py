@@ -13,9 +13,9 @@ from structlog.testing import capture_logs
 
 from tests.alerts.sent_alerts import Clock, Results, alert, group, running
 from tests.support.local_servers import MailServer, Webhook
+from trunkline.alerts.alert import AffectedUsers, Alert
 from trunkline.alerts.attempt import send_test, sender
 from trunkline.alerts.delivery import Delivery
-from trunkline.alerts.text import AffectedUsers, Alert
 from trunkline.documents.contact_group import Channel, ContactGroup, Event, Severity
 from trunkline.health.events import AlertReasons
 from trunkline.reasons.reason import Reason

@@ -7,9 +7,10 @@ from hypothesis import given as for_all
 from hypothesis import strategies as st
 
 from tests.alerts.sent_alerts import alert
+from trunkline.alerts.alert import Alert, IncidentTitle
 from trunkline.alerts.ends import with_site_fault
 from trunkline.alerts.limits import TextLimit, characters, json_bytes, sms_size, utf8_bytes
-from trunkline.alerts.text import Alert, IncidentTitle, message_of_all
+from trunkline.alerts.text import message_of_all
 from trunkline.documents.contact_group import Event, LanguageCode
 from trunkline.health.events import AlertReasons
 from trunkline.reasons.reason import Reason

@@ -11,11 +11,12 @@ from hypothesis import strategies as st
 
 from tests.alerts.sent_alerts import Clock, Results, alert, group, running
 from tests.support.waiting import TIMEOUT
+from trunkline.alerts.alert import Alert
 from trunkline.alerts.attempt import error_within
 from trunkline.alerts.delivery import RETRY_DELAYS, Delivery
 from trunkline.alerts.limits import TextLimit
 from trunkline.alerts.pace import BURST, INTERVAL, Pace
-from trunkline.alerts.text import Alert, ComposeMessage
+from trunkline.alerts.text import ComposeMessage
 from trunkline.documents.contact_group import Channel, ContactGroup, Event, Severity
 from trunkline.health.events import Message
 from trunkline.reasons.reason import Reason

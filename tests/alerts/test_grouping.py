@@ -6,9 +6,9 @@ from types import SimpleNamespace
 import pytest
 
 from tests.alerts.sent_alerts import alert, group
+from trunkline.alerts.alert import IncidentTitle
 from trunkline.alerts.grouping import Grouping
 from trunkline.alerts.kept import Addressed
-from trunkline.alerts.text import IncidentTitle
 from trunkline.documents.contact_group import Event, Severity
 from trunkline.reasons.reason import text
 

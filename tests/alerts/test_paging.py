@@ -19,10 +19,10 @@ from tests.alerts.sent_alerts import Results, alert, group, running
 from tests.support import given
 from tests.support.in_process_node import DOWN, UP, NodeHarness, web
 from tests.support.waiting import wait_until
+from trunkline.alerts.alert import AffectedUsers, Alert
 from trunkline.alerts.attempt import send_test
 from trunkline.alerts.delivery import Delivery
 from trunkline.alerts.pages import Pages
-from trunkline.alerts.text import AffectedUsers, Alert
 from trunkline.documents.contact_group import Event, Severity
 from trunkline.documents.node_documents import ClusterNode, Installation, NodeSchema
 from trunkline.documents.settings import AlertSettings, Settings

@@ -10,11 +10,12 @@ from zoneinfo import ZoneInfo
 import pytest
 
 from tests.support import given
+from trunkline.alerts.alert import Alert
 from trunkline.alerts.compose import alerts_for
 from trunkline.alerts.gate import MAX_WAIT, Gate
 from trunkline.alerts.impacts import Situation
 from trunkline.alerts.limits import TextLimit
-from trunkline.alerts.text import Alert, message_of_all
+from trunkline.alerts.text import message_of_all
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import Channel, ContactGroup, Event

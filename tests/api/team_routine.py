@@ -12,7 +12,7 @@ from tests.api.two_teams import SECRET, TwoTeams, zone
 from tests.support.given import records
 from tests.support.in_process_node import DOWN
 from tests.support.waiting import wait_until
-from trunkline.alerts.text import Alert
+from trunkline.alerts.alert import Alert
 from trunkline.documents.contact_group import Event
 from trunkline.node.problems import Finding
 from trunkline.reasons.reason import text

@@ -20,8 +20,8 @@ from tests.api.team_requests import PREFIXES, ROOTS, Requests
 from tests.api.team_routine import Routine
 from tests.api.two_teams import SECRET, TwoTeams, two_teams
 from tests.support.waiting import TIMEOUT
+from trunkline.alerts.alert import Alert
 from trunkline.alerts.delivery import Delivery
-from trunkline.alerts.text import Alert
 from trunkline.control.documents import prepare, submit
 from trunkline.control.teams.names import NameRights
 from trunkline.documents.config import Config

@@ -7,8 +7,8 @@ from dataclasses import replace
 
 import pytest
 
+from trunkline.alerts.alert import Alert
 from trunkline.alerts.gate import Gate
-from trunkline.alerts.text import Alert
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import Channel, ContactGroup, Event
 from trunkline.documents.settings import AlertSettings, Settings

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
-from trunkline.alerts.text import Alert
+from trunkline.alerts.alert import Alert
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import BAD
 from trunkline.documents.monitors.monitor import Monitor

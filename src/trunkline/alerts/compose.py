@@ -8,11 +8,11 @@ from functools import cache, partial
 from heapq import nsmallest
 from itertools import count
 
+from trunkline.alerts.alert import REMINDER, AffectedUsers, Alert
 from trunkline.alerts.ends import withdrawal_message
 from trunkline.alerts.gate import Gate, Withdrawal
 from trunkline.alerts.impacts import Events, Impacts, Situation, changed_addresses, pool_members
 from trunkline.alerts.recipients import DNS_NAME, node_recipients, recipients
-from trunkline.alerts.text import REMINDER, AffectedUsers, Alert
 from trunkline.documents.config import Config, Key
 from trunkline.documents.contact_group import BAD, Event, Severity
 from trunkline.health.events import (

@@ -11,7 +11,7 @@ from collections.abc import Container, Iterable, Mapping
 from dataclasses import dataclass, replace
 from enum import IntEnum
 
-from trunkline.alerts.text import Alert
+from trunkline.alerts.alert import Alert
 from trunkline.documents.contact_group import Event
 from trunkline.health.events import StatusChange, StatusRecord, SubjectKey
 from trunkline.health.status import Health, Status

@@ -17,12 +17,13 @@ from dataclasses import dataclass, field, replace
 from itertools import accumulate, takewhile
 from typing import NamedTuple
 
+from trunkline.alerts.alert import REMINDER, Alert, FinalError, PartialError, TooLargeError, still_true
 from trunkline.alerts.attempt import TIMEOUT, MessageType, Send, begin, error_within, send
 from trunkline.alerts.channels import destination_of, missing_url, scheme_of, title_of, url_of
 from trunkline.alerts.limits import TextLimit
 from trunkline.alerts.pace import Pace
 from trunkline.alerts.pages import PAGING_SCHEMES, PageChange, Pages
-from trunkline.alerts.text import REMINDER, Alert, FinalError, PartialError, TooLargeError, message_of_all, still_true
+from trunkline.alerts.text import message_of_all
 from trunkline.documents.contact_group import BAD, Channel, ContactGroup, LanguageCode, Severity
 from trunkline.health.events import Message
 from trunkline.results.logs import DeliveryResult

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from trunkline.alerts.alert import Alert
 from trunkline.alerts.changes import addresses_of
 from trunkline.alerts.servers import sentences_of
-from trunkline.alerts.text import Alert
 from trunkline.documents.config import Config
 from trunkline.health.events import AlertReasons, StatusChange, StatusRecord, status_sentences
 from trunkline.reasons.reason import Reason

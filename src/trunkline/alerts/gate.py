@@ -15,6 +15,7 @@ from dataclasses import dataclass, replace
 from functools import cache, partial
 from typing import NamedTuple, cast
 
+from trunkline.alerts.alert import Alert
 from trunkline.alerts.changes import (
     addresses_of,
     calm_since,
@@ -26,7 +27,6 @@ from trunkline.alerts.changes import (
     with_maintenance,
 )
 from trunkline.alerts.deaths import Dead, Deaths, where_dead, with_status
-from trunkline.alerts.text import Alert
 from trunkline.alerts.waits import Delayed, Wait
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import BAD, Event, Severity

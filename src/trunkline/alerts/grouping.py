@@ -14,10 +14,10 @@ from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, field, replace
 from itertools import count
 
+from trunkline.alerts.alert import Alert
 from trunkline.alerts.deaths import where_dead
 from trunkline.alerts.gate import MAX_WAIT, Gate
 from trunkline.alerts.kept import Addressed, Kept
-from trunkline.alerts.text import Alert
 from trunkline.documents.contact_group import BAD, ContactGroup, Severity
 from trunkline.health.events import alert_event
 from trunkline.reasons.durations import DAY

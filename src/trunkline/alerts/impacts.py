@@ -6,8 +6,8 @@ from collections.abc import Callable, Collection, Mapping, Sequence, Set
 from dataclasses import dataclass, field
 from functools import cache, cached_property, partial
 
+from trunkline.alerts.alert import IncidentTitle
 from trunkline.alerts.servers import ServerPart
-from trunkline.alerts.text import IncidentTitle
 from trunkline.documents.access_domain import SteeringSettings
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import BAD, Event

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from itertools import count, islice
 from typing import NamedTuple
 
-from trunkline.alerts.text import Alert
+from trunkline.alerts.alert import Alert
 from trunkline.documents.contact_group import ContactGroup
 
 

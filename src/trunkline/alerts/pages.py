@@ -14,7 +14,7 @@ from dataclasses import dataclass
 from hashlib import sha256
 from typing import NamedTuple
 
-from trunkline.alerts.text import Alert, still_true
+from trunkline.alerts.alert import Alert, still_true
 from trunkline.documents.contact_group import BAD
 
 PAGING_SCHEMES = frozenset({"pagerduty", "opsgenie", "jira"})

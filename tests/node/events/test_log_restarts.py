@@ -12,7 +12,7 @@ import pytest
 from tests.support import given
 from tests.support.memory_store import MemoryStore
 from tests.support.waiting import TIMEOUT, wait_until
-from trunkline.alerts.text import Alert
+from trunkline.alerts.alert import Alert
 from trunkline.documents.contact_group import Channel, ContactGroup
 from trunkline.documents.settings import AlertSettings, Settings
 from trunkline.health.availability import Availability

@@ -14,9 +14,9 @@ import pytest
 from tests.support import given
 from tests.support.memory_store import MemoryStore
 from tests.support.waiting import wait_until
+from trunkline.alerts.alert import Alert
 from trunkline.alerts.gate import Gate
 from trunkline.alerts.grouping import Grouping
-from trunkline.alerts.text import Alert
 from trunkline.documents.contact_group import Channel, ContactGroup
 from trunkline.documents.settings import AlertSettings, Settings
 from trunkline.errors import StoreUnreadable

@@ -18,7 +18,7 @@ from tests.support import given
 from tests.support.in_process_node import UP, NodeHarness, healthy, web
 from tests.support.sites import KEY, Sites, carrier_domain, sites
 from tests.support.waiting import wait_until
-from trunkline.alerts.text import Alert
+from trunkline.alerts.alert import Alert
 from trunkline.api.errors import AccessLog
 from trunkline.api.metrics import Metrics
 from trunkline.client.older_problems import problems_of_older_node

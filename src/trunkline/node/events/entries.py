@@ -9,7 +9,7 @@ from collections.abc import Hashable, Iterator, Mapping, Sequence
 from dataclasses import asdict, dataclass, field, replace
 from typing import Any, cast
 
-from trunkline.alerts.text import AffectedUsers, Alert
+from trunkline.alerts.alert import AffectedUsers, Alert
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.contact_group import ContactGroup, Event, Severity
 from trunkline.health.events import AlertReasons, StatusRecord, Subject, SubjectKey

@@ -7,7 +7,7 @@ from collections import deque
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import chain, islice
 
-from trunkline.alerts.text import Alert
+from trunkline.alerts.alert import Alert
 from trunkline.errors import StoreUnreadable
 from trunkline.node.events.entries import (
     MAX_ROWS,

@@ -10,9 +10,9 @@ from dataclasses import replace
 from functools import cache
 from typing import NamedTuple, cast
 
+from trunkline.alerts.alert import Alert
 from trunkline.alerts.deaths import where_dead
 from trunkline.alerts.ends import as_recovered, as_withdrawn, with_present_status
-from trunkline.alerts.text import Alert
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import BAD
 from trunkline.documents.containers.index import names_by_kind
