@@ -1,4 +1,6 @@
-"""When a node takes the failure of a location that it had not heard for long. The simulation has the other rules."""
+"""When a node takes the report of a location that it had not heard for long. The simulation has the other rules."""
+
+from dataclasses import replace
 
 import pytest
 
@@ -43,3 +45,24 @@ def test_failed_checks_begin_no_up_but_show_that_a_location_is_back(failed_check
         assert arrivals.merged(report(time), known, DEADLINES, time) is None
     down = report(110, TaskState.ALERT)
     assert arrivals.merged(down, known, DEADLINES, 110) == ({"far": down} if is_taken else None)
+
+
+@pytest.mark.parametrize(
+    ("up_since", "checked", "now", "is_taken"),
+    [
+        pytest.param(1, 1005, 1012, True, id="the up still counts"),
+        pytest.param(1, 1005, 1020, False, id="a pass from before the failure"),
+        pytest.param(1, 1020, 1020, True, id="a pass from after the failure"),
+        pytest.param(23, 1027, 1027, False, id="an earlier pass was stuck"),
+        pytest.param(23, 1037, 1037, True, id="a later pass was stuck"),
+        pytest.param(1027, 1027, 1027, True, id="a new up is no delay"),
+        pytest.param(131, 1135, 1135, True, id="a very long delay is not believed"),
+    ],
+)
+def test_a_pass_from_before_the_failure_at_another_location_begins_no_up(up_since, checked, now, is_taken):
+    known = {
+        "far": replace(report(1000, results=0b10), since=1),
+        "ns1": replace(report(now, TaskState.ALERT), place="ns1", since=1010),
+    }
+    passed = replace(report(checked, results=0b100), since=up_since)
+    assert Arrivals("ns1").merged(passed, known, DEADLINES, now) == (known | {"far": passed} if is_taken else None)
