@@ -154,7 +154,9 @@ def _measure(run, world, installation, outcome):
         installation.detect_flapping(is_on=False)
     outcome.alerts = [message["title"].removeprefix("trunkline: ") for message in messages]
     outcome.incidents = max(map(len, incidents.values()), default=0)
-    outcome.problems += count_problems(messages, row.causes or max(1, len(failures)), len(world.nodes))
+    causes = row.causes or max(1, len(failures))
+    is_half_dead = any(step.is_half_dead for step in row.steps)
+    outcome.problems += count_problems(messages, causes, len(world.nodes), is_half_dead=is_half_dead)
     if row.only_failed:
         outcome.problems += blame_problems(messages, row.only_failed)
     if all(step.is_promised for step in row.steps):

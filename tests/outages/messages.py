@@ -21,10 +21,15 @@ def messages_since(messages, began):
     return [message for message in messages if any(map(is_new, message["alerts"]))]
 
 
-def count_problems(messages, causes, node_count):
-    """Nodes that could not reach each other may each have sent their messages."""
+def count_problems(messages, causes, node_count, *, is_half_dead):
+    """Nodes that could not reach each other may each have sent their messages.
+
+    A half-dead server sometimes looks dead, and a death must be told whatever was sent before.
+    """
     were_apart = any(alert["id"].endswith("/node_unreachable") for message in messages for alert in message["alerts"])
     allowed = MAX_PER_CAUSE * causes * (node_count if were_apart else 1)
+    if is_half_dead and any("is down" in message["title"] for message in messages):
+        allowed += 1
     return [f"{len(messages)} messages, but at most {allowed} are allowed"] if len(messages) > allowed else []
 
 

@@ -5,7 +5,7 @@ from types import SimpleNamespace
 import pytest
 
 from tests.outages.judge import judge
-from tests.outages.messages import blame_problems
+from tests.outages.messages import blame_problems, count_problems
 
 SERVERS = {"m": ("mobile",), "t": ("telecom",), "u": ("unicom",), "a": ("mobile", "telecom", "unicom")}
 MOVES = {"moves": {"mobile": "telecom"}}
@@ -93,6 +93,22 @@ def test_the_machine_is_blamed_only_for_problems_with_late_requests(letters, del
 )
 def test_no_alert_may_be_about_a_healthy_server(alert_id, is_refused):
     assert bool(blame_problems([{"alerts": [{"id": alert_id}]}], "mobile")) == is_refused
+
+
+@pytest.mark.parametrize(
+    ("further_titles", "is_half_dead", "is_refused"),
+    [
+        ([], False, False),
+        (["mobile is down"], True, False),
+        (["mobile is down"], False, True),
+        (["mobile is flapping"], True, True),
+        (["mobile is down"] * 2, True, True),
+    ],
+)
+def test_only_the_death_of_a_half_dead_server_allows_a_fourth_message(further_titles, is_half_dead, is_refused):
+    titles = ["mobile fails many of its checks"] * 3 + further_titles
+    messages = [{"title": title, "alerts": []} for title in titles]
+    assert bool(count_problems(messages, 1, 2, is_half_dead=is_half_dead)) == is_refused
 
 
 def test_requests_that_go_to_another_carrier_are_counted():
