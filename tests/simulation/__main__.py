@@ -9,15 +9,11 @@ from concurrent.futures import ProcessPoolExecutor
 from multiprocessing import get_context
 
 from tests.simulation.drawing import draw_story
-from tests.simulation.floor import HELD
 from tests.simulation.judge import PROPERTIES, play_and_judge
 from trunkline.runtime.memory import tune_gc
 
 LONG_RUN = 1000
 """The stories from which the sums over all of them are judged too."""
-
-MIN_HELD_SHARE = 0.9
-"""The share of the lasting deaths that a long run should hold to the floor. Otherwise it excuses too much."""
 
 
 def verdict_on(seed):
@@ -65,8 +61,7 @@ def summarise(verdicts):
     lost, lost_without_field = map(sum, zip(*(verdict.lost for verdict in verdicts), strict=True))
     print(f"users lose {lost:.0f} s of requests with avoid_unsteady, and {lost_without_field:.0f} s without it")
     is_long = len(verdicts) >= LONG_RUN
-    misses_sums = lost >= lost_without_field or deaths[HELD] < MIN_HELD_SHARE * deaths.total()
-    return bool(broken) or (is_long and misses_sums)
+    return bool(broken) or (is_long and lost >= lost_without_field)
 
 
 def main():

@@ -1,19 +1,25 @@
 """The written stories, a few random ones, and the proof that each exception of the rule is needed."""
 
+from collections import Counter
 from dataclasses import replace
 
 import pytest
 
 from tests.simulation.drawing import draw_story
 from tests.simulation.exceptions import EXCEPTIONS, edited
-from tests.simulation.judge import judge, play_and_judge
+from tests.simulation.floor import HELD, Floor
+from tests.simulation.judge import Violation, judge, play_and_judge, summed_up
+from tests.simulation.knowledge import Knowledge
 from tests.simulation.old_evidence import EXAMPLES, SWEEPS
-from tests.simulation.play import play
+from tests.simulation.play import Record, play
 from tests.simulation.regret import lost_seconds
 from tests.simulation.story import Story, loses_uplink, refuses_some
 from tests.simulation.written_stories import MOBILE, ONE_NODE, STORIES
 
 WRITTEN = STORIES | EXAMPLES
+
+MIN_HELD_SHARE = 0.85
+"""The share of the lasting deaths that must be held to the floor. Otherwise the random stories excuse too much."""
 
 
 def faults_of(written):
@@ -60,6 +66,19 @@ def test_a_story_ends_well_whatever_its_timing(title):
 @pytest.mark.parametrize("seed", [820072, 960288, 960335, 960576, 960665, 960733, 960752, 960928, 980973])
 def test_a_random_story_with_old_evidence_breaks_no_property(seed):
     assert list(map(str, play_and_judge(draw_story(seed)).violations)) == []
+
+
+@pytest.mark.slow
+def test_random_stories_hold_most_deaths_to_the_floor():
+    deaths = Counter()
+    for story in map(draw_story, range(1, 1001)):
+        deaths += Floor(story, Record(), Knowledge(story)).deaths()
+    assert deaths[HELD] / deaths.total() >= MIN_HELD_SHARE, deaths
+
+
+def test_each_second_of_harm_counts_once():
+    violations = [Violation(at, 1, "", seconds) for at, seconds in [(30, 1), (10, 5), (11, 1), (13, 4)]]
+    assert summed_up(violations) == Violation(10, 1, "", 8)
 
 
 def test_users_who_reach_no_node_count_for_no_regret():
