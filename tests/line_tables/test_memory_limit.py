@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from trunkline.line_tables.memory_limit import job_memory_limit
+from trunkline.runtime.resource_limits import job_memory_limit
 
 GIB = 1 << 30
 USED = f"anon {200 << 20}\nfile {GIB}\n"

@@ -29,7 +29,6 @@ from trunkline.line_tables.folder import EMBEDDED, Folder
 from trunkline.line_tables.formats import formats, open_rows, sniff
 from trunkline.line_tables.formats.format import Format, ImportOptions
 from trunkline.line_tables.jobs import EXIT_NO_RESULT, REQUEST_JSON, RESULT_JSON, JobRequest, JobResult
-from trunkline.line_tables.memory_limit import MAX_MEMORY, job_memory_limit
 from trunkline.lines.compose import ASN, COUNTRY, compose
 from trunkline.lines.countries import rows_of_countries
 from trunkline.lines.custom_lines import apply_custom_lines
@@ -44,6 +43,7 @@ from trunkline.lines.table_diff import LineTableDiff, diff_tables, limited_to
 from trunkline.lines.western_us import WESTERN_US, rows_of_western_us
 from trunkline.reasons.reason import Reason, reason_of
 from trunkline.results.line_table import FETCHED_PROVINCES
+from trunkline.runtime.resource_limits import MAX_MEMORY, job_memory_limit
 
 ANNOUNCED_NETWORKS_SINCE = "2026-09-16"
 """Built-in tables with older data also gave carriers the networks that were only allocated to them."""
