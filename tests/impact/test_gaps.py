@@ -138,8 +138,8 @@ SOME_SERVERS = put(
 )
 
 
-def second_node_with(load: float) -> Plant:
-    return facts(nodes=(NS1, replace(NS2, upkeep=Upkeep(last_backup=NOW - DAY, load=load))))
+def second_node_with(**loads: Any) -> Plant:
+    return facts(nodes=(NS1, replace(NS2, upkeep=Upkeep(last_backup=NOW - DAY, **loads))))
 
 
 def facts(**fields: Any) -> Plant:
@@ -291,6 +291,7 @@ CLOSED_ELSEWHERE: list[tuple[str, tuple[Plant, ...], str]] = [
         "gzip",
     ),
     ("too_many_checks:rate", (put(given.monitor("tcp", interval=1, timeout=1)), UNUSED_SERVERS), "below 800 a second"),
+    ("busy_node:ns2/workers", (second_node_with(load=0.1, worker_loads=(0.9, 0.7)),), "more cores"),
     ("busy_node:ns2", (SOME_SERVERS, second_node_with(load=0.6)), "`trunkline share`"),
     ("carrier_without_location:unicom", (put(without=(("place", "unicom"),)),), "invite agent unicom --line unicom"),
     ("carrier_without_node:mobile", (NODES_ON_TWO_CARRIERS,), "trunkline invite node ns3"),
@@ -350,6 +351,11 @@ BEHIND_NAT = facts(nodes=(node("ns1", "10.0.0.1"), replace(NS2, dns=(DnsListener
 
 HARMLESS: dict[str, tuple[Plant, ...]] = {
     "nothing": (),
+    "many checks with workers": (
+        put(given.monitor("tcp", interval=1, timeout=1)),
+        UNUSED_SERVERS,
+        facts(with_workers={"ns1", "here"}),
+    ),
     "many checks on a node with room": (SOME_SERVERS, second_node_with(load=0.2)),
     "few checks on a node that is busy otherwise": (second_node_with(load=0.9),),
     "one node with a secondary": (*ALONE, name_servers("192.0.2.1", "192.0.2.7", secondaries=["192.0.2.7"])),

@@ -28,6 +28,7 @@ from trunkline.agents.learned_authority import learn_authority
 from trunkline.agents.learned_urls import UrlRules
 from trunkline.checks.agent_protocol import (
     MAX_REPORTS,
+    WORKERS_INTERVAL,
     CheckReport,
     LookupReport,
     decode_assignments,
@@ -39,6 +40,7 @@ from trunkline.checks.local_cause import raise_descriptor_limit
 from trunkline.checks.lookup_scheduler import LookupScheduler, resolve_nothing
 from trunkline.checks.prober import NetworkProber, Prober
 from trunkline.checks.scheduler import MAX_CONCURRENT_CHECKS, CheckScheduler
+from trunkline.checks.workers.pool import WorkerPool
 from trunkline.client import Client, Json, plain_http_warning
 from trunkline.documents.host import Host
 from trunkline.errors import NotFound, NotReady, StoreUnreadable, TrunklineError, Unauthorized, Unreachable
@@ -132,6 +134,7 @@ async def _run(
         nodes = [connect(url) for url in urls]
         agent = Agent(location, nodes, prober, checks_at_once, resolve, connect, rules, authority, joined)
         agent.contact_file = contact_file
+        agent.scheduler.use_workers(prober)
         prober.reach.node_urls = agent.node_urls
         running = asyncio.create_task(agent.run())
         for number in (signal.SIGTERM, signal.SIGINT):
@@ -167,7 +170,7 @@ class Agent:
         self._sending: dict[NodeLink, asyncio.Task[None]] = {}
         self._location = location
         self._nodes = deque(nodes)
-        self._scheduler = CheckScheduler(prober, location, self._put, at_once=checks_at_once)
+        self.scheduler = CheckScheduler(prober, location, self._put, at_once=checks_at_once)
         self._lookups = LookupScheduler(resolve, location, self._put_lookup)
         self._assigned: Mapping[Task, Assignment] = {}
         self._further_ips = FurtherIps(self._run_checks)
@@ -183,7 +186,7 @@ class Agent:
         node, response = await self._first_assignments()
         self._nodes.rotate(-self._nodes.index(node))
         self._note_contact()
-        async with self._scheduler.running(), asyncio.TaskGroup() as group:
+        async with self.scheduler.running(), asyncio.TaskGroup() as group:
             self._adopt(response, node, group)
             group.create_task(self._lookups.run())
             group.create_task(self._follow_assignments(group))
@@ -311,16 +314,16 @@ class Agent:
             self._joined.remember(self.node_urls())
         for node in self._nodes:
             if node not in self._sending:
-                self._sending[node] = group.create_task(node.send_reports())
+                self._sending[node] = group.create_task(node.send_reports(self.scheduler.workers))
             node.outbox.with_reasons = bool(body.get("reasons"))  # older nodes refuse reports with this field
         assignments, warnings = decode_assignments(body)
         # The node sends the last reports of this location. They fill in the tallies that this agent lacks, for example
         # after a restart. The agent's own tallies take precedence.
-        self._scheduler.load({**previous_tallies(body, time.time()), **self._scheduler.tallies})
+        self.scheduler.load({**previous_tallies(body, time.time()), **self.scheduler.tallies})
         for warning in warnings:
             log.warning(warning)
         hosts = decode_hosts(body)
-        is_only_ip_change = bool(hosts) and _without_ips(assignments) == _without_ips(self._scheduler.endpoints)
+        is_only_ip_change = bool(hosts) and _without_ips(assignments) == _without_ips(self.scheduler.endpoints)
         if not is_only_ip_change or hosts != self._lookups.hosts:  # IP addresses change too often to log each change
             lookups = f", {len(hosts)} lookups of host names" if hosts else ""
             log.info(f"checking from {self._location}: {len(assignments)} health checks{lookups}")
@@ -336,7 +339,7 @@ class Agent:
         assignments = self._further_ips.added_to(self._assigned)
         for node in self._nodes:
             node.outbox.keep(assignments, set(self._lookups.hosts))
-        self._scheduler.assign(assignments)
+        self.scheduler.assign(assignments)
 
     def _pause(self, error: NotFound) -> None:
         """Stops all checks, because the location was removed from the documents."""
@@ -483,14 +486,19 @@ class NodeLink:
         finally:
             self._long_polls.remove(long_poll)
 
-    async def send_reports(self) -> None:
+    async def send_reports(self, workers: WorkerPool | None = None) -> None:
         """Sends the reports that are due, many in one message, until cancelled."""
+        workers_due = 0.0
         while True:
             await self.outbox.due.wait()
             hosts, lookups = self.outbox.take_lookups(time.time())
             tasks, reports = self.outbox.take(time.time())
+            send = self.sending.report
+            if workers and (workers.loads or workers.lost) and time.monotonic() >= workers_due:
+                send = partial(send, workers=workers.count().model_dump())
+                workers_due = time.monotonic() + WORKERS_INTERVAL
             try:
-                await in_daemon_thread(self.sending.report, self.location, reports, lookups)
+                await in_daemon_thread(send, self.location, reports, lookups)
             except TrunklineError as error:
                 self.outbox.put_back(tasks, hosts)
                 if isinstance(error, Unreachable) and not self._last_error:

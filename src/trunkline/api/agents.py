@@ -56,6 +56,7 @@ def _body() -> Schemas:
     definitions["CheckReport"]["properties"]["strikes"]["anyOf"][0] = definitions["Strikes"]
     schema["properties"]["reports"]["items"] = definitions["CheckReport"]
     schema["properties"]["lookups"]["items"] = definitions["LookupReport"]
+    schema["properties"]["workers"]["anyOf"][0] = definitions["WorkerCount"]
     return {JSON: schema}
 
 

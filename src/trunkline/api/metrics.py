@@ -221,6 +221,11 @@ class _CurrentMetrics(Collector):
         yield gauge("names_down", help_text, listed.names_down)
         yield gauge("revision", "The revision that the node answers from.", compiled.config.revision)
         yield gauge("store_revision", "The newest revision known.", node.stored.revision)
+        workers = node.watches.workers.counts
+        running = {location: count.running for location, count in workers.items()}
+        yield gauge("check_workers", "Worker processes for health checks that respond.", running, "location")
+        lost = {location: count.lost for location, count in workers.items()}
+        yield gauge("check_workers_lost", "Workers lost since the last minute without a loss.", lost, "location")
         if space := node.watches.disk_watch.space:
             yield gauge("disk_free_bytes", "The free space on the disk of the state folder.", space.free)
             yield gauge("store_bytes", "The size of this node's store on the disk.", space.store)

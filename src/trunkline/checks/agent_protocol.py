@@ -32,6 +32,9 @@ from trunkline.results.checks import TaskState
 MAX_REPORTS = 100_000
 """Maximum number of reports in a message."""
 
+WORKERS_INTERVAL = 5.0
+"""Seconds between two messages with `workers`. Nodes read a message faster if it has only reports."""
+
 MAX_SECONDS = 10_000_000_000
 """The maximum duration in seconds, about 300 years. It can still be added to a point in time without an overflow."""
 
@@ -312,6 +315,13 @@ class Assignments(Message):
     authority: str = Field("", description="the certificate of the installation's authority as PEM, if it has one")
 
 
+class WorkerCount(Message):
+    """The worker processes of a location."""
+
+    running: int = Field(ge=0, lt=2**31)
+    lost: int = Field(ge=0, lt=2**31, description="since the last minute without a loss")
+
+
 class Reports(Message):
     """The reports of a location on many tasks."""
 
@@ -324,6 +334,7 @@ class Reports(Message):
     received: tuple[SequenceNumber, SequenceNumber] | None = Field(
         None, description="from nodes only: the first and last of the reports that came directly from the location"
     )
+    workers: WorkerCount | None = Field(None, description="from agents that use workers, every few seconds")
 
     @field_validator("reports", "lookups", mode="before")
     @classmethod

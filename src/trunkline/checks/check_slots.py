@@ -55,6 +55,11 @@ class Lane(NamedTuple):
     pace: Pace
 
 
+def affordable_slots(descriptors: int) -> int:
+    """The most slots that have all their spare slots, in a process that may have so many file descriptors."""
+    return descriptors // DESCRIPTORS_PER_SLOT // (1 + SPARE_SLOTS_PER_SLOT)
+
+
 def spare_slots(count: int, descriptors: int) -> int:
     """The number of spare slots beside `count` slots, in a process that may have so many file descriptors."""
     affordable = descriptors // DESCRIPTORS_PER_SLOT - count
@@ -68,12 +73,19 @@ class CheckSlots(Generic[T]):
     """
 
     def __init__(self, count: int, spare: int = 0) -> None:
-        self._count = count
+        self.count = count
         self.free = count
         self._spare = spare
         self._running: Counter[Lane] = Counter()
         self._running_by_pace: Counter[Pace] = Counter()
         self._held: dict[Pace, dict[Lane, deque[tuple[float, T]]]] = {pace: {} for pace in Pace}
+
+    def grow(self, count: int, descriptors: int) -> None:
+        """Raises the number of slots to `count`, with the spare slots that belong to it."""
+        self.count = count
+        self._spare = spare_slots(count, descriptors)
+        in_spare = min(self._spare, self._running_by_pace[Pace.HANGING])
+        self.free = count - self._running.total() + in_spare
 
     def has_room(self, lane: Lane) -> bool:
         """Whether another check of the lane may begin."""
@@ -93,7 +105,7 @@ class CheckSlots(Generic[T]):
             return self.free > 0
         if pace is Pace.HANGING_AND_DOWN and running[pace] >= SLOTS_PER_FREE_SLOT_IF_DOWN * self.free:
             return False
-        return self._count - self.free - running[Pace.USUAL] < SLOW_SLOTS_PER_FREE_SLOT * self.free
+        return self.count - self.free - running[Pace.USUAL] < SLOW_SLOTS_PER_FREE_SLOT * self.free
 
     def occupy(self, lane: Lane) -> None:
         """Notes that a check begins."""

@@ -162,10 +162,10 @@ class Reach:
         self._back_since = -inf
         """When this location was first known to be connected again; infinity while it is cut off."""
 
-    def note_response(self, checked: Checked, valid_for: float) -> None:
-        """Records that a server has responded, even if only with a refusal."""
+    def note_response(self, checked: Checked, valid_for: float, at: float = 0.0) -> None:
+        """Records that a server has responded, even if only with a refusal: now, or `at` a monotonic time."""
         responding = self._responding[endpoint_type(checked.server)]
-        self._last_response = monotonic()
+        self._last_response = max(self._last_response, at or monotonic())
         if checked not in responding:  # one that has responded all along may be in the same room
             self._back_since = min(self._back_since, self._last_response)
         responding.add(checked, valid_for)

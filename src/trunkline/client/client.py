@@ -425,13 +425,15 @@ class Client(DocumentClient, ServerClient, SignInClient, DoctorClient):
 
     @also_named(place="location")
     def report(
-        self, location: str, reports: Sequence[Json], lookups: Sequence[Json] = ()
+        self, location: str, reports: Sequence[Json], lookups: Sequence[Json] = (), workers: Json | None = None
     ) -> results.checks.AcceptedReports:
         """Sends check results of a location, and its lookups of flattened hosts. Returns how many of the results were
         accepted and how many ignored."""
-        body = {"place": location, "reports": [*reports]}
+        body: Json = {"place": location, "reports": [*reports]}
         if lookups:  # a node that assigns no hosts may not know this field
             body["lookups"] = [*lookups]
+        if workers:
+            body["workers"] = workers
         response = self.post_compressed("/v1/reports", to_json(body))
         return self.decode(response, results.checks.AcceptedReports)
 

@@ -75,6 +75,8 @@ def accept_reports(node: Node, message: Reports) -> AcceptedReports:
     node.monitoring.checks.take([report for report in reports if not report.sequence or _is_new(node, report)])
     node.monitoring.hosts.take(_host_news(node, message, time.time()))
     note_contact(node, message.place)
+    if message.workers:
+        node.watches.workers.note(message.place, message.workers)
     ignored = len(unknown) - len(reports)
     if not ignored and all(report.task in node.monitoring.health.reports for report in reports):
         _give_receipt(node, message)

@@ -71,6 +71,7 @@ async def read_installation(
         check_costs=node.monitoring.checks.scheduler.costs(),
         sites=survey(node.watches.name_record.faults),
         max_checks=node.monitoring.checks.scheduler.at_once,
+        with_workers={location for location, count in node.watches.workers.counts.items() if count.running},
         agents_without_strikes=await asyncio.to_thread(_agents_without_strikes, health.reports.copy(), config, now),
         agents_without_ipv6=await asyncio.to_thread(find_agents_without_ipv6, health.reports.copy(), config, now),
     )

@@ -90,7 +90,7 @@ class Members:
         self.table_checked = 0.0
         self.failure = ""
         """Why this node failed the check of its own answers during a rollout; empty if it did not fail."""
-        self.upkeep = UpkeepReader(node.state_folder)
+        self.upkeep = UpkeepReader(node.state_folder, node.monitoring.checks.scheduler.workers)
         self.notified: dict[str, float] = {}
         self.drains: Mapping[str, AppliedDrain] = {}
         self.moved: Mapping[str, str] = {}

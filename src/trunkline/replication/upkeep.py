@@ -7,6 +7,7 @@ from contextlib import suppress
 from math import isfinite
 from pathlib import Path
 
+from trunkline.checks.workers.pool import WorkerPool
 from trunkline.node.disk.backup import LAST_BACKUP
 from trunkline.results.nodes import Upkeep
 from trunkline.runtime.loop_load import LoopLoad, thread_times
@@ -22,7 +23,8 @@ READ_TIMEOUT = 10.0
 class UpkeepReader:
     """Keeps the last reading, so that no status waits for the disk."""
 
-    def __init__(self, state_folder: Path) -> None:
+    def __init__(self, state_folder: Path, workers: WorkerPool) -> None:
+        self._workers = workers
         self._state_folder = state_folder
         self.certificate: Path | None = None
         """The certificate file that the operator renews, if the node has one."""
@@ -46,4 +48,4 @@ class UpkeepReader:
         with suppress(OSError):
             last_backup = (self._state_folder / LAST_BACKUP).stat().st_mtime
         start, end = validity(self.certificate) if self.certificate else (0.0, 0.0)
-        return Upkeep(last_backup, start, end if isfinite(end) else 0.0, load)
+        return Upkeep(last_backup, start, end if isfinite(end) else 0.0, load, tuple(self._workers.loads))

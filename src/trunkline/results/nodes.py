@@ -49,12 +49,14 @@ class Upkeep:
     """When a node's last backup was made, and when its certificate file is valid. 0 means that there is none.
 
     `load` is the share of the time for which the node has lately been busy, from 0 to 1; 0 if it is not known.
+    `worker_loads` has that share for each of its workers.
     """
 
     last_backup: float = 0.0
     certificate_start: float = 0.0
     certificate_end: float = 0.0
     load: float = 0.0
+    worker_loads: tuple[float, ...] = ()
 
 
 @dataclass(frozen=True)

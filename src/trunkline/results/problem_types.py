@@ -112,6 +112,11 @@ WITHOUT_PAGE = {
 CHECKS_LATE = ProblemType("checks_late", kinds.UNCHECKED, shared=True)
 """The checks of some locations begin late, so a failover may take longer than its printed time."""
 
+WORKERS_LOST = ProblemType("workers_lost", kinds.NOTICE)
+"""Worker processes of this node have ended, hang or cannot start."""
+
+AGENT_WORKERS_LOST = ProblemType("agent_workers_lost", kinds.NOTICE, shared=True, title="fault_workers_lost")
+
 HOSTS_UNRESOLVED = ProblemType("hosts_unresolved", kinds.UNCHECKED, shared=True)
 """Flattened host names cannot be resolved."""
 

@@ -47,11 +47,11 @@ class LoopLoad:
         It is 0 until there are enough periods."""
         if len(self._times) <= KEPT_PERIODS:
             return 0.0
-        shares = sorted(_busy_share(before, after) for before, after in pairwise(self._times))
+        shares = sorted(busy_share(before, after) for before, after in pairwise(self._times))
         return round(shares[len(shares) // 4], 2)
 
 
-def _busy_share(before: ThreadTimes, after: ThreadTimes) -> float:
+def busy_share(before: ThreadTimes, after: ThreadTimes) -> float:
     worked = after.worked - before.worked
     waited = min(after.waited - before.waited, MAX_WAIT_PER_WORK * worked)
     return (worked + waited) / (after.at - before.at)

@@ -1,7 +1,8 @@
-"""How much memory a job may use. At the limit of a container, the kernel may kill the node together with the job."""
+"""What child processes may use. At the limits of a container, the kernel kills or pauses the node with them."""
 
 from __future__ import annotations
 
+import os
 import resource
 from collections.abc import Iterator
 from contextlib import suppress
@@ -18,25 +19,44 @@ def job_memory_limit(root: Path = Path("/")) -> int:
     """The limit for the address space of this process: its present size, and what its control groups have left."""
     try:
         pages, *_ = (root / "proc/self/statm").read_text().split()
-        free = min(_free_in_groups(root), default=MAX_MEMORY + NODE_RESERVE)
     except OSError:
         return MAX_MEMORY
     own_size = int(pages) * resource.getpagesize()
-    return min(MAX_MEMORY, own_size + max(0, free - NODE_RESERVE))
+    return min(MAX_MEMORY, own_size + spare_memory(root))
 
 
-def _free_in_groups(root: Path) -> Iterator[int]:
-    """The free bytes of each control group above this process that has a limit, in version 1 or 2."""
-    for line in (root / "proc/self/cgroup").read_text().splitlines():
-        _, controllers, path = line.split(":", 2)
-        own_group = Path(path.lstrip("/"))
-        for group in (own_group, *own_group.parents):
-            folder = root / "sys/fs/cgroup" / controllers / group
-            with suppress(OSError, ValueError):  # a container sees only some groups, and a limit may be "max"
-                if not controllers:
-                    yield _free_in(folder, "memory.max", ("anon", "shmem"))
-                elif controllers == "memory":
-                    yield _free_in(folder, "memory.limit_in_bytes", ("total_rss", "total_shmem"))
+def spare_memory(root: Path = Path("/")) -> int:
+    """The bytes that the control groups of this process have left for children, at most MAX_MEMORY."""
+    free = MAX_MEMORY + NODE_RESERVE
+    for folder in _groups(root, "memory"):
+        with suppress(OSError, ValueError):  # a container sees only some groups, and a limit may be "max"
+            free = min(free, _free_in(folder, "memory.max", ("anon", "shmem")))
+        with suppress(OSError, ValueError):
+            free = min(free, _free_in(folder, "memory.limit_in_bytes", ("total_rss", "total_shmem")))
+    return max(0, free - NODE_RESERVE)
+
+
+def spare_cores(root: Path = Path("/")) -> int:
+    """How many busy children are of use. They leave one core of a quota, because its end pauses DNS answers too."""
+    cores = len(os.sched_getaffinity(0))
+    spare = cores if cores > 1 else 0
+    for folder in _groups(root, "cpu"):
+        for files in ["cpu.max"], ["cpu.cfs_quota_us", "cpu.cfs_period_us"]:
+            with suppress(OSError, ValueError):
+                quota, period = (int(word) for name in files for word in (folder / name).read_text().split())
+                if quota > 0:
+                    spare = min(spare, quota // period - 1)
+    return max(0, spare)
+
+
+def _groups(root: Path, controller: str) -> Iterator[Path]:
+    """The folder of each control group above this process, in version 1 or 2."""
+    with suppress(OSError):
+        for line in (root / "proc/self/cgroup").read_text().splitlines():
+            _, controllers, path = line.split(":", 2)
+            own_group = Path(path.lstrip("/"))
+            if not controllers or controller in controllers.split(","):
+                yield from (root / "sys/fs/cgroup" / controllers / group for group in (own_group, *own_group.parents))
 
 
 def _free_in(folder: Path, limit_file: str, used_fields: tuple[str, ...]) -> int:

@@ -169,6 +169,7 @@ def _create_node(settings: Settings, engine: Engine, network: Network, *, takes_
         resolve=HostResolver(settings.resolvers).resolve,
         folder_token=folder_token,
     )
+    node.monitoring.checks.scheduler.use_workers(prober)
     needs_authority = bool(settings.https) and not settings.tls
     node.loops.add(AuthorityUpkeep(node.storage.documents, settings.authority, is_needed=needs_authority))
     reference_nodes = ReferenceNodes(node.place)

@@ -56,7 +56,14 @@ class XdpMode(StrEnum):
 
 InFormat = Annotated[LogFormat, typer.Option(help="The log on standard error.")]
 ChecksAtOnce = Annotated[
-    int, typer.Option("--max-checks", "--checks-at-once", min=1, max=20_000, help="Simultaneous health checks.")
+    int | None,
+    typer.Option(
+        "--max-checks",
+        "--checks-at-once",
+        min=1,
+        max=20_000,
+        help="Simultaneous health checks. Default: as needed, at least 512.",
+    ),
 ]
 
 References = Annotated[

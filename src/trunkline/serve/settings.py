@@ -115,7 +115,7 @@ class Settings:
                 "the host name.",
             ),
         ] = None,
-        checks_at_once: options.ChecksAtOnce = 512,
+        checks_at_once: options.ChecksAtOnce = None,
         reference: options.References = None,
         resolver: options.Resolvers = None,
         deny_destination: options.Denied = None,
@@ -187,7 +187,7 @@ class Settings:
         """Raises a usage error for a value that cannot be used."""
         self.state = state
         self.threads = threads
-        self.checks_at_once = checks_at_once
+        self.checks_at_once = checks_at_once or 0
         self.log_format = log_format.value
         self.insecure = insecure
         self.dns = options.read_dns(dns or [DEFAULT_DNS])

@@ -85,6 +85,19 @@ async def test_a_failure_is_detected_while_600_servers_hang(
     assert servers.hanging < MAX_CONCURRENT_CHECKS
 
 
+@pytest.mark.parametrize(("at_once", "hanging"), [(0, 600), (512, 480)], ids=["by default", "with --max-checks"])
+async def test_the_slots_grow_with_the_assignments(at_once: int, hanging: int, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(scheduler, "descriptor_limit", lambda: 65_536)
+    servers = Servers()
+    assignment = Assignment(unchecked(interval=0.01, timeout=0.01), HANGS)
+    checks = CheckScheduler(servers, "here", asyncio.Queue().put, at_once=at_once)
+    async with checks.running(), asyncio.timeout(PATIENCE):
+        checks.assign({Task("server", "web", port): assignment for port in range(1000, 1600)})
+        while servers.hanging < hanging:
+            await asyncio.sleep(0.05)
+    assert servers.hanging == hanging
+
+
 def filled(lanes: list[Lane]) -> CheckSlots[str]:
     slots: CheckSlots[str] = CheckSlots(MAX_CONCURRENT_CHECKS)
     for lane in lanes:

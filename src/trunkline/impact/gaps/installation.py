@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import re
 import sys
-from collections.abc import Iterator, Mapping, Sequence, Set
+from collections.abc import Collection, Iterator, Mapping, Sequence, Set
 from dataclasses import dataclass, field
 from functools import cached_property
 from typing import NamedTuple
@@ -81,7 +81,9 @@ class Installation:
     aliases: Mapping[Alias, AliasTrace | None] | None = field(default_factory=dict)
     """The last trace of each alias, if it has one; None if aliases were not searched for."""
     max_checks: int = sys.maxsize
-    """The `--max-checks` of the node that examines."""
+    """The most simultaneous checks of the node that examines."""
+    with_workers: Collection[str] = ()
+    """The agents that run workers, and this node if it does."""
     agents_without_strikes: Sequence[str] = ()
     """The agents of an earlier release that run a monitor without its `avoid_unsteady`."""
     agents_without_ipv6: Sequence[str] = ()

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
 from math import ceil
+from statistics import fmean
 
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.health.assignment import runs_at
@@ -13,6 +14,12 @@ from trunkline.reasons.reason import Reason
 
 MAX_CHECKS_PER_SECOND = 800
 """With more, one core has no time left for a large failover. `make measure BENCH=site-outage` shows that."""
+
+MAX_CHECKS_PER_SECOND_WITH_WORKERS = 1800
+"""Workers leave the main process less than half of the work for a plain check."""
+
+MAX_WORKER_LOAD = 0.6
+"""Workers stay busier than this only if the node lacks the cores or the memory for more."""
 
 MAX_LOAD = 0.3
 """The share of the time for which a node may be busy while all is well. A large failure doubles its work, and
@@ -39,15 +46,22 @@ def too_many_checks(installation: Installation) -> Findings:
         summary = Reason("gap_too_few_slots", count=round(hanging), limit=installation.max_checks)
         yield Finding("max-checks", summary, Reason("close_too_few_slots", limit=needed))
     rates = {location: _rate(installation, location) for location in locations}
-    busiest = max(rates, key=rates.__getitem__)
-    if rates[busiest] > MAX_CHECKS_PER_SECOND:
-        summary = Reason("gap_check_rate", place=busiest, count=round(rates[busiest]))
-        yield Finding("rate", summary, Reason("close_check_rate", limit=MAX_CHECKS_PER_SECOND))
+    for location in sorted(rates, key=rates.__getitem__, reverse=True):
+        has_workers = location in installation.with_workers or location in _worker_loads(installation)
+        limit = MAX_CHECKS_PER_SECOND_WITH_WORKERS if has_workers else MAX_CHECKS_PER_SECOND
+        if rates[location] > limit:
+            summary = Reason("gap_check_rate", place=location, count=round(rates[location]))
+            yield Finding("rate", summary, Reason("close_check_rate", limit=limit))
+            break
 
 
 def busy_node(installation: Installation) -> Findings:
     """Nodes that lack the time for a large failure. Their load is measured, because it depends on the machine, on its
     other work, and above all on TLS."""
+    for name, load in _worker_loads(installation).items():
+        if load > MAX_WORKER_LOAD:
+            summary = Reason("gap_busy_workers", name=name, percent=round(100 * load))
+            yield Finding(f"{name}/workers", summary, Reason("close_busy_workers"))
     loads = {node.name: node.upkeep.load if node.upkeep else 0.0 for node in installation.nodes if node.reachable}
     if all(0 < load <= MAX_LOAD for load in loads.values()):
         return
@@ -60,6 +74,12 @@ def busy_node(installation: Installation) -> Findings:
         elif load > MAX_LOAD:
             summary = Reason("gap_busy_node", name=name, percent=round(100 * load), count=round(reports))
             yield Finding(name, summary, Reason("close_busy_node", limit=round(100 * MAX_LOAD)))
+
+
+def _worker_loads(installation: Installation) -> dict[str, float]:
+    """The average load of the workers of each node that has some."""
+    upkeeps = {node.name: node.upkeep for node in installation.nodes if node.reachable and node.upkeep}
+    return {name: fmean(upkeep.worker_loads) for name, upkeep in upkeeps.items() if upkeep.worker_loads}
 
 
 def _data_centres(installation: Installation) -> list[set[str]]:

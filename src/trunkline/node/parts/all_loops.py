@@ -62,6 +62,7 @@ def all_loops(
         ExpiredSignIns(storage.documents),
         check_problems,
         watches.pace,
+        watches.workers,
         HostProblems(monitoring.hosts),
         BlindSpotWatch(
             monitoring.health,

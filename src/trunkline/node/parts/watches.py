@@ -17,6 +17,7 @@ from trunkline.node.loops.sampling import QuerySampling
 from trunkline.node.loops.serials import SerialCorrections
 from trunkline.node.loops.shared_names import SharedNameWatch
 from trunkline.node.loops.stated_loads import StatedLoads
+from trunkline.node.loops.workers import WorkerWatch
 from trunkline.node.name_record import NameRecord
 from trunkline.node.parts.answers import Answers
 from trunkline.node.parts.common import Common
@@ -42,6 +43,7 @@ class Watches:
         self.pace = PaceWatch(
             monitoring.health, answers.config, common.place, lambda: monitoring.checks.scheduler.lateness
         )
+        self.workers = WorkerWatch(common.place, monitoring.checks.scheduler.workers.count)
         self.stated_loads = StatedLoads(
             monitoring.health, answers.config, lambda: monitoring.hosts.resolutions, common.addresses_changed
         )

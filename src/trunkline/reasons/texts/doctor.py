@@ -178,15 +178,23 @@ TEXTS = {
         "the node {name} is busy {percent} % of the time, with {count:,} check results a second",
         "节点 {name} 有 {percent}% 的时间处于忙碌状态，每秒处理 {count:,} 个检查结果",
     ),
+    "gap_busy_workers": Text(
+        "the workers of the node {name} are busy with checks {percent} % of the time",
+        "节点 {name} 的工作进程有 {percent}% 的时间忙于检查",
+    ),
+    "close_busy_workers": Text(
+        "give the node more cores and memory, lengthen the interval of monitors, or list only agents in their places",
+        "请为节点增加 CPU 核心和内存、加大监控的 interval，或在监控的 places 中只列出探针",
+    ),
     "because_of_busy_node": Text(
         "the failure of many servers can double its work, so the failover may take longer than promised",
         "大量服务器同时故障时，节点的工作量可能翻倍，故障切换可能慢于承诺的时间",
     ),
     "close_busy_node": Text(
         "stay below {limit} %: let names share pools with `trunkline share`, lengthen the interval of monitors, "
-        "list only agents in their places, or give the node a core of its own",
+        "list fewer locations or only agents in their places, or give the node at least two cores of its own",
         "请控制在 {limit}% 以内：用 `trunkline share` 让域名共用地址池、加大监控的 interval、"
-        "在监控的 places 中只列出探针，或让节点独占一个 CPU 核心",
+        "在监控的 places 中减少探测点或只列出探针，或让节点独占至少两个 CPU 核心",
     ),
     "gap_carrier_without_location": Text(
         "the line {line} has answers of its own, but no location", "线路 {line} 有单独的解析结果，但没有探测点"

@@ -32,6 +32,7 @@ TEXTS = {
     "fault_server_certificate_expired": Text("a server's certificate has expired", "服务器证书已过期"),
     "fault_server_certificate_expires": Text("a server's certificate expires soon", "服务器证书即将过期"),
     "fault_server_certificate_refused": Text("browsers refuse a server's certificate", "浏览器会拒绝服务器的证书"),
+    "fault_workers_lost": Text("workers for health checks were lost", "健康检查的工作进程异常"),
     "fault_checks_late": Text("health checks are late", "健康检查延迟"),
     "fault_hosts_unresolved": Text("flattened hosts cannot be resolved", "无法解析展平的主机名"),
     "fault_hosts_internal": Text("flattened hosts have internal addresses", "展平的主机名解析到内网地址"),

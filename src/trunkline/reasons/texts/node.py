@@ -159,6 +159,12 @@ TEXTS = {
         "{places} 的健康检查未能按时开始，故障切换可能慢于承诺的时间：请调高该处的 --max-checks、缩短监控的超时时间，"
         "或提供更多 CPU 时间",
     ),
+    "workers_lost": Text(
+        "worker processes for health checks were lost at {places}; all checks continue, but a large failover may be "
+        "slower: see that location's log and free memory, and reload or restart it if another version was installed",
+        "{places} 的健康检查工作进程异常；所有检查仍在执行，但大规模故障切换可能变慢："
+        "请查看该探测点的日志和可用内存；如已安装其他版本，请重新加载或重启",
+    ),
     "checks_late": Text(
         "the checks are more than a minute late: give the node more CPU time, or raise --max-checks",
         "检查已延迟一分钟以上：请为节点提供更多 CPU 时间，或调高 --max-checks",

@@ -1,0 +1,1 @@
+"""Child processes that make the requests of checks when there are many. Start with `pool`."""
