@@ -118,8 +118,8 @@ def test_a_member_reaches_servers_of_both_kinds(context: ssl.SSLContext, member:
 @pytest.mark.parametrize(
     ("context", "is_member", "cause"),
     [
-        (signed_by(OTHERS), True, "not from this installation's authority.*new invitation.*TRUNKLINE_CA_CERT"),
-        (signed_by(OURS), False, "unknown authority.*TRUNKLINE_CA_CERT.*trunkline nodes authority"),
+        (signed_by(OTHERS), True, "not from this installation's CA.*new invitation.*TRUNKLINE_CA_CERT"),
+        (signed_by(OURS), False, "unknown CA.*TRUNKLINE_CA_CERT.*trunkline nodes authority"),
         (signed_by(OURS, days_ahead=40), True, "not yet valid.*clocks"),
         (issued_for("other.example.com"), True, "not valid for '127.0.0.1'"),
     ],
@@ -172,7 +172,7 @@ def test_behind_a_filter_of_names_a_member_connects_and_still_verifies(member: T
         report(client)
         assert len(box.seen) == 1
         contexts.append(signed_by(OTHERS))
-        with pytest.raises(Unreachable, match="not from this installation's authority"):
+        with pytest.raises(Unreachable, match="not from this installation's CA"):
             report(client)
     assert server.tokens == ["Bearer secret"]
 
@@ -201,7 +201,7 @@ def test_a_member_that_has_learned_of_a_replacement_refuses_the_former_authority
     with serving(lambda: context) as removed, Client(removed.url, "secret", authority=member) as client:
         report(client)
         member.certificate = new_authority(0, OURS).certificate
-        with pytest.raises(Unreachable, match="not from this installation's authority"):
+        with pytest.raises(Unreachable, match="not from this installation's CA"):
             report(client)
     assert len(removed.tokens) == 1
 

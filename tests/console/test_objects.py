@@ -97,7 +97,7 @@ def test_lists_show_the_settings_that_matter_most(row: ObjectStatus, shown: str)
                 "Path": "/",
                 "Interval": "10 s",
                 "Timeout": "5 s",
-                "Failures in a row until it is down": "2",
+                "Consecutive failures until it is down": "2",
                 "Locations that check it": "a, b",
                 "Fail if the certificate is not trusted": "yes",
             },

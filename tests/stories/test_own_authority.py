@@ -1,4 +1,4 @@
-"""A node with the installation's authority, a node with its own certificate, and two agents; then a new authority."""
+"""A node with the installation's authority, a node with its own certificate, and two agents; then a new CA."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ def test_members_with_and_without_certificate_files_work_together_and_follow_a_r
         eventually(primary.is_ready)
         client = stack.enter_context(primary.client())
         token = tmp_path / "ns1" / "token"
-        with pytest.raises(NotFound, match="no authority of its own"):
+        with pytest.raises(NotFound, match="no CA of its own"):
             client.authority()
         api = monitor("api", protocol="tcp", port=primary.http, interval=1, timeout=1, places=["a", "b"])
         client.apply([Location(name="a"), Location(name="b"), api, address("server", "127.0.0.1", monitors=["api"])])
@@ -56,7 +56,7 @@ def test_members_with_and_without_certificate_files_work_together_and_follow_a_r
         options = ["--place", "ns3", "--follow", f"https://{second}", "--follow-token-file", str(token)]
         stranger = stack.enter_context(running_node(tmp_path / "ns3", *options))
         assert stranger.process.wait(TIMEOUT) == 9
-        eventually(lambda: stranger.log_lines("unknown authority (set TRUNKLINE_CA_CERT"))
+        eventually(lambda: stranger.log_lines("unknown CA (set TRUNKLINE_CA_CERT"))
 
         former = TrustedAuthority(tmp_path / "away")
         former.certificate = client.authority().certificate

@@ -17,15 +17,15 @@ public_router = APIRouter(prefix=PREFIX, tags=["operations"], responses=ERROR_RE
 router = V1Router("operations")
 
 
-@public_router.get("/authority", summary="The certificate of the installation's authority")
+@public_router.get("/authority", summary="The certificate of the installation's CA")
 async def read_authority(node: ThisNode) -> AuthorityStatus:
     """Needs no token, because a client has to verify the node before it sends one. The status is 404 if the
     installation has no authority."""
     return authority_status(node)
 
 
-@router.add("POST /authority/replace", ADMINS, "Replace the installation's authority")
+@router.add("POST /authority/replace", ADMINS, "Replace the installation's CA")
 async def replace_certificate_authority(request: Writing) -> Rolled:
-    """Nodes and agents change to the new authority by themselves. Open invitations no longer work."""
+    """Nodes and agents change to the new CA by themselves. Open invitations no longer work."""
     result = await request.submit(replace_authority())
     return Rolled(result.revision)

@@ -117,7 +117,7 @@ async def make_invitation(request: Writing) -> MadeInvitation:
 
 @public_router.post("/check", summary="Check an invitation, and the way back", openapi_extra=_APPLICANT_BODY)
 async def check_invitation(request: Request, node: ThisNode) -> Welcome:
-    """The invitation is not used up. Send its secret only after verifying the node by the authority that it names."""
+    """The invitation is not used up. Send its secret only after verifying the node by the CA that it names."""
     applicant = await _read_applicant(request, node)
     invitation = _invitation_of(applicant, node.stored)
     members = members_of(request)

@@ -81,7 +81,7 @@ COMMANDS: Groups = {
             "Sign in with your company's identity provider; logout ends that", "trunkline.cli.commands.login:login"
         ),
         "nodes": Entry(
-            "Show, remove and promote nodes; their authority and store", "trunkline.cli.commands.nodes:commands"
+            "Show, remove and promote nodes; their CA and store", "trunkline.cli.commands.nodes:commands"
         ),
         "invite": Entry("Print the command that adds a node or an agent", "trunkline.cli.commands.invite:commands"),
     },
@@ -109,7 +109,7 @@ COMMANDS: Groups = {
         ),
         "promote": Entry("Make a replica the primary", "trunkline.cli.commands.nodes:promote"),
         "authority": Entry(
-            "Print or replace the authority that signs the nodes' certificates",
+            "Print or replace the CA that signs the nodes' certificates",
             "trunkline.cli.commands.operations:authority",
         ),
     },

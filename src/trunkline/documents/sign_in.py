@@ -80,7 +80,7 @@ class SignIn(Part):
         "", repr=False, description="only admins can read it; default: none, for a public client"
     )
     ca_certificate: Annotated[Certificates, AfterValidator(str.strip)] | None = Field(
-        None, description="the certificates of the provider's private authority, in PEM; default: the system's"
+        None, description="the certificates of the provider's private CA, in PEM; default: the system's"
     )
     console_urls: Annotated[tuple[Origin, ...], Field(max_length=100)] = Field(
         (), description="the URLs at which users open the console; `trunkline login` names the first"

@@ -82,7 +82,7 @@ class Scenario(Part):
         "behind a CDN; default: on with check or ca_certificate",
     )
     ca_certificate: Certificates | None = Field(
-        None, description="the certificate of your private CA, in PEM; https checks then trust only that authority"
+        None, description="the certificate of your private CA, in PEM; https checks then trust only that CA"
     )
     pools_of: DomainName | None = Field(
         None,

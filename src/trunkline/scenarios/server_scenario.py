@@ -71,7 +71,7 @@ class ServerScenario(Scenario):
     )
     timeout: float | None = Field(None, strict=True, description="seconds after which a check fails; default: 5")
     evaluation_count: Integer | None = Field(
-        None, description="failures in a row after which a server is down; default: 2"
+        None, description="consecutive failures after which a server is down; default: 2"
     )
     retry_interval: float | None = Field(
         None, strict=True, description="seconds from a failed check to the next; default: the interval"

@@ -118,7 +118,7 @@ TlsCertificate = Annotated[
 TlsKey = Annotated[Path | None, typer.Option(help="Its private key.")]
 TlsClientCa = Annotated[
     Path | None,
-    typer.Option(help="Let only clients with a certificate of this authority use HTTPS."),
+    typer.Option(help="Let only clients with a certificate of this CA use HTTPS."),
 ]
 
 

@@ -98,7 +98,7 @@ class Settings:
             str | None,
             typer.Option(
                 help="ADDRESS:PORT of the same API with TLS. Without --tls-cert, the node signs its certificate with "
-                "the installation's own authority."
+                "the installation's own CA."
             ),
         ] = None,
         tls_cert: options.TlsCertificate = None,

@@ -21,7 +21,7 @@ NAMES = ("node", "nodes")
 """The arguments that make `trunkline show` list nodes, as in `trunkline show nodes`."""
 
 SECRETS_REMAIN = (
-    "Its disk still has the secrets of the store, among them the key of the authority. If you cannot erase that disk, "
+    "Its disk still has the secrets of the store, among them the key of the CA. If you cannot erase that disk, "
     "run `trunkline nodes authority replace`: see docs/security.md."
 )
 

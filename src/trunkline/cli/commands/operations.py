@@ -83,11 +83,11 @@ def _render_cookies(status: CookieStatus) -> Output:
 def authority(
     session: Session,
     action: Annotated[
-        str | None, typer.Argument(metavar="[replace]", help="Change all nodes and agents to a new authority.")
+        str | None, typer.Argument(metavar="[replace]", help="Change all nodes and agents to a new CA.")
     ] = None,
     reason: Reason = "",
 ) -> None:
-    """Print the certificate of the authority with which the nodes sign their own, or replace the authority.
+    """Print the certificate of the CA with which the nodes sign their own, or replace the CA.
 
     For example: trunkline nodes authority replace --reason 'ns2 was removed'
     """
@@ -95,7 +95,7 @@ def authority(
         result = session.client.replace_authority(why=reason)
         save_command = hint("trunkline nodes authority > authority.pem")
         lines: list[Text | str] = [
-            Text(f"replaced; revision {result.revision}: nodes and agents change to the new authority by themselves"),
+            Text(f"replaced; revision {result.revision}: nodes and agents change to the new CA by themselves"),
             f"renew open invitations, and your copies of the certificate: {save_command}",
         ]
         for node in session.client.nodes():

@@ -121,7 +121,7 @@ HINTS = {
     "sign_in.groups": "Users in none of these groups have no access.",
     "sign_in.groups_claim": "A dot leads into a nested claim.",
     "sign_in.scopes": "In addition to openid. Some providers need groups.",
-    "sign_in.ca_certificate": "In PEM. Only needed for a private authority.",
+    "sign_in.ca_certificate": "In PEM. Only needed for a private CA.",
 }
 """What a label leaves open. An empty input shows its default, so no hint needs to."""
 

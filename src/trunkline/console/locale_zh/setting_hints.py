@@ -35,5 +35,5 @@ WORDS = {
     "Users in none of these groups have no access.": "不属于其中任何组的用户无权访问。",
     "A dot leads into a nested claim.": "用点号表示嵌套的声明。",
     "In addition to openid. Some providers need groups.": "除 openid 之外的授权范围。有些身份提供商需要 groups。",
-    "In PEM. Only needed for a private authority.": "PEM 格式。仅在使用私有 CA 时需要。",
+    "In PEM. Only needed for a private CA.": "PEM 格式。仅在使用私有 CA 时需要。",
 }

@@ -171,7 +171,7 @@ WORDS = {
     "Remove": "移除",
     "It takes over from {primary}, which then follows it. No change is lost.": "该节点将接替 {primary}，后者随后成为从节点。不会丢失任何变更。",
     "The primary cannot be reached. Changes that only it has will not take effect.": "主节点无法访问。仅存在于主节点上的变更将不会生效。",
-    "Its health checks no longer count. Its disk has all secrets: erase it, or replace the authority.": "不再采用该节点的健康检查结果。其磁盘上存有全部敏感信息：请清除该磁盘，或更换证书颁发机构。",
+    "Its health checks no longer count. Its disk has all secrets: erase it, or replace the CA.": "不再采用该节点的健康检查结果。其磁盘上存有全部敏感信息：请清除该磁盘，或更换证书颁发机构。",
     "This node answers differently from the others at the same revision. See its log.": "配置版本相同，但应答与其他节点不一致。请查看该节点的日志。",
     "{count} revisions behind": "落后 {count} 个配置版本",
     "No checks": "无检查任务",

@@ -119,7 +119,7 @@ class _Nodes:
 
     async def _remove(self, name: str) -> None:
         t = self._t
-        warning = t("Its health checks no longer count. Its disk has all secrets: erase it, or replace the authority.")
+        warning = t("Its health checks no longer count. Its disk has all secrets: erase it, or replace the CA.")
         if await confirm_by_name(t, t("Remove {name}", name=name), warning, name, t("Remove")):
             await self._ctx.try_call(self._ctx.client.remove_node, name)
 

@@ -66,7 +66,7 @@ class Monitor(TeamObject):
         0, strict=True, ge=0, le=86_400, description="seconds of successful checks before it is up again"
     )
     avoid_unsteady: bool = Field(
-        False, strict=True, description="users also leave a server that fails many checks, but not enough in a row"
+        False, strict=True, description="users also leave a server that fails many checks, but too few consecutive ones"
     )
     failure_rate: int = Field(
         50, strict=True, ge=0, le=100, description="percentage of locations that must find it down; 0: one is enough"

@@ -39,7 +39,7 @@ class TlsMonitor(PortMonitor):
         "endpoint",
     )
     ca_certificate: Certificates | None = Field(
-        None, description="with verify: the certificates of the only trusted authorities, in PEM; default: the system's"
+        None, description="with verify: the certificates of the only trusted CAs, in PEM; default: the system's"
     )
     client_certificate: Certificates | None = Field(
         None, description="the certificate that the check presents, followed by intermediate ones, in PEM"

@@ -139,21 +139,21 @@ TEXTS = {
     ),
     "close_manual_mode": Text("let its health checks decide", "请改由健康检查决定是否使用该地址"),
     "gap_unsteady_servers_kept": Text(
-        "the monitor {monitor} counts only failures in a row", "监控 {monitor} 只统计连续失败"
+        "the monitor {monitor} counts only consecutive failures", "监控 {monitor} 只统计连续失败"
     ),
     "because_of_unsteady_servers_kept": Text(
         "users stay with a server that fails every second request", "即使服务器每两个请求就失败一个，用户也不会被切换"
     ),
     "close_unsteady_servers_kept": Text("let users leave unsteady servers", "请让用户避开不稳定的服务器"),
     "gap_agent_without_strikes": Text(
-        "the agent {name} is too old for avoid_unsteady, and counts only failures in a row",
+        "the agent {name} is too old for avoid_unsteady, and counts only consecutive failures",
         "探针 {name} 版本过旧，不支持 avoid_unsteady，只统计连续失败",
     ),
     "close_agent_without_strikes": Text("upgrade the agent", "请升级该探针"),
     "gap_slow_failover": Text("a failover of {name} takes up to {seconds} s", "{name} 的故障切换最多需要 {seconds} 秒"),
     "because_of_slow_failover": Text("users keep a failed server for that long", "在此期间，用户仍会访问故障的服务器"),
     "close_slow_failover": Text(
-        "shorten it to {seconds} s, at the price of more checks and queries",
+        "shorten it to {seconds} s, at the cost of more checks and queries",
         "请缩短到 {seconds} 秒，代价是检查和查询会增多",
     ),
     "gap_too_few_slots": Text(
@@ -212,7 +212,7 @@ TEXTS = {
         "如果丢失 1% 的检查，每台正常的服务器每天都会被误切一次以上",
     ),
     "close_location_decides_alone": Text(
-        "give each of these carriers three agents, or require more failures in a row, which makes a failover slower",
+        "give each of these carriers three agents, or require more consecutive failures, which makes a failover slower",
         "请为这些运营商各部署三个探针，或增加连续失败次数（故障切换会相应变慢）",
     ),
     "gap_carrier_without_node": Text(

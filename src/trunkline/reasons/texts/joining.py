@@ -149,7 +149,7 @@ TEXTS = {
     ),
     # Connections
     "other_authority": Text(
-        "the server at {url} does not have the authority that the invitation names, so it received no secret",
+        "the server at {url} does not have the CA that the invitation names, so it received no secret",
         "{url} 上的服务器不属于邀请所指定的证书颁发机构，因此未向其发送任何机密",
     ),
     "no_node_reached": Text(

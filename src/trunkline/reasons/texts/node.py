@@ -129,7 +129,7 @@ TEXTS = {
         "从该探测点看，所有服务器都同样频繁失败：请检查其网络，以及各服务器共用的部分",
     ),
     "unsteady_not_avoided": Text(
-        "the monitor {monitor} counts only failures in a row: `trunkline set monitor {name} avoid_unsteady=true`",
+        "the monitor {monitor} counts only consecutive failures: `trunkline set monitor {name} avoid_unsteady=true`",
         "监控 {monitor} 只统计连续失败：`trunkline set monitor {name} avoid_unsteady=true`",
     ),
     "unsteady_outvoted": Text(

@@ -219,7 +219,7 @@ TEXTS = {
         "该变更与另一节点上较新的写入冲突：{cause}",
     ),
     "no_authority": Text(
-        "this installation has no authority of its own | the first invitation creates it, or a node that starts with "
+        "this installation has no CA of its own | the first invitation creates it, or a node that starts with "
         "--https and without --tls-cert",
         "本部署还没有自己的证书颁发机构 | 首次发出邀请，或节点带 --https 而不带 --tls-cert 启动时，会自动创建",
     ),

@@ -91,7 +91,7 @@ TEXTS = {
     ),
     "provider_not_trusted": Text(
         "the certificate of the identity provider at {url} is not trusted: {error} | "
-        "an admin can set its authority as `sign_in.ca_certificate`",
+        "an admin can set its CA as `sign_in.ca_certificate`",
         "身份提供商 {url} 的证书不受信任：{error} | 管理员可将其 CA 证书填入 `sign_in.ca_certificate`",
     ),
     "provider_denied": Text(

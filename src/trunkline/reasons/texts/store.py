@@ -335,19 +335,19 @@ TEXTS = {
         "{url} 返回的不是 JSON：请确认该地址是 trunkline 节点",
     ),
     "authority_unknown": Text(
-        "the certificate of {url} is from an unknown authority | set {variable} to a file with that authority's "
+        "the certificate of {url} is from an unknown CA | set {variable} to a file with that CA's "
         "certificate; for a node without --tls-cert, `trunkline nodes authority` on its machine prints it",
         "{url} 的证书来自未知的颁发机构 | 请将 {variable} 设为该机构的证书文件；"
         "如果节点未使用 --tls-cert，可在其机器上运行 `trunkline nodes authority` 输出该证书",
     ),
     "authority_of_others": Text(
-        "the certificate of {url} is not from this installation's authority, nor from another trusted one | if that "
-        "node was reinstalled or restored, join it with a new invitation; for a private authority, set {variable}",
+        "the certificate of {url} is not from this installation's CA, nor from another trusted one | if that "
+        "node was reinstalled or restored, join it with a new invitation; for a private CA, set {variable}",
         "{url} 的证书既不是本部署的颁发机构签发的，也不是其他受信任的机构签发的 | "
         "如果该节点经过重装或恢复，请用新的邀请重新加入；如果使用私有颁发机构，请设置 {variable}",
     ),
     "node_without_authority": Text(
-        "the node at {url} has no certificate of an installation's authority yet | if it is not just starting, see its "
+        "the node at {url} has no certificate of an installation's CA yet | if it is not just starting, see its "
         "log",
         "{url} 的节点还没有本部署的颁发机构签发的证书 | 如果该节点并非正在启动，请查看其日志",
     ),
