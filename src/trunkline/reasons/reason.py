@@ -42,6 +42,9 @@ _ARGUMENT = re.compile(r"(?<!`trunkline )\{(\w+)\}")
 _BRACKETS = re.compile(r" \((?P<english>[^()]*)\)(?P<continues> (?!\|))?|（(?P<chinese>[^（）]*)）")
 """A remark in round brackets, in a template."""
 
+_SPACE_AFTER_COUNT = re.compile(r"(另外 [\d,]+ [个台项][一-鿿]{0,3}) (?=[一-鿿])")
+"""Chinese templates have a space after a list of names. It is wrong if the list ends with a count."""
+
 REMEDY = " | "
 """Separates the message in a template from the remedy, which says how to correct the problem."""
 
@@ -253,7 +256,7 @@ class Language:
             if name in form.styles or name in self.shown or not isinstance(value, str | int):
                 values[name] = self._format(name, value, form.styles.get(name, ""), name in form.bracketed)
         remedy = values["remedy"] if "remedy" in values else form.remedy.format_map(values)
-        return form.message.format_map(values), remedy
+        return _SPACE_AFTER_COUNT.sub(r"\1", form.message.format_map(values)), remedy
 
     def _requoted(self, text: str) -> str:
         before, after = self.quotation_marks
