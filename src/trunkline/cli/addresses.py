@@ -14,6 +14,7 @@ import typer
 from trunkline.cli.change_output import render_moves
 from trunkline.cli.errors import print_error
 from trunkline.cli.harm import print_harm, print_undo
+from trunkline.cli.hints import hint
 from trunkline.cli.kinds import LIKE_ENDPOINT, full_key, names_of
 from trunkline.cli.node_client import NodeClient, NodeTooOld
 from trunkline.cli.options import DURATION_EXAMPLES, read_duration
@@ -195,6 +196,13 @@ class Selection:
         """The first `titles`. Several addresses that were named one by one are only counted."""
         titles = self.titles(names)
         return title_of(titles) if set(titles) == set(names) else first_names(titles, MAX_NAMED)
+
+    def hint(self, purpose: str, command: str) -> str:
+        """How to run another command for the same addresses. Of very many, it has only examples."""
+        if not self.has_long_arguments:
+            return f"{purpose}: {hint(f'{command} {self.arguments}')}"
+        examples = first_names(self.titles(self.names), MAX_NAMED)
+        return f"{purpose}, name the same servers ({examples}) or pools: {hint(f'{command} …')}"
 
     def verb(self, title: str) -> str:
         """The form of "to be" that follows a title."""

@@ -245,12 +245,10 @@ def _way_back(selection: Selection, result: ApplyResult, tag: str | None, drains
     """The hint for ending this drain, and no other."""
     if selection.has_long_arguments and result.undoable and result.documents:
         return "to undo it: " + hint(f"trunkline undo {result.revision}")
-    option = f"--tag {shell_word(tag)} " if tag else ""
+    option = f" --tag {shell_word(tag)}" if tag else ""
     if not tag and any(given_tag(drain.tag) for override in drains.values() for drain in _all_of(override)):
-        option = "--untagged "
-    if selection.has_long_arguments:
-        return "to end the drain, name the same servers or pools: " + hint(f"trunkline undrain {option}…")
-    return "to end the drain: " + hint(f"trunkline undrain {option}{selection.arguments}")
+        option = " --untagged"
+    return selection.hint("to end the drain", f"trunkline undrain{option}")
 
 
 def _confirmed_drains(client: Client, names: Sequence[str], within: float) -> Mapping[str, OverrideStatus]:
@@ -316,12 +314,11 @@ def _plan_maintenance(
     lines: list[Text | str] = [f"{selection.title(names)} will be drained {describe_schedule(schedule)}"]
     for title, _ in selection.grouped((change.key, None) for change in result.documents if change.what == "changed"):
         lines.append(Text(f"this replaces the maintenance that was planned for {title}", "yellow"))
-    arguments = selection.arguments
     if schedule.repeat:
-        lines.append("to skip the next occurrence: " + hint(f"trunkline undrain --planned {arguments}"))
-        lines.append("to end the series: " + hint(f"trunkline undrain --series {arguments}"))
+        lines.append(selection.hint("to skip the next occurrence", "trunkline undrain --planned"))
+        lines.append(selection.hint("to end the series", "trunkline undrain --series"))
     else:
-        lines.append("to cancel it: " + hint(f"trunkline undrain --planned {arguments}"))
+        lines.append(selection.hint("to cancel it", "trunkline undrain --planned"))
     session.print(result, lines)
 
 

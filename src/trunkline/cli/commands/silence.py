@@ -6,22 +6,12 @@ from typing import Annotated
 
 import typer
 
-from trunkline.cli.addresses import (
-    Addresses,
-    OverrideReason,
-    Pools,
-    apply_feature,
-    delete_each,
-    select_addresses,
-    title_of,
-)
+from trunkline.cli.addresses import Addresses, OverrideReason, Pools, apply_feature, delete_each, select_addresses
 from trunkline.cli.change_output import print_change, print_warnings
-from trunkline.cli.hints import hint
 from trunkline.cli.options import DURATION_EXAMPLES, Reason, read_duration
 from trunkline.cli.output import format_time
 from trunkline.cli.session import Session
 from trunkline.errors import DocumentError
-from trunkline.reasons.shell import shell_arguments
 
 
 def silence(
@@ -44,17 +34,18 @@ def silence(
 
     client = session.client
     seconds = read_duration(duration)
-    names = select_addresses(client, addresses, pools).names
+    selection = select_addresses(client, addresses, pools)
+    names = selection.names
     expires = client.node_time() + seconds
     fields = {"reason": reason, "expires": expires}
     silences = [read_document(Silence, {"name": name, **fields}, lambda path: Silence.kind) for name in names]
     result = apply_feature(client, silences, reason, "silences")
     print_warnings(result)
-    replaced = [change.key for change in result.documents if change.what == "changed"]
+    replaced = selection.grouped((change.key, None) for change in result.documents if change.what == "changed")
     lines = [
-        f"no alerts about {title_of(names)} until {format_time(expires)}, except critical ones",
-        *(f"this replaces the earlier silence of {name}" for name in replaced),
-        "to end the silence: " + hint(f"trunkline unsilence {shell_arguments(*names)}"),
+        f"no alerts about {selection.title(names)} until {format_time(expires)}, except critical ones",
+        *(f"this replaces the earlier silence of {title}" for title, _ in replaced),
+        selection.hint("to end the silence", "trunkline unsilence"),
     ]
     session.print(result, lines)
 
