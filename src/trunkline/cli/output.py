@@ -30,6 +30,8 @@ STYLES = {
     "changed": "yellow",
     "degraded": "yellow",
     "partly down": "yellow",
+    "failed over": "yellow",
+    "fewer servers": "yellow",
     "drain": "yellow",
     "drained": "yellow",
     "flapping": "yellow",
@@ -41,7 +43,6 @@ STYLES = {
     "deleted": "red",
     "down": "red",
     "expired": "red",
-    "fallback": "red",
     "held": "red",
     "no page": "red",
     "not ready": "red",
@@ -85,11 +86,11 @@ def state_text(state: str) -> Text:
     return Text(state, STYLES.get(state, ""))
 
 
-def availability_text(*, enabled: bool, available: bool, otherwise: str = "unavailable") -> Text:
-    """The word "disabled" or "available" in its colour. For an object that is neither, the word in `otherwise`."""
+def availability_text(*, enabled: bool, available: bool) -> Text:
+    """The word "disabled", "available" or "unavailable" in its colour."""
     if not enabled:
         return state_text("disabled")
-    return state_text("available" if available else otherwise)
+    return state_text("available" if available else "unavailable")
 
 
 def health_text(health: str) -> Text:

@@ -19,9 +19,6 @@ if TYPE_CHECKING:
     from trunkline.results.checks import LocationStatus
     from trunkline.results.status import AddressStatus, DomainStatus, OtherDrain, OverrideStatus, PoolStatus
 
-_UNAVAILABLE_WITHOUT_FALLBACK = {"only_unsteady": "unsteady", "page_fails": "no page"}
-"""The state of an access domain by the code of its reason."""
-
 URGENT_HEALTH = ("no page", "exceptional", "partly down", "ok_alert", "unchecked", "overloaded", "flapping")
 """The kinds of health with which an address is listed first, the worst first."""
 
@@ -34,10 +31,6 @@ def _with_team(name: str, team: str | None) -> str:
     return f"{name} (team {team})" if team else name
 
 
-def _domain_state(row: DomainStatus) -> Text:
-    return _state(row, otherwise=_UNAVAILABLE_WITHOUT_FALLBACK.get(row.reason.code, "fallback"))
-
-
 def _many_access_domains(rows: Iterable[DomainStatus]) -> RenderableType:
     """One row for each access domain, with the answers of all its lines."""
     result = output.table("access domain", "state", "answers", "reason")
@@ -45,7 +38,7 @@ def _many_access_domains(rows: Iterable[DomainStatus]) -> RenderableType:
         records = sorted({record for line in row.answers for record in line.answer})
         answers = Text(output.first_names(records, limit=3)) if records else Text("records of the zone", "dim")
         reason = "" if row.health == "ok" and row.available else row.because
-        result.add_row(_with_team(f"{row.name}/{row.type}", row.team), _domain_state(row), answers, reason)
+        result.add_row(_with_team(f"{row.name}/{row.type}", row.team), output.state_text(row.state), answers, reason)
     return Group(result, Text(f"  the answer for each line: {hint('trunkline show NAME')}", "dim"))
 
 
@@ -57,7 +50,7 @@ def _access_domains(rows: Sequence[DomainStatus]) -> RenderableType:
     result = output.table("access domain", "state", "line", "answer", "reason")
     for row in rows:
         name = _with_team(f"{row.name}/{row.type}", row.team)
-        state = _domain_state(row)
+        state = output.state_text(row.state)
         if not row.answers:
             result.add_row(name, state, "", Text("records of the zone", "dim"), row.because)
         reason_above = ""
@@ -168,8 +161,8 @@ def describe_other_drain(drain: OtherDrain | OverrideStatus) -> str:
     return f"also drained by {drain.by}{tag}{end}: {drain.reason}"
 
 
-def _state(row: AddressStatus | PoolStatus | DomainStatus, *, otherwise: str = "unavailable") -> Text:
-    return output.availability_text(enabled=row.enabled, available=row.available, otherwise=otherwise)
+def _state(row: AddressStatus | PoolStatus) -> Text:
+    return output.availability_text(enabled=row.enabled, available=row.available)
 
 
 def _locations(rows: Iterable[LocationStatus]) -> RenderableType:

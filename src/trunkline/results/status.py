@@ -10,6 +10,8 @@ from dataclasses import dataclass, field
 from enum import StrEnum
 from typing import Any
 
+from trunkline.reasons.causes import DEAD_ENDS
+from trunkline.reasons.line_effect import line_effect, skips_enabled_member, step_codes
 from trunkline.reasons.reason import Reason, several
 from trunkline.results.hosts import ResolvedHost
 from trunkline.results.node_status import NodeStatus as NodeStatus
@@ -363,6 +365,25 @@ class DomainStatus:
     sticky: bool = False
     team: str | None = None
     typed_names: tuple[str, ...] = ()
+
+    @property
+    def state(self) -> str:
+        """The word that commands and the console show. If servers are lost, it says how that affects the lines."""
+        if word := {"disabled": "disabled", "only_unsteady": "unsteady", "page_fails": "no page"}.get(self.reason.code):
+            return word
+        if self.health != "ok_alert" and not self.changed_within_pools:
+            return {"ok": "up", "exceptional": "down"}.get(self.health, "unknown")
+        effects = {line_effect(line.rule_name, line.reason, spills=bool(line.shares)) for line in self.answers}
+        keeps_unsteady = any("unsteady_kept" in step_codes(line.reason) for line in self.answers)
+        if "all_down" in effects or keeps_unsteady or self.reason.codes & DEAD_ENDS:
+            return "partly down"
+        return "failed over" if "failed_over" in effects else "fewer servers"
+
+    @property
+    def changed_within_pools(self) -> LineStatus | None:
+        """An answer that lacks some of its usual servers, although all pools are available."""
+        answers = self.answers if self.health == "ok" else ()
+        return next((answer for answer in answers if skips_enabled_member(answer.reason)), None)
 
 
 @dataclass(frozen=True)

@@ -28,7 +28,7 @@ from trunkline.console.parts.formatting import (
 )
 from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, join_markup, span
 from trunkline.console.parts.search_words import search_filter
-from trunkline.console.parts.state import DISABLED, UP, changed_within_pools, chip, state_of
+from trunkline.console.parts.state import DISABLED, UP, chip, state_of
 from trunkline.console.parts.widgets import Text, focus, named, search_input
 from trunkline.console.teams import TeamFilter, with_team
 from trunkline.documents.values.dns_name import unicode_name
@@ -276,7 +276,7 @@ def _state(t: Translator, rows: NameRow) -> Markup:
     for row in rows[:1] if is_uniform else rows:
         state = state_of(row)
         record_type = "" if is_uniform else span(f" {row.type}", "quiet")
-        cause = changed_within_pools(row) or row
+        cause = row.changed_within_pools or row
         reason = "" if state in (UP, DISABLED) else t.reason(cause.reason)
         parts.append(html_tag("div", {}, chip(t, state), record_type, span(reason, "quiet block why")))
     return join_markup(*parts)

@@ -7,8 +7,8 @@ from dataclasses import dataclass
 from trunkline.console.console_state import ObjectStatus
 from trunkline.console.i18n import Translator
 from trunkline.console.parts.markup import Markup, icon, join_markup, span
-from trunkline.reasons.causes import DEAD_ENDS, fails_somewhere
-from trunkline.reasons.line_effect import line_effect, skips_enabled_member, step_codes
+from trunkline.reasons.causes import fails_somewhere
+from trunkline.reasons.line_effect import line_effect, step_codes
 from trunkline.reasons.reason import Reason
 from trunkline.results.logs import LoggedStatus
 from trunkline.results.status import (
@@ -75,8 +75,8 @@ BY_EFFECT = {
 """What an answer means for the users on a line → its state."""
 
 _OF_SERVERS = UP, DEGRADED, DOWN_FOR_SOME, NO_PAGE, UNSTEADY, DOWN, DRAINED, DISABLED, UNUSED, NOT_MONITORED
-BY_WORD = {state.label.lower(): state for state in _OF_SERVERS}
-"""The word that commands print for a server → its state."""
+BY_WORD = {state.label.lower(): state for state in (*_OF_SERVERS, FAILED_OVER, REDUCED, UNKNOWN)}
+"""The word that commands print for a server or an access domain → its state."""
 
 _BY_HEALTH = {"ok": UP, "ok_alert": DEGRADED, "ok_no_monitor": NOT_MONITORED, "exceptional": DOWN}
 _BY_RESULT = {"ok": UP, "alert": DOWN}
@@ -98,6 +98,8 @@ def state_of(row: ObjectStatus | LoggedStatus) -> State:
         return UNKNOWN if row.health == "ok_no_monitor" else _BY_HEALTH.get(row.health, UNKNOWN)
     if not row.enabled:
         return DISABLED
+    if isinstance(row, DomainStatus):
+        return BY_WORD[row.state]
     if isinstance(row, AddressStatus) and row.override:
         return _BY_OVERRIDE[row.override.state]
     if by_operator := _set_by_operator(row.reason, available=row.available):
@@ -124,10 +126,6 @@ def state_of(row: ObjectStatus | LoggedStatus) -> State:
     if isinstance(row, LoggedStatus) and next(step_codes(row.reason), "") == "up_for":
         return DOWN_FOR_SOME
     is_address = isinstance(row, AddressStatus) or (isinstance(row, LoggedStatus) and row.kind == "address")
-    if isinstance(row, DomainStatus) and changed_within_pools(row):
-        return _reduced_state(row)
-    if row.health == "ok_alert" and isinstance(row, DomainStatus):
-        return _reduced_state(row)
     return _health_state(row.health, row.reason) if is_address else _BY_HEALTH.get(row.health, UNKNOWN)
 
 
@@ -148,20 +146,6 @@ def _health_state(health: str, reason: Reason) -> State:
     if health == "ok" and fails_somewhere(reason):
         return DEGRADED
     return _BY_HEALTH.get(health, UNKNOWN)
-
-
-def changed_within_pools(row: DomainStatus) -> LineStatus | None:
-    """An answer that lacks some of its usual servers, although all pools are available."""
-    answers = row.answers if row.health == "ok" else ()
-    return next((answer for answer in answers if skips_enabled_member(answer.reason)), None)
-
-
-def _reduced_state(row: DomainStatus) -> State:
-    """The state of an access domain that has lost some of its servers. It depends on how the loss affects the lines."""
-    states = {line_state(answer) for answer in row.answers}
-    if states & {ALL_DOWN, UNSTEADY} or row.reason.codes & DEAD_ENDS:
-        return DOWN_FOR_SOME
-    return FAILED_OVER if FAILED_OVER in states else REDUCED
 
 
 def line_health_state(row: LineHealth) -> State:
