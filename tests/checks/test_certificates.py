@@ -109,8 +109,8 @@ def fresh_authorities() -> Iterator[None]:
     ("fields", "issuer", "refusal"),
     [
         ({"host": "www.example.com"}, "intermediate", ""),
-        ({"host": "www.example.com"}, "intermediate that is not sent", "it is not signed by an authority"),
-        ({"host": "www.example.com"}, "unknown", "it is not signed by an authority"),
+        ({"host": "www.example.com"}, "intermediate that is not sent", "it is not signed by a CA"),
+        ({"host": "www.example.com"}, "unknown", "it is not signed by a CA"),
         ({"host": "example.com"}, "intermediate", "the certificate is not valid for 'example.com'"),
         ({"host": "example.com", "tls_name": "cdn.example.com"}, "intermediate", ""),
         ({"host": "example.com", "sni": False}, "unknown", ""),

@@ -47,7 +47,7 @@ async def test_the_tls_name_is_verified_and_the_host_header_stays(certified: Ser
 async def test_an_own_authority_replaces_those_of_the_system(certified: Serve) -> None:
     async with serve(responding("200 OK"), tls=certified("127.0.0.1")) as port:
         assert (await check(port, verify=True)).ok
-        assert "not signed by an authority" in (await check(port, **trusting(trustme.CA()))).detail
+        assert "not signed by a CA" in (await check(port, **trusting(trustme.CA()))).detail
 
 
 async def test_another_host_gets_no_client_certificate(certified: Serve, authority: trustme.CA) -> None:

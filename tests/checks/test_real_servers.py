@@ -148,7 +148,7 @@ async def test_nginx_gets_the_tls_name_and_is_verified_by_the_own_authority(ngin
     fields = {"ca_certificate": authority.cert_pem.bytes().decode(), "status_codes": (200,), "host": "billing.internal"}
     monitor = from_the_manual("Billing").model_copy(update=fields | client_fields(authority))
     assert "refuses the host name" in (await check(monitor, nginx, tls_name="other.internal")).detail
-    assert "not signed by an authority" in (await check(monitor, nginx, ca_certificate=None)).detail
+    assert "not signed by a CA" in (await check(monitor, nginx, ca_certificate=None)).detail
 
 
 async def test_a_tcp_monitor_presents_the_client_certificate_too(nginx: int, authority: trustme.CA) -> None:

@@ -120,7 +120,7 @@ async def test_reasons_not_to_trust_a_certificate_are_distinguished(certified: S
         f"the certificate is not valid for '{HOST}'": certified("www.example.org"),
         "the certificate has expired": certified(HOST, not_after=now - DAY),
         "the certificate is not valid yet": certified(HOST, not_before=now + DAY),
-        "it is not signed by an authority that this check trusts, or the server does not send the intermediate "
+        "it is not signed by a CA that this check trusts, or the server does not send the intermediate "
         "certificates": unknown,
     }
     for cause, context in contexts.items():

@@ -5,8 +5,10 @@ import pytest
 from tests.support import given
 from trunkline.control.lookup import find_keys
 from trunkline.control.other_ways import OtherWays
+from trunkline.documents.servers import Servers
 from trunkline.errors import DocumentError
 from trunkline.health.resolution import NOTHING_RESOLVED
+from trunkline.reasons.reason import Reason
 
 
 def addresses(text):
@@ -68,3 +70,28 @@ def test_a_drain_of_a_half_named_server_names_the_other_version(label):
     )
     (gap,) = OtherWays(config, NOTHING_RESOLVED).gaps("a0")
     assert "IPv6 are unchanged: first " in gap.because
+
+
+def in_one_pool(*endpoints):
+    members = [given.address(f"a{number}", endpoint, server="hk-1") for number, endpoint in enumerate(endpoints)]
+    return Servers({one.name: one for one in members}, {one.name: ["a1"] for one in members}, {"a1": ["www"]})
+
+
+@pytest.mark.parametrize(
+    ("others", "alone", "in_pool"),
+    [
+        ([], "hk-1", "hk-1"),
+        (["2001:db8::1"], "hk-1 IPv4", "hk-1"),
+        (["192.0.2.1"], "hk-1 (a0)", "hk-1"),
+        (["192.0.2.2"], "hk-1 (a0)", "hk-1 (a0)"),
+    ],
+)
+def test_a_part_of_a_machine_is_not_taken_for_the_whole(others, alone, in_pool):
+    servers = in_one_pool("192.0.2.1", *others)
+    assert str(servers.retitled(Reason("address_fails", address="a0"))) == f"{alone} is down"
+    assert str(servers.retitled(Reason("selected", name="a0"))) == in_pool
+
+
+@pytest.mark.parametrize("reason", [Reason("selected", name="a1"), Reason("drain_passes_brake", address="a0")])
+def test_pools_and_the_arguments_of_commands_keep_their_names(reason):
+    assert in_one_pool("192.0.2.1", "2001:db8::1").retitled(reason) == reason

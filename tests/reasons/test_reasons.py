@@ -21,6 +21,7 @@ from trunkline.documents.contact_group import Event
 from trunkline.health.availability import domain_status
 from trunkline.health.events import Impact, StatusChange, StatusRecord, Subject, alert_message, pools_of, users_of
 from trunkline.reasons.catalogue import TEMPLATES, TOPICS
+from trunkline.reasons.chinese import chinese_language
 from trunkline.reasons.reason import (
     MAX_DEPTH,
     Language,
@@ -237,3 +238,9 @@ def test_a_reason_at_the_limit_of_nesting_is_read(wrappers: str) -> None:
 def test_templates_nest_no_brackets_and_leave_those_of_users(language: str, expected: str) -> None:
     cause = Reason("failing_at", cause=Reason("text", text="no (reply)"), failing=4, count=5)
     assert Language(REASONS[language])(Reason("address_down", address="a (1)", cause=cause)) == expected
+
+
+@pytest.mark.parametrize(("more", "sentence"), [(None, "北京 主机 异常"), (997, "北京 主机 及另外 997 个异常")])
+def test_chinese_has_no_space_after_the_count_of_further_names(more, sentence):
+    names = Reason("first_names", names=("北京 主机",), more=more)
+    assert chinese_language({})(Reason("address_fails", address=names)) == sentence

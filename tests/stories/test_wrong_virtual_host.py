@@ -49,7 +49,7 @@ def test_a_page_that_has_worked_and_is_gone_is_critical_wherever_operators_look(
         with node.client() as client:
             client.apply([monitor, address, *steered])
             eventually(lambda: any("www.example.com" in path.read_text() for path in tmp_path.rglob(NAME_FAULTS)))
-            assert "available" in node.run("show", "domains").stdout
+            assert "/A  up" in node.run("show", "domains").stdout
             statuses["www.example.com"] = 404
             listed = eventually(client.problems, lambda listed: listed.count)
             assert (listed.kinds, listed.headline) == ({"failing_server": 1}, "www.example.com is down")

@@ -84,7 +84,8 @@ async def read_changed_answers(
     before: Annotated[int | None, Query(ge=1, le=2**53 - 1, description="only entries numbered below this")] = None,
 ) -> tuple[LoggedMoment, ...]:
     """The newest entry comes first. `/logs/switches` lists the same changes one by one."""
-    return await read_moments(node.store, first=first, limit=limit, since=since, until=until, before=before)
+    servers = node.stored.servers
+    return await read_moments(node.store, servers, first=first, limit=limit, since=since, until=until, before=before)
 
 
 @router.add("GET /logs/incidents", VIEWERS, "Incidents: who had no service because of a failure, and for how long")
@@ -135,7 +136,7 @@ def _add_log(name: str, entry: type[Logged], summary: str) -> None:
     @router.add(f"GET /logs/{name}", VIEWERS, summary, response_model=shape, name=f"read_{name}")
     async def read_entries(node: ThisNode, search: Annotated[Search, Depends()]) -> tuple[Logged, ...]:
         """Newest first."""
-        return await read_log(node.store, entry, **asdict(search))
+        return await read_log(node.store, node.stored.servers, entry, **asdict(search))
 
 
 _add_log("alerts", LoggedAlert, "Alerts, and the contact groups that they were sent to")

@@ -234,7 +234,7 @@ def _document_changes(changes: Iterable[DocumentChange]) -> Iterator[Text]:
 
 def changed_objects(write: HistoryEntry) -> str:
     """What a write of the history did, in one line: "changed pool Mobile, deleted address old and 3 more"."""
-    titles = [f"{action_of(change)} {document_title(change.kind, change.key)}" for change in write.changes]
+    titles = [f"{action_of(row)} {document_title(row.kind, row.title or row.key)}" for row in write.changes]
     return ", ".join(titles) + (f" and {write.left_out:,} more" if write.left_out else "")
 
 

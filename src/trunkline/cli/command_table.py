@@ -80,9 +80,7 @@ COMMANDS: Groups = {
         "login": Entry(
             "Sign in with your company's identity provider; logout ends that", "trunkline.cli.commands.login:login"
         ),
-        "nodes": Entry(
-            "Show, remove and promote nodes; their CA and store", "trunkline.cli.commands.nodes:commands"
-        ),
+        "nodes": Entry("Show, remove and promote nodes; their CA and store", "trunkline.cli.commands.nodes:commands"),
         "invite": Entry("Print the command that adds a node or an agent", "trunkline.cli.commands.invite:commands"),
     },
     "Run on this machine": {},

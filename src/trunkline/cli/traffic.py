@@ -24,7 +24,7 @@ def render_loads(loads: Loads) -> Output:
     has_capacity = any(load.limit or load.capacity_unknown for _, load in shown_loads)
     rows = table("traffic of", "queries/s", "capacity") if has_capacity else table("traffic of", "queries/s")
     for kind, load in shown_loads:
-        cells: list[str | Text] = [f"{kind} {load.name}", _rates(load)]
+        cells: list[str | Text] = [f"{kind} {load.title or load.name}", _rates(load)]
         if has_capacity:
             cells.append(_capacity(load))
         rows.add_row(*cells)

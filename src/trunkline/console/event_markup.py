@@ -71,15 +71,14 @@ def alert(row: LoggedAlert, deliveries: Sequence[LoggedDelivery], t: Translator)
 
 
 def flapping(
-    name: str, at: float, since: float, draws: Sequence[Callable[[Translator], Markup]], t: Translator
+    name: str, machine: str, at: float, since: float, draws: Sequence[Callable[[Translator], Markup]], t: Translator
 ) -> Markup:
     """The events of a flapping address from `since` until `at`.
 
     `draws` has one function for each event, which draws that event. The newest comes first.
     """
-    title = html_tag(
-        "a", {"class": "name", "href": object_path("address", name)}, t.reason(Reason("flapping", name=name))
-    )
+    sentence = t.reason(Reason("flapping", name=machine or name))
+    title = html_tag("a", {"class": "name", "href": object_path("address", name)}, sentence)
     shown = draws if len(draws) <= MAX_FLAPS_SHOWN else [*draws[: MAX_FLAPS_SHOWN - 2], *draws[-2:]]
     entries = [html_tag("div", {"class": "flap"}, draw(t)) for draw in shown]
     if left_out := len(draws) - len(shown):
@@ -152,7 +151,7 @@ def health(row: LoggedStatus, t: Translator) -> Markup:
         notes.append(t("available") if row.available else t("not available"))
     if row.held:
         notes.append(t("held by the brake"))
-    title = document_title(t, row.kind, row.key)
+    title = document_title(t, row.kind, row.machine or row.key)
     link = html_tag("a", {"class": "name", "href": object_path(row.kind, row.key)}, title)
     return _entry(t, row.at, state, link, *(f" · {note}" for note in notes), _text_line(t.reason(row.reason), "quiet"))
 
@@ -184,7 +183,7 @@ def _change(t: Translator, change: RecordedChange) -> Markup:
     body = change.after or change.before or {}
     state = OVERRIDES.get(body.get("state", "")) if change.kind == "override" else None
     state_label = f" · {t(state.label)}" if state else ""
-    title = f"{document_title(t, change.kind, change.key)}{state_label} · {t(kind)}"
+    title = f"{document_title(t, change.kind, change.title or change.key)}{state_label} · {t(kind)}"
     sign = html_tag("span", {"class": f"sign {kind}", "aria-hidden": "true"}, SIGNS[kind])
     fields = []
     for field, before, after in differences(change, t):

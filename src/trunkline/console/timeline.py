@@ -70,6 +70,7 @@ class Entry:
     undone: Sequence[RecordedChange] = ()
     flapping: str = ""
     begins_flapping: bool = False
+    row: LoggedAlert | LoggedStatus | None = None
 
 
 def read_timeline(
@@ -85,7 +86,8 @@ def read_timeline(
 
     def matches(entry: Entry) -> bool:
         translators = (t, *other_languages)
-        return not search_text or any(search_text in _searchable_text(entry.draw(language)) for language in translators)
+        is_in_key = search_text in _folded(entry.row.key if entry.row else "")
+        return is_in_key or any(search_text in _searchable_text(entry.draw(language)) for language in translators)
 
     wanted_entries = takewhile(lambda entry: is_wanted(), _with_causes(entries))
     rows = _fold_flaps(filter(matches, wanted_entries), limit)
@@ -135,7 +137,9 @@ def _as_one_entry(entries: Sequence[Entry]) -> Entry:
     oldest = entries[-1]
     if len(entries) == 1:
         return newest
-    draw = partial(event_markup.flapping, newest.flapping, newest.at, oldest.at, [entry.draw for entry in entries])
+    name = newest.flapping
+    machine = next((entry.row.machine for entry in entries if entry.row and entry.row.key == name), "")
+    draw = partial(event_markup.flapping, name, machine, newest.at, oldest.at, [entry.draw for entry in entries])
     return replace(oldest, at=newest.at, draw=draw)
 
 
@@ -171,7 +175,7 @@ def _alerts(client: Client, query: Query) -> Iterator[Entry]:
         for alert in sorted(alerts, key=lambda alert: -alert.at):  # a failure is logged after its wait
             if is_only_log or not alert.follows:
                 draw = partial(event_markup.alert, alert, deliveries[alert.number])
-                entry = Entry("alerts", alert.number, alert.at, draw)
+                entry = Entry("alerts", alert.number, alert.at, draw, row=alert)
                 yield _as_flap(entry, alert)
 
 
@@ -209,7 +213,7 @@ def _answers(client: Client, query: Query) -> Iterator[Entry]:
 def _health(client: Client, query: Query) -> Iterator[Entry]:
     for statuses in _batches(partial(client.log, LoggedStatus), query):
         for status in statuses:
-            yield Entry("standings", status.number, status.at, partial(event_markup.health, status))
+            yield Entry("standings", status.number, status.at, partial(event_markup.health, status), row=status)
 
 
 def _writes(client: Client, query: Query) -> Iterator[Entry]:

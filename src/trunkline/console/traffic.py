@@ -74,7 +74,7 @@ def _row(t: Translator, kind: str, load: Load, highest_rate: float) -> Markup:
     summed = load.summed
     present_rate = "" if summed.then is None else f"{rate_text(summed.now)} → "
     rates = span(join_markup(present_rate, html_tag("b", {}, rate_text(summed.rate))), "load-rates")
-    name = html_tag("th", {"scope": "row"}, load.name, " ", span(kind, "quiet"))
+    name = html_tag("th", {"scope": "row"}, load.title or load.name, " ", span(kind, "quiet"))
     cell = html_tag("td", {}, rates, " ", _capacity_used(t, load), _bar(summed, highest_rate))
     return html_tag("tr", {"class": _level_class(load)}, name, cell)
 

@@ -18,6 +18,7 @@ from trunkline.documents.kind_names import SECTION_OF
 from trunkline.documents.kinds import KINDS
 from trunkline.documents.role import Role
 from trunkline.documents.secrets import body_without_private_key, body_without_secrets
+from trunkline.documents.servers import Servers
 from trunkline.documents.sign_in import SIGN_IN_AUTHOR
 from trunkline.documents.team import Team
 from trunkline.documents.token import identity_ending
@@ -64,6 +65,7 @@ MIN_GROUPED_CHANGES = 4
 """A write with at least this many changes is summed up in groups."""
 
 MAX_CACHED_WRITES = 2000
+MAX_SOUGHT_ADDRESSES = 8
 
 _groups_by_write: dict[tuple[int, float, Role, tuple[str, ...], tuple[int, ...]], tuple[ChangeGroup, ...]] = {}
 """A cache of each write's groups. The key is the write's revision and time, and what decides the reader's rights. The
@@ -87,18 +89,28 @@ _LOGS: Mapping[type[Logged], _Log] = {
 }
 
 
-async def read_log(store: Store, entry_type: type[T], **filters: Any) -> tuple[T, ...]:
-    """The entries of this type, newest first. The `filters` are those of `Store.read_log`."""
+async def read_log(store: Store, servers: Servers, entry_type: type[T], **filters: Any) -> tuple[T, ...]:
+    """The entries of this type, newest first. The `filters` are those of `Store.read_log`. Stored texts have the names
+    of addresses, so a search for a server also looks for its first addresses."""
     log = _LOGS[entry_type]
-    stored_entries = await store.read_log(log.name, **filters)
-    entries: tuple[T, ...] = log.adapter.validate_python([_fields(log, entry) for entry in stored_entries])
+    text = filters.pop("contains")
+    addresses = [address.name for server in servers.named(text or "") for address in server.addresses]
+    found: dict[int, LogEntry] = {}
+    for sought in (text, *addresses[:MAX_SOUGHT_ADDRESSES]):
+        found |= {entry.number: entry for entry in await store.read_log(log.name, contains=sought, **filters)}
+    rows = (_fields(log, found[number], servers) for number in sorted(found, reverse=True)[: filters["limit"]])
+    entries: tuple[T, ...] = log.adapter.validate_python(await asyncio.to_thread(lambda: list(rows)))
     return entries
 
 
-def _fields(log: _Log, entry: LogEntry) -> dict[str, Any]:
+def _fields(log: _Log, entry: LogEntry, servers: Servers) -> dict[str, Any]:
     fields = {**entry.body, "number": entry.number, "at": entry.at, "kind": entry.kind, "key": entry.key}
+    fields["machine"] = servers.title(entry.key) if entry.kind == "address" else ""
     for reason_field, sentence_field in log.sentence_fields.items():
-        fields[reason_field] = read_reason(entry.body.get(reason_field), entry.body[sentence_field])
+        stored = read_reason(entry.body.get(reason_field), entry.body[sentence_field])
+        fields[reason_field] = servers.retitled(stored)
+        if fields[reason_field] != stored:
+            fields[sentence_field] = str(fields[reason_field])
     if not_sent := entry.body.get("not_sent"):
         fields["not_sent"] = read_reason(not_sent, not_sent["code"])
     if regions := _regions_in(entry.body):
@@ -106,7 +118,9 @@ def _fields(log: _Log, entry: LogEntry) -> dict[str, Any]:
     return fields
 
 
-async def read_moments(store: Store, *, first: str | None, limit: int, **filters: Any) -> tuple[LoggedMoment, ...]:
+async def read_moments(
+    store: Store, servers: Servers, *, first: str | None, limit: int, **filters: Any
+) -> tuple[LoggedMoment, ...]:
     """The moments at which answers changed, newest first. Access domains whose name contains `first` are listed first.
 
     Earlier releases logged no moments, only the change of each single answer (a switch). For that period, the moments
@@ -127,7 +141,7 @@ async def read_moments(store: Store, *, first: str | None, limit: int, **filters
         moment = await asyncio.to_thread(_moment_of_switches, switches)
         moments.append(replace(moment, number=switches[-1].number))
     preferred_text = (first or "").casefold()
-    return await asyncio.to_thread(lambda: tuple(_logged_moment(moment, preferred_text) for moment in moments))
+    return await asyncio.to_thread(lambda: tuple(_logged_moment(moment, preferred_text, servers) for moment in moments))
 
 
 def _just_before(at: float) -> float:
@@ -142,10 +156,10 @@ def _moment_of_switches(switches: Sequence[LogEntry]) -> LogEntry:
     return moment_entry(switches[0].at, [change(switch.key, switch.body) for switch in switches])
 
 
-def _logged_moment(entry: LogEntry, preferred_text: str) -> LoggedMoment:
+def _logged_moment(entry: LogEntry, preferred_text: str, servers: Servers) -> LoggedMoment:
     body = entry.body
     max_names = MAX_NAMES_PER_MOMENT // len(body["changes"])
-    changes = tuple(_changed_answers(group, preferred_text, max_names) for group in body["changes"])
+    changes = tuple(_changed_answers(group, preferred_text, max_names, servers) for group in body["changes"])
     return LoggedMoment(
         number=entry.number,
         at=entry.at,
@@ -158,16 +172,17 @@ def _logged_moment(entry: LogEntry, preferred_text: str) -> LoggedMoment:
     )
 
 
-def _changed_answers(group: Mapping[str, Any], preferred_text: str, max_names: int) -> ChangedAnswers:
+def _changed_answers(group: Mapping[str, Any], preferred_text: str, max_names: int, servers: Servers) -> ChangedAnswers:
     names = group["access_domains"]
     if preferred_text:
         names = sorted(names, key=lambda name: preferred_text not in name)  # False sorts first
+    reason = servers.retitled(read_reason(group["reason"], group["because"]))
     return ChangedAnswers(
         line=group["line"],
         before=tuple(group["before"]),
         after=tuple(group["after"]),
-        because=group["because"],
-        reason=read_reason(group["reason"], group["because"]),
+        because=str(reason),
+        reason=reason,
         count=len(names),
         access_domains=tuple(names[:max_names]),
         regions=_regions_in(group),
@@ -247,7 +262,7 @@ def _without_equal_fields(change: RecordedChange) -> RecordedChange:
         shown_names |= {name for name, field in model.model_fields.items() if field.is_required()}
     before = {name: value for name, value in change.before.items() if name in shown_names}
     after = {name: value for name, value in change.after.items() if name in shown_names}
-    return RecordedChange(change.kind, change.key, before, after)
+    return replace(change, before=before, after=after)
 
 
 class _Visibility(NamedTuple):
@@ -261,7 +276,9 @@ class _Visibility(NamedTuple):
         """A change of the write with this revision, as the reader sees it."""
         before = self._body(change, change.before, revision - 1)
         after = self._body(change, change.after, revision)
-        return RecordedChange(change.kind, change.key, before, after)
+        is_of_address = change.kind in ("address", "override", "silence", "maintenance")
+        title = self.config.servers.title(change.key) if is_of_address else ""
+        return RecordedChange(change.kind, change.key, before, after, title)
 
     def _body(self, change: StoredChange, body: Body | None, revision: Revision) -> Body | None:
         if body is None:

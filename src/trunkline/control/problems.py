@@ -36,7 +36,9 @@ class ProblemReader:
                 listed = await asyncio.to_thread(node.problem_lister.list, node.problem_sources)
         if reports:
             listed = with_other_nodes(listed, reports[0], reports[1:])
-        problems = tuple(_with_start(node, problem) for problem in listed.problems[:limit])
+        title = partial(node.answering.servers.title, in_pool=True)
+        titled = (replace(problem, titles=tuple(map(title, problem.addresses))) for problem in listed.problems[:limit])
+        problems = tuple(_with_start(node, problem) for problem in titled)
         if grids and any(problem.cause for problem in problems):
             async with self._lock:
                 problems = await asyncio.to_thread(_with_grids, node, problems, grids)

@@ -10,10 +10,11 @@ in common, or if a shared address has that label too.
 from __future__ import annotations
 
 import re
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Collection, Container, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property
+from typing import Any
 from unicodedata import normalize
 
 from trunkline.documents.containers.index import Referrers
@@ -22,6 +23,19 @@ from trunkline.reasons.reason import Reason
 
 Title = str | Reason
 """An address, a server, or one IP version of a server."""
+
+_ABOUT_MEMBERS = frozenset(
+    {"selected", "first_available", "in_turn", "share", "network_gets", "stays_active", "active_member_kept"}
+    | {"fastest", "not_measured", "not_ranked", "kept_until_gain_lasts", "spill_share", "spill_share_full"}
+    | {"address_down", "addresses_down", "address_down_for", "servers_full", "no_location_on_line"}
+)
+_ABOUT_ADDRESSES = _ABOUT_MEMBERS.union(
+    ("address_fails", "address_passes", "address_fails_often", "address_degraded", "fails_for", "still_fails_for"),
+    ("used_unchecked", "up_unchecked", "passes_with_fault", "alert_disabled", "alert_moved", "flapping"),
+    ("overload", "load_stated", "main_sender", "unnoticed_no_monitor", "unnoticed_manual", "unnoticed_forced_up"),
+)
+_NAMING = frozenset({"address", "addresses", "name", "names", "other", "servers", "too_coarse", "without_spill"})
+"""The parameters in which reasons with those codes name addresses."""
 
 
 @dataclass(frozen=True, eq=False)
@@ -49,6 +63,12 @@ class Server:
         if types in ({"IPv4"}, {"IPv6"}) and types.isdisjoint(others):
             return [Reason("version_of_server", version=min(types), name=self.name)]
         return list(addresses)
+
+    @cached_property
+    def endpoints(self) -> Mapping[str, Counter[str]]:
+        """For each type: the number of addresses in use at each endpoint."""
+        used = [address for address in self.addresses if address.name in self.types]
+        return {type_: Counter(one.endpoint for one in used if one.type == type_) for type_ in {*self.types.values()}}
 
 
 class Servers:
@@ -140,6 +160,34 @@ class Servers:
     def titles(self, addresses: Iterable[str], among: Container[str] | None = None) -> list[Title]:
         """The shortest exact way to name these addresses; see `Server.titles`."""
         return [title for server, names in self.grouped(addresses).items() for title in server.titles(names, among)]
+
+    def title(self, name: str, *, in_pool: bool = False) -> str:
+        """One address by its machine: "hk-1", or for a part of it "hk-1 IPv6" or "hk-1 (shop 1)". A pool already
+        implies the part, unless the machine has several endpoints of that type."""
+        server = self.of(name)
+        if not server.is_named or server.name == name:
+            return name
+        type_ = self._addresses[name].type
+        alike = server.endpoints[type_] if name in server.types else Counter[str]()
+        if len(server.addresses) == 1 or (in_pool and len(alike) == 1):
+            return server.name
+        is_version = alike.total() == 1 and type_ != "domain"
+        return f"{server.name} {type_}" if is_version else f"{server.name} ({name})"
+
+    def retitled(self, reason: Reason, *, is_list: bool = False) -> Reason:
+        """The reason with the `title` of each address. A member with the name of a pool may be that pool, and stays."""
+        in_pool = reason.code in _ABOUT_MEMBERS
+
+        def shown(key: str, value: Any) -> Any:
+            if isinstance(value, tuple):
+                return tuple(shown(key, member) for member in value)
+            is_name = (is_list or reason.code in _ABOUT_ADDRESSES) and key in _NAMING
+            if isinstance(value, Reason):
+                return self.retitled(value, is_list=is_name)
+            is_address = is_name and (key.startswith("address") or value not in self._used_pools)
+            return self.title(value, in_pool=in_pool) if is_address else value
+
+        return Reason(reason.code, **{key: shown(key, value) for key, value in reason.parameters})
 
     def names(self, addresses: Iterable[str]) -> list[str]:
         """The names of the servers of these addresses."""

@@ -265,7 +265,7 @@ def _spills(sources: ProblemSources) -> Iterator[ListedProblem]:
 def _with_sender(summary: Reason, addresses: Iterable[str], sources: ProblemSources) -> Reason:
     """Adds the sender that makes most of the demand for one of these addresses, if there is one."""
     senders = [sources.senders[address] for address in addresses if address in sources.senders]
-    return several([summary, *senders[:1]])
+    return sources.config.servers.retitled(several([summary, *senders[:1]]))
 
 
 def _maintenance(config: Config, now: float, servers: _ServerProblems) -> Iterator[ListedProblem]:

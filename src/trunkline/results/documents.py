@@ -165,13 +165,14 @@ class RecordedChange:
     """An object before and after a write.
 
     `before` is None for a created object, and `after` is None for a deleted object. Both are empty if the token may not
-    read the object.
+    read the object. `title` names the machine of an address, an override, a silence or maintenance.
     """
 
     kind: str
     key: str
     before: Mapping[str, Any] | None
     after: Mapping[str, Any] | None
+    title: str = field(default="", compare=False)
 
 
 @dataclass(frozen=True)

@@ -10,12 +10,13 @@ from trunkline.reasons.reason import Reason
 
 @dataclass(frozen=True)
 class Logged:
-    """An entry of a log: its increasing number, its time (seconds since the epoch), and the object that it is about."""
+    """An entry of a log: its increasing number, its Unix time, its object, and the `machine` if that is an address."""
 
     number: int
     at: float
     kind: str
     key: str
+    machine: str = field(default="", kw_only=True)
 
 
 @dataclass(frozen=True)

@@ -91,6 +91,7 @@ class ListedProblem:
     `name_count`      for problems of servers: like `access_domains`, but A and AAAA of a name count once
     `further_names`   the number of further names, on which the cause has a milder effect
     `fault`           what is down: a site, a server with several names, or only some of its names
+    `titles`          the machine of each of the `addresses`
     """
 
     id: str
@@ -116,6 +117,7 @@ class ListedProblem:
     further_names: int = 0
     fault: str = ""
     fault_reason: Reason | None = None
+    titles: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)

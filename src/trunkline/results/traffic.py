@@ -59,7 +59,7 @@ class Load:
     would state 100 %. The capacity that is fuller counts. With `capacity_unknown`, the server states its load, but has
     no capacity of either kind yet.
 
-    `server` is set in previews if the address has only a part of that server's queries.
+    `server` is set in previews if the address has only a part of that server's queries. `title` names its machine.
     """
 
     name: str
@@ -71,6 +71,7 @@ class Load:
     learned_capacity: float | None = None
     capacity_unknown: bool = False
     server: str = ""
+    title: str = field(default="", compare=False)
     warning: Reason | None = field(default=None, init=False)
 
     def __post_init__(self) -> None:
@@ -84,7 +85,7 @@ class Load:
                 code = "node_capacity_used" if self.then is None else "node_capacity_needed"
             else:
                 code = "capacity_used" if self.then is None else "capacity_needed"
-            object.__setattr__(self, "warning", Reason(code, name=self.name, **figures))
+            object.__setattr__(self, "warning", Reason(code, name=self.title or self.name, **figures))
 
     @property
     def rate(self) -> float:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Literal
 
 from trunkline.reasons.reason import Reason
@@ -23,16 +23,17 @@ MAX_ROWS_OF_SORT = 10_000
 @dataclass(frozen=True)
 class Failure:
     """The failure of the server, address or pool `name`. With the kind `path`, only the network path between the
-    clients on `line` and the address `name` fails."""
+    clients on `line` and the address `name` fails. `title` names the machine of an address."""
 
     kind: FailureKind
     name: str
     line: str | None = None
+    title: str = field(default="", compare=False)
 
     @property
     def reason(self) -> Reason:
         """What fails, in words."""
-        return Reason(f"failing_{self.kind}", name=self.name, line=self.line)
+        return Reason(f"failing_{self.kind}", name=self.title or self.name, line=self.line)
 
 
 @dataclass(frozen=True)

@@ -1,10 +1,13 @@
 """Scenarios give each machine one name of its own, and `rename server` changes it."""
 
+import re
 import shlex
+import socket
 
 import pytest
 
 from tests.support.node_process import running_node
+from tests.support.waiting import eventually
 
 ONE, TWO, THREE = "127.1.1.1", "127.2.2.2", "127.3.3.3"
 SIX = "2001:db8::1"
@@ -105,3 +108,55 @@ def test_two_files_that_give_one_name_to_two_machines_get_a_warning(run):
     first, second = (create(run, f"{text} --dry-run") for text in (WWW, f"shop --mobile {THREE}"))
     assert "both the server" not in run("apply", "-", typed=first).output
     assert f"{THREE} and {ONE} are both the server mobile-1" in run("apply", "-", typed=second, COLUMNS="300").output
+
+
+@pytest.fixture
+def closed_port():
+    with socket.socket() as unused:
+        unused.bind((ONE, 0))
+        yield unused.getsockname()[1]
+
+
+@pytest.mark.slow
+def test_logs_and_diagnoses_use_the_present_name_of_a_machine(run, gtm, closed_port):
+    addresses = [
+        {"name": "www 1", "endpoint": ONE, "server": "old"},
+        {"name": "www 2", "endpoint": TWO, "server": "bj-1"},
+    ]
+    members = [{"address": "www 1", "serial": 1}, {"address": "www 2", "serial": 2}]
+    pool = {"name": "web", "type": "IPv4", "policy": "sequence", "addresses": members}
+    domain = {"name": "www.example.com", "type": "A", "enabled": True, "pools": [{"pool": "web"}]}
+    zone = {"name": "example.com", "records": [{"name": "@", "type": "NS", "data": ["ns1.example.net."]}]}
+    gtm.apply({"zones": [zone], "addresses": addresses, "pools": [pool], "access_domains": [domain]})
+    assert "www.example.com/A  up" in succeed(run, "show domains")
+    monitor = {"name": "tcp", "protocol": "tcp", "port": closed_port, "interval": 1, "timeout": 1}
+    gtm.apply({"monitors": [monitor], "addresses": [addresses[0] | {"monitors": ["tcp"]}]})
+    eventually(lambda: gtm.log("alerts", key="www 1"))
+    succeed(run, "rename server old hk-1")
+    sentences = {
+        "probe www.example.com": "hk-1 down",
+        "log events": "changed address hk-1",
+        "log answers": "hk-1 down",
+        "log alerts --contains hk-1": "hk-1 is down",
+        "log health --contains hk-1": "address hk-1",
+        "simulate --each": "if server bj-1 fails",
+        "silence hk-1 --for 1h --reason disks": "trunkline unsilence hk-1",
+    }
+    for command, sentence in sentences.items():
+        output = succeed(run, command)
+        assert sentence in output
+        assert not re.search(r"www \d", output), output
+    assert "www.example.com/A  failed over" in succeed(run, "show domains")
+    assert "hk-1 down" in gtm.log("moments")[0].changes[0].because
+    assert gtm.weak_points().points[0].failures[0].name == "www 2"
+    assert (("www 1",), ("hk-1",)) in [(problem.addresses, problem.titles) for problem in gtm.problems().problems]
+
+
+@pytest.mark.parametrize("command", ["silence", "drain --at 02:00"])
+def test_a_hint_has_only_examples_of_many_servers(run, gtm, command):
+    names = [f"s{number}" for number in range(1, 13)]
+    gtm.apply({"addresses": [{"name": name, "endpoint": f"127.0.1.{name[1:]}"} for name in names]})
+    for _ in range(2):
+        output = succeed(run, f"{command} {' '.join(names)} --for 1h --reason disks")
+        assert "s1, s2, s3 and 9 more" in output
+        assert "s9" not in output

@@ -25,7 +25,9 @@ async def test_each_moment_is_listed_once_with_all_its_access_domains_counted(tm
         await harness.store.record(entries_of([PendingEvents(at, switches=changes(70)) for at in (3.0, 4.0)], {})[0])
         moments = []
         before = None
-        while page := await read_moments(harness.node.store, first="N59/", limit=size, until=5.0, before=before):
+        while page := await read_moments(
+            harness.node.store, harness.node.stored.servers, first="N59/", limit=size, until=5.0, before=before
+        ):
             moments = [*moments, *page]
             before = page[-1].number
     assert [(moment.at, [change.count for change in moment.changes]) for moment in moments] == [

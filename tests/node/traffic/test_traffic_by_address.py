@@ -99,8 +99,8 @@ async def test_a_simulation_has_the_figures_of_the_real_failure_and_warns_of_the
 
 
 async def test_an_overloaded_survivor_is_a_problem_and_is_named_in_the_alert_of_the_failure(tmp_path: Path) -> None:
-    small = given.address("c", "192.0.2.3", monitors=["web"], capacity=2)
-    warning = "c gets 2.5 queries/s, 125 % of its capacity of 2"
+    small = given.address("c", "192.0.2.3", monitors=["web"], capacity=2, server="hk-1")
+    warning = "hk-1 gets 2.5 queries/s, 125 % of its capacity of 2"
     async with serving(tmp_path, *BY_CARRIER, small) as clients:
 
         async def problems(rates: Mapping[str, int]) -> list[str]:
@@ -113,7 +113,7 @@ async def test_an_overloaded_survivor_is_a_problem_and_is_named_in_the_alert_of_
         await alerts(clients.harness, 1)
         assert all(warning in alert.body["body"] for alert in await clients.harness.store.read_log(ALERT, limit=9))
         assert await problems({TELECOM: 4, ABROAD: 1}) == [f"overload: {warning}"]
-        assert await problems({TELECOM: 4}) == ["overload: c gets 2 queries/s, 100 % of its capacity of 2"]
+        assert await problems({TELECOM: 4}) == ["overload: hk-1 gets 2 queries/s, 100 % of its capacity of 2"]
         assert await problems({TELECOM: 3}) == []
 
 

@@ -123,7 +123,7 @@ def _endpoints(endpoints: Iterable[str]) -> str:
 def _health(status: LoggedStatus) -> Text:
     state = output.health_text(status.health) if status.enabled else output.state_text("disabled")
     reason = output.reason_beside(status.health, status.because)
-    title = output.document_title(status.kind, status.key)
+    title = output.document_title(status.kind, status.machine or status.key)
     return Text.assemble(f"{title} is ", state, f": {reason}" if reason else "")
 
 

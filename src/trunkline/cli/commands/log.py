@@ -227,7 +227,7 @@ def _notifications(entries: Iterable[LoggedDelivery]) -> output.Output:
 def _health(entries: Iterable[LoggedStatus]) -> output.Output:
     rows = output.table(output.time_column("time"), "object", "state", "health", "reason")
     for entry in entries:
-        title = output.document_title(entry.kind, entry.key)
+        title = output.document_title(entry.kind, entry.machine or entry.key)
         state = output.availability_text(enabled=entry.enabled, available=entry.available)
         rows.add_row(output.time_cell(entry.at), title, state, output.health_text(entry.health), entry.because)
     yield rows

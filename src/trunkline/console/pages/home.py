@@ -146,10 +146,10 @@ def describe_changes(t: Translator, changes: Iterable[RecordedChange]) -> str:
         if change.kind not in SECTION_OF:  # such as the keys that a node makes for a new zone
             continue
         action = change_kind(change)
-        title = formatting.document_title(t, change.kind, change.key)
+        title = formatting.document_title(t, change.kind, change.title or change.key)
         if change.kind == "override":
             action = change.after.get("state", action) if change.after else "put_back"
-            title = change.key
+            title = change.title or change.key
         titles_by_action.setdefault(action, []).append(title)
     phrases = [t(ACTIONS[action], what=t(", ").join(titles)) for action, titles in titles_by_action.items()]
     return t("; ").join(phrases)

@@ -75,7 +75,7 @@ def answer_for(state: DecisionState, name: str, type_: str, client: str) -> Clie
         match=match,
         decision=decision,
         alias=alias,
-        reason=reason,
+        reason=config.servers.retitled(reason),
         rule=choice.rule if choice else None,
         rule_name=_rule_name(choice, config, name),
         records=records,

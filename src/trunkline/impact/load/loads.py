@@ -54,7 +54,8 @@ class Distribution:
         config = compiled.config
         capacity = config.addresses[name].capacity if name in config.addresses else None
         has_spill_over = bool(capacity) and name in compiled.spill_addresses
-        return Load(name, local.now, local.then, capacity, total if self.counted.sources else None, has_spill_over)
+        summed = total if self.counted.sources else None
+        return Load(name, local.now, local.then, capacity, summed, has_spill_over, title=config.servers.title(name))
 
     def pool(self, name: str, after: Distribution | None = None) -> Load:
         """The load of a pool now. If `after` is given, the result also has the load after that change."""

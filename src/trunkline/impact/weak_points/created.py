@@ -65,9 +65,6 @@ def warn_of_weak_points(transition: Transition, cpu_time: Callable[[], float]) -
 
 def _warning(finding: Finding, keys: Collection[str], config: Config) -> Reason:
     (failure,) = finding.failures
-    server = config.servers.of(failure.name)
-    if failure.kind != "pool" and server.titles([failure.name]) == [server.name]:
-        failure = replace(failure, name=server.name)
     names = names_of(keys)
     shown = names if len(names) < len(keys) else keys  # A and AAAA of a name count once
     return Reason(
@@ -75,7 +72,7 @@ def _warning(finding: Finding, keys: Collection[str], config: Config) -> Reason:
         name=min(shown, default=None),
         more=len(shown) - 1 if len(shown) > 1 else None,
         failure=failure.reason,
-        effect=effect_of(finding),
+        effect=config.servers.retitled(effect_of(finding)),
     )
 
 

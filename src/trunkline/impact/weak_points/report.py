@@ -7,6 +7,7 @@ from collections import Counter, defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from heapq import nsmallest
 
+from trunkline.documents.config import Config
 from trunkline.impact.problems.object_problems import widest_lines
 from trunkline.impact.weak_points.search import Finding, Search
 from trunkline.reasons.reason import Reason
@@ -33,7 +34,7 @@ def report(search: Search, rows_of_sort: int, *, is_complete: bool) -> WeakPoint
         sort = finding.effect, kind
         sorts[sort] += 1
         if sorts[sort] <= rows_of_sort:
-            points.append(_weak_point(finding, queries))
+            points.append(_weak_point(finding, queries, search.config))
     untried = search.planned - search.tried
     notes = [] if is_complete else [Reason("search_incomplete", count=untried or None)]
     notes += _notes_on_left_out(sorts, rows_of_sort)
@@ -79,9 +80,9 @@ def _limits_of(search: Search) -> Iterator[Reason]:
         yield Reason("paths_of_fastest")
 
 
-def _weak_point(finding: Finding, queries: Mapping[str, float]) -> WeakPoint:
+def _weak_point(finding: Finding, queries: Mapping[str, float], config: Config) -> WeakPoint:
     keys = (key for group in finding.groups for key in group.keys)
-    reason = effect_of(finding)
+    reason = config.servers.retitled(effect_of(finding))
     return WeakPoint(
         effect=finding.effect,
         failures=finding.failures,
@@ -90,7 +91,7 @@ def _weak_point(finding: Finding, queries: Mapping[str, float]) -> WeakPoint:
         rate=finding.rate,
         count=domain_count(finding),
         examples=tuple(nsmallest(MAX_EXAMPLES, keys, key=lambda key: (-queries.get(key, 0), key))),
-        command=command_of(finding.failures),
+        command=command_of(finding.failures, config),
         lines=widest_lines(finding.lines),
         loads=finding.loads,
     )
@@ -107,11 +108,13 @@ def effect_of(finding: Finding) -> Reason:
     return Reason("weak_no_server", lines=lines[:MAX_NAMED] or None, more=len(lines[MAX_NAMED:]) or None)
 
 
-def command_of(failures: Sequence[Failure]) -> str:
+def command_of(failures: Sequence[Failure], config: Config) -> str:
     """The command that simulates these failures."""
     words = ["trunkline", "simulate"]
     for failure in failures:
-        value = f"{failure.name}:{failure.line}" if failure.line else failure.name
+        is_server = failure.title not in config.addresses and config.servers.named(failure.title)
+        name = failure.title if is_server else failure.name
+        value = f"{name}:{failure.line}" if failure.line else name
         separator = "=" if value.startswith("-") else " "  # otherwise the value would be taken for an option
         words.append(_OPTIONS[failure.kind] + separator + shell_word(value))
     return " ".join(words)

@@ -150,10 +150,11 @@ class Search:
         A later failure is reported only if it shows something new."""
         servers = sorted(name for name in self._groups_of if name in self._addresses)
         if "server" in kinds:
+            title = self.config.servers.title
             for server, names in self.config.servers.grouped(servers).items():
                 if len(names) > 1 and server.name not in self.config.addresses:
                     self._server_members[server.name] = names
-            yield from (Failure("server", name) for name in (*self._server_members, *servers))
+            yield from (Failure("server", name, title=title(name)) for name in (*self._server_members, *servers))
         if "path" in kinds:
             yield from self._path_failures(servers)
         if "pool" in kinds:
@@ -167,7 +168,7 @@ class Search:
                 continue
             layouts = {group.layout for group in self._groups_of[name]}
             lines = frozenset[str]().union(*(layout.path_lines for layout in layouts))
-            yield from (Failure("path", name, line) for line in sorted(lines))
+            yield from (Failure("path", name, line, self.config.servers.title(name)) for line in sorted(lines))
 
     def _pool_failures(self, *, are_servers_tried: bool) -> Iterator[Failure]:
         """The failures of pools. Pools with the same addresses count once, and a pool with one address counts as that

@@ -135,7 +135,7 @@ class BlindSpotWatch(Loop):
                 without_reports.append(spot)
 
         findings = (
-            self._cannot_check(unable, now),
+            self._cannot_check(unable, now, config),
             self._silent(spots, without_reports, config),
             self._skipped(spots, config, now.wall),
             self._cut_off(spots, config),
@@ -164,7 +164,7 @@ class BlindSpotWatch(Loop):
             return FIRST_REPORT_TIMEOUT if is_temporary else UNABLE_DELAY
         return FIRST_REPORT_TIMEOUT if spot.place == self._location else SILENT_DELAY
 
-    def _cannot_check(self, spots: Sequence[Unchecked], now: Now) -> Finding | None:
+    def _cannot_check(self, spots: Sequence[Unchecked], now: Now, config: Config) -> Finding | None:
         """The finding for locations that cannot run their tasks.
 
         After the cause has gone, the problem is still reported for CLEAR_DELAY, so that new checks have time to give
@@ -173,7 +173,7 @@ class BlindSpotWatch(Loop):
         if spots:
             first = min(spots, key=lambda spot: (spot.task.address, spot.task.monitor, spot.place))
             cause = first.report.reason if first.report and _reports_unable(first, now.wall) else Reason("checks_late")
-            reason = Reason("checks_impossible", effect=_no_failover(spots), location=first.place, cause=cause)
+            reason = Reason("checks_impossible", effect=_no_failover(spots, config), location=first.place, cause=cause)
             addresses = {spot.task.address for spot in spots}
             self._last_unable = Finding(CANNOT_CHECK, reason, addresses, objects={Address.kind: addresses})
             self._last_unable_at = now.monotonic
@@ -187,7 +187,7 @@ class BlindSpotWatch(Loop):
                 silent.add(agent)
         if not silent:
             return None
-        effect = _no_failover(without_reports) if without_reports else None
+        effect = _no_failover(without_reports, config) if without_reports else None
         reason = Reason(LOCATIONS_SILENT.code, places=tuple(sorted(silent)), effect=effect)
         addresses = {spot.task.address for spot in without_reports}
         return Finding(LOCATIONS_SILENT, reason, silent, objects={Address.kind: addresses})
@@ -251,9 +251,7 @@ class BlindSpotWatch(Loop):
         addresses.difference_update(config.silences)
         if not addresses:
             return None
-        named = tuple(sorted(addresses)[:MAX_NAMED_ADDRESSES])
-        more = len(addresses) - len(named) or None
-        reason = Reason(LOCATIONS_DISAGREE.code, places=tuple(sorted(locations)), addresses=named, more=more)
+        reason = Reason(LOCATIONS_DISAGREE.code, places=tuple(sorted(locations)), **_named(addresses, config))
         return Finding(LOCATIONS_DISAGREE, reason, addresses, objects={Address.kind: addresses})
 
     def _half_dead(self, spots: BlindSpots, config: Config) -> Finding | None:
@@ -273,8 +271,7 @@ class BlindSpotWatch(Loop):
         worst = max(reports, key=lambda report: (report.steadiness.failed_share, report.task, report.place))
         reason = Reason(
             CHECKS_OFTEN_FAIL.code,
-            addresses=tuple(sorted(addresses)[:MAX_NAMED_ADDRESSES]),
-            more=max(0, len(addresses) - MAX_NAMED_ADDRESSES) or None,
+            **_named(addresses, config),
             places=tuple(sorted({report.place for report in reports})),
             per_cent=round(10 * (worst.steadiness.failed_share or 0.0)) * 10,
             cause=_why_users_stay(worst, config),
@@ -310,12 +307,12 @@ def _reports_unable(spot: Unchecked, now: float) -> bool:
     return spot.report is not None and spot.report.unable and spot.report.expires > now
 
 
-def _no_failover(spots: Sequence[Unchecked]) -> Reason:
-    addresses = sorted({spot.task.address for spot in spots})
+def _no_failover(spots: Sequence[Unchecked], config: Config) -> Reason:
+    addresses = {spot.task.address for spot in spots}
     lines = sorted({spot.line for spot in spots})
-    return Reason(
-        "failures_unnoticed",
-        addresses=tuple(addresses[:MAX_NAMED_ADDRESSES]),
-        more=len(addresses[MAX_NAMED_ADDRESSES:]) or None,
-        lines=None if DEFAULT in lines else tuple(lines),
-    )
+    return Reason("failures_unnoticed", **_named(addresses, config), lines=None if DEFAULT in lines else tuple(lines))
+
+
+def _named(addresses: Collection[str], config: Config) -> dict[str, object]:
+    titles = config.servers.titles(sorted(addresses))
+    return {"addresses": tuple(titles[:MAX_NAMED_ADDRESSES]), "more": len(titles[MAX_NAMED_ADDRESSES:]) or None}

@@ -84,6 +84,7 @@ class OverloadWatch(Loop):
             too_coarse=too_coarse or None,
             without_spill=without_spill or None,
         )
+        reason = config.servers.retitled(reason)
         return Outcome(findings=[Finding(OVERLOAD, reason, self._overloaded, objects={Address.kind: self._overloaded})])
 
     def overloads(self) -> list[Overload]:

@@ -210,6 +210,7 @@ class SpillWatch(Loop):
         if spills is None:
             return Outcome()
         reason = Reason(SPILLING.code, cause=spills.reason, sender=first_sender(self._senders(), spills.full_addresses))
+        reason = published.config.servers.retitled(reason)
         objects = {Address.kind: spills.full_addresses, AccessDomain.kind: spills.keys}
         return Outcome(findings=[Finding(SPILLING, reason, spills.full_addresses, objects=objects)])
 

@@ -114,14 +114,14 @@ TEXTS = {
         "checks from {places:, } keep failing for {addresses:, }[ and {more} more], but other locations decide, so no "
         "user is moved. Users on the same path may be without service: see `trunkline show address`, and repair the "
         "path or drain the server. If a certificate is refused, check that location's root certificates and clock",
-        "探测点 {places:、} 对 {addresses:、}[ 及另外 {more} 个地址] 的检查持续失败，但结论由其他探测点决定，因此"
+        "探测点 {places:、} 对 {addresses:、}[ 及另外 {more} 个] 的检查持续失败，但结论由其他探测点决定，因此"
         "没有切换用户。同一路径上的用户可能无法访问：请用 `trunkline show address` 查看，并修复该路径或摘除该服务器。"
         "如果是证书被拒绝，请检查该探测点的根证书和时钟",
     ),
     "checks_often_fail": Text(
         "up to about {per_cent} % of the checks of {addresses:, }[ and {more} more] fail from {places:, }, so requests "
         "of users may fail too. Users stay, because {cause}",
-        "从 {places:、} 对 {addresses:、}[ 及另外 {more} 个地址] 的检查有多达约 {per_cent}% 失败，"
+        "从 {places:、} 对 {addresses:、}[ 及另外 {more} 个] 的检查有多达约 {per_cent}% 失败，"
         "用户的请求也可能失败。用户未被切换，因为{cause}",
     ),
     "all_servers_alike": Text(
@@ -150,8 +150,8 @@ TEXTS = {
     ),
     "checks_impossible": Text("{effect}; at the location {location}: {cause}", "{effect}；探测点 {location}：{cause}"),
     "failures_unnoticed": Text(
-        "a failure of {addresses:, }[ and {more:more address|more addresses}][ for {lines:, }] would not be noticed",
-        "无法[在{lines:、}线路上]发现 {addresses:、} [及另外 {more} 个地址]的故障",
+        "a failure of {addresses:, }[ and {more} more][ for {lines:, }] would not be noticed",
+        "无法[在{lines:、}线路上]发现 {addresses:、} [及另外 {more} 个]的故障",
     ),
     "locations_late": Text(
         "health checks begin late at {places}, so a failover may take longer than promised: raise their --max-checks, "

@@ -347,8 +347,7 @@ TEXTS = {
         "如果该节点经过重装或恢复，请用新的邀请重新加入；如果使用私有颁发机构，请设置 {variable}",
     ),
     "node_without_authority": Text(
-        "the node at {url} has no certificate of an installation's CA yet | if it is not just starting, see its "
-        "log",
+        "the node at {url} has no certificate of an installation's CA yet | if it is not just starting, see its log",
         "{url} 的节点还没有本部署的颁发机构签发的证书 | 如果该节点并非正在启动，请查看其日志",
     ),
     "authority_damaged": Text(
