@@ -12,6 +12,7 @@ from contextlib import ExitStack
 from pathlib import Path
 from random import Random
 
+from support.certificates import write_certificates
 from support.documents import CARRIERS
 from support.node import wait_for
 
@@ -65,7 +66,7 @@ class Site:
             self._run(f"ip address add {ipv4} dev lo")
             self._run(f"ip address add {ipv6} dev lo nodad")
         self._run(f"nft '{COUNTERS}'")
-        self._write_certificates()
+        write_certificates(self._folder)
         self._write_pages()
         (self._folder / "nginx.conf").write_text(NGINX)
         self._start("nginx", f"nice -n -10 nginx -p {self._folder} -c nginx.conf -e stderr")
@@ -118,14 +119,6 @@ class Site:
         details = self._run(f"openssl s_client -connect {ipv4}:443")
         group, *_ = re.findall(r"(?:Temp Key|TLS1.3 group): (?:ECDH, )?(\w+)", details)
         return str(group)
-
-    def _write_certificates(self) -> None:
-        create = "openssl req -x509 -newkey rsa:2048 -nodes -days 90"
-        self._run(f"{create} -subj /CN=root -keyout root.key -out root.pem")
-        self._run(f"{create} -subj /CN=issuer -CA root.pem -CAkey root.key -keyout issuer.key -out issuer.pem")
-        subject = "-subj /CN=example.com -addext subjectAltName=DNS:*.example.com -addext basicConstraints=CA:FALSE"
-        self._run(f"{create} {subject} -CA issuer.pem -CAkey issuer.key -keyout web.key -out web.pem")
-        (self._folder / "chain.pem").write_text(self._run("cat web.pem issuer.pem"))
 
     def _write_pages(self) -> None:
         chance = Random(1)

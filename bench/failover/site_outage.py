@@ -1,4 +1,4 @@
-"""How soon all answers change when a data centre falls silent. Runs in its own network; needs root and nft.
+"""How soon all answers change when a data centre falls silent. Needs root, nft and nginx.
 
 Each name has its own server on each of three carriers, and the monitor of `scenario --within 30s`. With --members,
 the node also reads the reports of stand-ins, which need little CPU time. That shows the limit of the node itself.
@@ -8,21 +8,23 @@ from __future__ import annotations
 
 import argparse
 import json
+import os
 import shlex
 import subprocess
 import sys
 import tempfile
 import time
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager
-from itertools import cycle
+from itertools import cycle, product
 from pathlib import Path
 from typing import Any
 
+from support.certificates import write_certificates
 from support.dns_client import DnsClient
 from support.documents import CLIENTS
 from support.figures import record
-from support.node import WAIT_TIMEOUT, Node, print_row, wait_for, web_server
+from support.node import TRUNKLINE, WAIT_TIMEOUT, Node, print_row, wait_for
 from support.veth import enter_new_network
 
 from failover.stand_ins import StandIns
@@ -41,10 +43,30 @@ add chain ip outage input { type filter hook input priority 0; }
 add rule ip outage input ip daddr 127.10.0.0/16 drop
 """
 
+NGINX = """
+daemon off; master_process off; pid nginx.pid;
+events { worker_connections 1000; }
+http {
+    access_log off;
+    server {
+        listen 80; listen 443 ssl;
+        ssl_protocols TLSv1.3; ssl_ecdh_curve X25519; ssl_certificate chain.pem; ssl_certificate_key web.key;
+        return 200 ok;
+    }
+}
+"""
+
+MONITORS: dict[str, dict[str, Any]] = {
+    "http": {"protocol": "http"},
+    "https": {"protocol": "https", "host": "www.example.com", "verify": True},
+}
+
 SETTLING_SECONDS = 6 * TIMING.interval
 """After this time the checks of new servers are spread over their interval."""
 
-POLL_SECONDS = 0.3
+POLL_SECONDS = 0.05
+NAMES_PER_POLL = 50
+"""Asking for all names each time would take CPU time from the stand-ins, and add its own duration to the result."""
 
 
 def main() -> None:
@@ -54,6 +76,8 @@ def main() -> None:
     parser.add_argument("--names", type=int, nargs="+", default=[1000], help="the sizes to measure")
     parser.add_argument("--members", type=int, default=0, help="stand-ins that report too: a node, and then agents")
     parser.add_argument("--serve", default="", help="further options for the node, as in --serve='--max-checks 1000'")
+    parser.add_argument("--protocol", choices=MONITORS, default="http", help="that of the node's checks")
+    parser.add_argument("--command", type=shlex.split, default=TRUNKLINE, help="runs another build of trunkline")
     options = parser.parse_args()
     try:
         enter_new_network()
@@ -64,7 +88,7 @@ def main() -> None:
     unforeseen = []
     for count in options.names:
         print(f"\n{count} names, {options.members} other members; {PROMISE} s are promised", flush=True)
-        with _running_node(count, locations, shlex.split(options.serve)) as node:
+        with _running_node(count, locations, options) as node:
             stand_ins = StandIns(node.client, locations)
             with stand_ins.running():
                 figures = _measure(node, stand_ins, count)
@@ -81,12 +105,29 @@ def main() -> None:
 
 
 @contextmanager
-def _running_node(count: int, locations: Sequence[str], options: Sequence[str]) -> Iterator[Node]:
-    with tempfile.TemporaryDirectory() as folder, web_server() as (_, port):
-        file = Path(folder) / "gtm.json"
-        file.write_text(json.dumps(_configuration(count, port) | _members(locations)))
-        node = Node(Path(folder) / "state")
-        node.options = tuple(options)
+def _web_servers() -> Iterator[Path]:
+    """One nginx on all addresses, and its folder. Processes that start later trust its certificate."""
+    with tempfile.TemporaryDirectory() as name:
+        folder = Path(name)
+        write_certificates(folder)
+        os.environ["SSL_CERT_FILE"] = str(folder / "root.pem")
+        os.environ["OPENSSL_CONF"] = os.devnull  # a machine's choice of the key exchange can triple the CPU time
+        (folder / "nginx.conf").write_text(NGINX)
+        with subprocess.Popen(["nginx", "-p", folder, "-c", "nginx.conf", "-e", "stderr"]) as nginx:
+            try:
+                wait_for((folder / "nginx.pid").exists, "web server")
+                yield folder
+            finally:
+                nginx.terminate()
+
+
+@contextmanager
+def _running_node(count: int, locations: Sequence[str], options: argparse.Namespace) -> Iterator[Node]:
+    with _web_servers() as folder:
+        file = folder / "gtm.json"
+        file.write_text(json.dumps(_configuration(count, options.protocol) | _members(locations)))
+        node = Node(folder / "state", options.command)
+        node.options = tuple(shlex.split(options.serve))
         node.start()
         try:
             wait_for(node.is_ready, "ready node")
@@ -102,7 +143,7 @@ def _measure(node: Node, stand_ins: StandIns, count: int) -> dict[str, float]:
         wait_for(lambda: _load(client) > 0, "load of the node")
         gaps = [gap for gap in client.doctor(full=False).gaps if gap.id.startswith(RULES_OF_LOAD)]
         load = _load(client)
-    if _moved(node, "mobile", count):
+    if _moved(node, "mobile", range(count)):
         sys.exit("a server is out before the failure")
 
     subprocess.run(["nft", "--file", "-"], input=SILENCE_MOBILE, text=True, check=True)
@@ -131,7 +172,7 @@ def _endpoint(carrier: str, number: int) -> str:
     return f"127.{10 + CARRIERS.index(carrier)}.{number // 250}.{1 + number % 250}"
 
 
-def _configuration(count: int, port: int) -> dict[str, Any]:
+def _configuration(count: int, protocol: str) -> dict[str, Any]:
     addresses = []
     pools = []
     domains = []
@@ -146,7 +187,7 @@ def _configuration(count: int, port: int) -> dict[str, Any]:
         domains.append({"name": f"n{number}.example.com", "ttl": TIMING.ttl, "enabled": True, "pools": [pool]})
     return {
         "zones": [{"name": "example.com", "records": [{"type": "NS", "data": "ns1.example.net."}]}],
-        "monitors": [{"name": "web", "protocol": "http", "port": port, **TIMING.monitor_fields()}],
+        "monitors": [{"name": "web", **MONITORS[protocol], **TIMING.monitor_fields()}],
         "addresses": addresses,
         "pools": pools,
         "access_domains": domains,
@@ -165,26 +206,35 @@ def _members(locations: Sequence[str]) -> dict[str, Any]:
 def _seconds_until_all(node: Node, count: int, *, are_moved: bool) -> float:
     """Waits until Mobile's users of all names are moved, or back. Meanwhile the other users must keep their servers."""
     began = time.monotonic()
-    for carrier in cycle(CARRIERS[1:]):
-        if _moved(node, carrier, count):
-            sys.exit(f"a healthy server on {carrier} was taken out")
-        moved = _moved(node, "mobile", count)
-        if moved == (count if are_moved else 0):
-            break
+    all_numbers = range(count)
+    others = cycle(product(CARRIERS[1:], all_numbers[::NAMES_PER_POLL]))
+    awaited = list(all_numbers)
+    while awaited:
+        asked = awaited[:NAMES_PER_POLL]
+        moved = _moved(node, "mobile", asked)
+        unchanged = [number for number in asked if (number in moved) != are_moved]
+        awaited[:NAMES_PER_POLL] = unchanged
         if time.monotonic() > began + WAIT_TIMEOUT:
-            sys.exit(f"after {WAIT_TIMEOUT:g} s, Mobile's users of {moved} names are moved")
-        time.sleep(POLL_SECONDS)
-    return time.monotonic() - began
+            sys.exit(f"after {WAIT_TIMEOUT:g} s, the answers of up to {len(awaited)} names have not changed")
+        if len(unchanged) == len(asked):
+            carrier, first = next(others)
+            if _moved(node, carrier, all_numbers[first : first + NAMES_PER_POLL]):
+                sys.exit(f"a healthy server on {carrier} was taken out")
+            time.sleep(POLL_SECONDS)
+    seconds = time.monotonic() - began
+    if len(_moved(node, "mobile", all_numbers)) != (count if are_moved else 0):
+        sys.exit("an answer has changed back")
+    return seconds
 
 
-def _moved(node: Node, carrier: str, count: int) -> int:
-    """For how many names the users of a carrier get the server of another."""
-    usual = {(f"n{number}.example.com", CLIENTS[carrier]): _endpoint(carrier, number) for number in range(count)}
+def _moved(node: Node, carrier: str, numbers: Iterable[int]) -> set[int]:
+    """The numbers of the names for which the users of a carrier get the server of another."""
+    questions = {number: (f"n{number}.example.com", CLIENTS[carrier]) for number in numbers}
     with DnsClient(node.dns) as client:
-        answers = client.query_all(usual)
+        answers = client.query_all(questions.values())
     if not all(answers.values()):
         sys.exit("a response has no address")
-    return sum(answer != usual[question] for question, answer in answers.items())
+    return {number for number, question in questions.items() if answers[question] != _endpoint(carrier, number)}
 
 
 if __name__ == "__main__":
