@@ -22,6 +22,7 @@ from trunkline.health.observation import Observation
 from trunkline.health.report_delay import PAUSE_IN_LARGE_FAILURE
 from trunkline.reasons.reason import Reason
 from trunkline.replication.remote_node import LONG_POLL_SECONDS
+from trunkline.runtime.memory import collect_rarely
 
 RELAY_PATH = "/v1/replication/reports"
 MAX_MILLISECONDS = 200
@@ -37,12 +38,13 @@ class StandIns:
         self._connect = connect
         self._locations = locations
         self._chance = Random(1)
-        self._numbers = sequence_numbers()
+        self._numbers = {location: sequence_numbers() for location in locations}
         self._stopping = threading.Event()
 
     @contextmanager
     def running(self) -> Iterator[None]:
         """Sends reports from a thread while the context is open."""
+        collect_rarely()  # as agents do
         thread = threading.Thread(target=uvloop.run, args=[self._run()])
         thread.start()
         try:
@@ -90,7 +92,8 @@ class StandIns:
             observation = await self._observe(state.endpoint, monitor)
             now = time.time()
             state.count(observation, rules, now)
-            link.outbox.put(state.report(link.location, monitor, now, late=0.0, sequence=next(self._numbers)))
+            sequence = next(self._numbers[link.location])
+            link.outbox.put(state.report(link.location, monitor, now, late=0.0, sequence=sequence))
             if state.is_unconfirmed and monitor.retry_interval is not None:
                 due = time.monotonic() + monitor.retry_interval
             else:
