@@ -12,7 +12,10 @@ from math import inf
 from pathlib import Path
 from typing import Any
 
+from pydantic_core import to_json
+
 from trunkline.checks.scheduler import Tallies
+from trunkline.checks.sent_reasons import sent_reason
 from trunkline.documents.host import Host
 from trunkline.health.demand import Demand, by_lines
 from trunkline.health.lookup import HostNews, Lookup, SerialOffset
@@ -27,6 +30,7 @@ from trunkline.node.traffic.agreed_demand import NOTHING_AGREED, AgreedDemand, V
 from trunkline.reasons.reason import Reason, read_reason
 from trunkline.results.checks import TaskState
 from trunkline.steering.brake import BrakeHold
+from trunkline.store.json_object import JsonObject
 
 MAX_TOKENS = 1000
 """The maximum number of tokens whose last use is saved. The most recently used tokens are kept."""
@@ -127,15 +131,16 @@ def health_rows(tallies: Tallies, reports: Iterable[Report], held: BrakeHold | N
 
 def _result_fields(result: Tally | Report) -> dict[str, Any]:
     steadiness = result.steadiness
-    saved_steadiness = {**_fields(steadiness), "cause": steadiness.cause.as_json() if steadiness.cause else None}
-    return {**_fields(result), "reason": result.reason.as_json(), "steadiness": saved_steadiness}
+    cause = sent_reason(steadiness.cause).data if steadiness.cause else None
+    saved_steadiness = {**_fields(steadiness), "cause": cause}
+    return {**_fields(result), "reason": sent_reason(result.reason).data, "steadiness": saved_steadiness}
 
 
 def _tally_row(body: Mapping[str, Any]) -> Row:
     key = f"{body['address']}/{body['monitor']}/{body['port']}/{body['endpoint']}"
     if ip := body.get("ip"):
         key += f"/{ip}"
-    return "tally", key, 0, body
+    return "tally", key, 0, JsonObject(to_json(body).decode())
 
 
 def _report_row(body: Mapping[str, Any]) -> Row:
@@ -143,7 +148,7 @@ def _report_row(body: Mapping[str, Any]) -> Row:
     key_parts = [body["place"], task["address"], task["monitor"], task["port"]]
     if ip := task.get("ip"):
         key_parts.append(ip)
-    return "report", "/".join(map(str, key_parts)), 0, body
+    return "report", "/".join(map(str, key_parts)), 0, JsonObject(to_json(body).decode())
 
 
 def state_of(rows: Iterable[Row]) -> SavedState:

@@ -113,6 +113,9 @@ class StateFile:
         self._one_at_a_time = threading.Lock()
         self._recorder = ThreadPoolExecutor(1, thread_name_prefix="state")
         self._waiting: deque[asyncio.Future[bool]] = deque(maxlen=MAX_WAITING_RECORDS)
+        self._last_record = threading.Event()
+        """Set when the last record is written."""
+        self._last_record.set()
 
     def load(self, engine: Engine, *, is_loaded: bool = False) -> None:
         """Reads the saved state. Also loads the last snapshot into the engine, unless `is_loaded` is True.
@@ -131,15 +134,29 @@ class StateFile:
         self.state, self.is_current = load_state(self._journal)
 
     async def record(self, change: HealthChange, tallies: Tallies, reports: tuple[Report, ...]) -> None:
-        """Records a change of health. Called before it is published."""
+        """Records a change of health. Called before it is published.
+
+        It holds the event loop meanwhile: in a large failure, the publication's next turn would come half a second
+        later. It does not wait for a disk that has not finished the last record.
+        """
         if len(self._waiting) == MAX_WAITING_RECORDS and not self._waiting[0].done():
             self.unrecorded.set()
             return
-        recording = asyncio.get_running_loop().run_in_executor(self._recorder, self._record, change, tallies, reports)
+        is_disk_free = self._last_record.is_set()
+        self._last_record = recorded = threading.Event()
+
+        def record() -> bool:
+            try:
+                return self._record(change, tallies, reports)
+            finally:
+                recorded.set()
+
+        recording = asyncio.get_running_loop().run_in_executor(self._recorder, record)
         recording.add_done_callback(self._note_recorded)
         self._waiting.append(recording)
         self._has_new_records |= bool(change.names)
-        await asyncio.wait({recording}, timeout=RECORD_TIMEOUT)
+        if is_disk_free:
+            recorded.wait(RECORD_TIMEOUT)
 
     def _note_recorded(self, recording: asyncio.Future[bool]) -> None:
         if not recording.result():
