@@ -20,6 +20,7 @@ from trunkline.health.observation import Report, Task
 from trunkline.health.receipt import Receipt
 from trunkline.health.recent import Recent
 from trunkline.health.resolution import NOTHING_RESOLVED, Resolutions
+from trunkline.health.settling import BACKLOG, settles_at
 from trunkline.results.checks import TaskState
 from trunkline.runtime.clock_steps import ClockSteps
 from trunkline.runtime.observers import Observers
@@ -78,8 +79,12 @@ class _GuardedRecent(Recent):
         self._observers = observers
 
     def note(self, report: Report) -> None:
-        with self._observers.guard("recent_checks"):
+        try:  # `guard` would take as long as the note itself
             super().note(report)
+        except Exception as error:
+            self._observers.note_error("recent_checks", error)
+        else:
+            self._observers.note_success("recent_checks")
 
 
 class HealthChecks:
@@ -99,6 +104,8 @@ class HealthChecks:
         self.health.recent = _GuardedRecent(self._observers)
         self.changed: set[str] = set()
         """The names of the addresses whose verdicts have changed since the last publication."""
+        self._settling: dict[str, float] = {}
+        """Those of them that wait for further locations, and until when."""
         self.scheduler = CheckScheduler(prober, location, self._take_own, at_once=max_concurrent_checks)
         self.listeners: list[Callable[[Collection[News], str, float], None]] = []
         """The functions that receive the reports and lookup results that this node passes on; see `pass_on`."""
@@ -175,6 +182,7 @@ class HealthChecks:
 
     def _use(self, basis: _Basis, tasks: _ChangedTasks) -> None:
         self._assigned = basis
+        self._settling.clear()
         _, changed = self.health.expect(tasks.expected, self.now(), tasks.former)
         self.changed |= changed
         self.scheduler.assign(self._down_first(tasks.assignments), tasks.former)
@@ -186,6 +194,8 @@ class HealthChecks:
         if pass_on:
             self.pass_on(reports, delay=self.health.relay_delay(reports, now))
         self.changed |= self.health.add_reports(reports, now)
+        for report in reports if self._settling else ():
+            self._settling.pop(report.task.address, None)
         self._plan_review()
         self._on_report()
 
@@ -200,14 +210,43 @@ class HealthChecks:
         """The time in seconds since the epoch. If the clock has jumped, the times in all reports are shifted first."""
         if step := self._clock_steps.take():
             self.health.follow_clock(step)
+            self._settling.clear()
             self._on_clock_jump(step)
         return time.time()
 
+    @property
+    def is_behind(self) -> bool:
+        """Whether many addresses wait for their publication."""
+        return len(self.changed) >= BACKLOG
+
+    @property
+    def has_news(self) -> bool:
+        """Whether some of the `changed` addresses may have to be published now."""
+        return len(self.changed) > len(self._settling)
+
     def pop_changed_addresses(self) -> set[str]:
-        """Returns and clears `changed`."""
-        changed = self.changed
-        self.changed = set()
-        return changed
+        """Takes the addresses to publish from `changed`: all, unless this node is behind. See `health.settling`."""
+        if not self.is_behind:
+            self._settling.clear()
+        else:
+            now = self.now()
+            for name in self.changed.difference(self._settling):
+                if (until := self._settles_at(name, now)) > now:
+                    self._settling[name] = until
+                    self._plan_review(until)
+        due = self.changed.difference(self._settling)
+        self.changed -= due
+        return due
+
+    def _settles_at(self, name: str, now: float) -> float:
+        if not self._assigned or name not in self._assigned.config.addresses:
+            return -inf
+        config, resolutions = self._assigned
+        times = []
+        for task in tasks_of(config.addresses[name], config, resolutions):
+            reports = [report for report in self.health.reports.get(task, {}).values() if report.expires > now]
+            times.append(settles_at(reports, config.monitors[task.monitor]))
+        return min(times, default=-inf)
 
     def counted_reports(self, address: str, config: Config) -> Iterator[Report]:
         """The reports on an address that count now. May be called from another thread.
@@ -235,20 +274,24 @@ class HealthChecks:
     async def _take_own(self, report: Report) -> None:
         self.take([report])
 
-    def _plan_review(self) -> None:
+    def _plan_review(self, latest: float = inf) -> None:
         """Sets a timer for the moment at which a lost location stops counting: no report announces that."""
-        if self.health.review_at >= self._review_at:
+        review_at = min(self.health.review_at, latest)
+        if review_at >= self._review_at:
             return
         if self._review_timer:
             self._review_timer.cancel()
-        self._review_at = self.health.review_at
+        self._review_at = review_at
         delay = max(self._review_at - time.time(), REVIEW_GAP)
         self._review_timer = asyncio.get_running_loop().call_later(delay, self._review)
 
     def _review(self) -> None:
         self._review_at = inf
-        self.changed |= self.health.review(self.now())
-        self._plan_review()
+        now = self.now()
+        rejudged = self.health.review(now)
+        self.changed |= rejudged
+        self._settling = {name: until for name, until in self._settling.items() if until > now and name not in rejudged}
+        self._plan_review(min(self._settling.values(), default=inf))
         self._on_report()
 
     def _down_first(self, assignments: Mapping[Task, Assignment]) -> Mapping[Task, Assignment]:

@@ -21,6 +21,7 @@ import asyncio
 import math
 import time
 from collections.abc import Awaitable, Callable, Collection
+from contextlib import ExitStack
 from enum import Enum, auto
 from itertools import islice
 from typing import NamedTuple
@@ -43,9 +44,9 @@ from trunkline.reasons.reason import Reason
 from trunkline.results.problem_types import NOT_COMPILED, NOT_PUBLISHED
 from trunkline.runtime import supervise
 from trunkline.runtime.logs import log
-from trunkline.runtime.memory import ignore_present_objects
+from trunkline.runtime.memory import gc_paused, ignore_present_objects
 from trunkline.runtime.supervise import uninterrupted
-from trunkline.runtime.threads import is_set_within
+from trunkline.runtime.threads import is_set_within, operation
 from trunkline.steering.memory import active_addresses
 
 FINAL_PUBLICATION_TIMEOUT = 60.0
@@ -141,6 +142,8 @@ class PublishLoop:
         self._with_overrides = Config(), 0
         """The documents that were published with the overrides of a rejected revision, and that revision's number."""
         self._table_request: _TableRequest | None = None
+        self._is_behind = False
+        self._priority = ExitStack()
 
     @property
     def ready(self) -> bool:
@@ -189,7 +192,7 @@ class PublishLoop:
 
     def report_received(self) -> None:
         """Called after each report of a health check. Wakes the loop if the report may change anything."""
-        if self._checks.changed or self.phase in (Phase.WAITING, Phase.SAVED_HEALTH):
+        if self._checks.has_news or self.phase in (Phase.WAITING, Phase.SAVED_HEALTH):
             self._work.set()
 
     def touch(self, update: EngineUpdate) -> None:
@@ -242,6 +245,7 @@ class PublishLoop:
                 await asyncio.sleep(RETRY_DELAY)
         finally:
             self._is_running = False
+            self._set_behind(False)
 
     async def _publish_until_error(self) -> None:
         try:
@@ -308,14 +312,24 @@ class PublishLoop:
         if has_new_resolutions:
             self._checks.use_resolutions(resolutions)
             self._publisher.resolutions = resolutions
-        has_verdicts = bool(self._checks.changed or self._publisher.held)
+        changed = self._checks.pop_changed_addresses()
+        has_verdicts = bool(changed or self._publisher.held)
         self._publisher.demand = self._agreement.newest.demand
         has_new_demand = self._publisher.demand is not self._publisher.compiled.demand
         if has_verdicts or has_new_resolutions or has_new_demand:
-            changed = self._checks.pop_changed_addresses()
             await uninterrupted(self._publisher.publish_health(self._checks.health.verdicts, changed))
         if has_verdicts:
             self._state_file.urgent.set()
+        self._set_behind(self._checks.is_behind)
+
+    def _set_behind(self, is_behind: bool) -> None:
+        """While publications are behind, saves, logs, watches and the garbage collector wait."""
+        if not is_behind:
+            self._priority.close()
+        elif not self._is_behind:
+            self._priority.enter_context(operation())
+            self._priority.enter_context(gc_paused())
+        self._is_behind = is_behind
 
     def _is_pending(self, config: Config) -> bool:
         """Whether these documents still have to be published."""

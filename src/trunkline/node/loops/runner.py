@@ -10,17 +10,20 @@ from collections.abc import Awaitable, Callable
 from trunkline.documents.field_problem import internal_error
 from trunkline.errors import EntryUnreadable, StoreNotWritable, StoreUnreadable, TrunklineError
 from trunkline.node.cluster import Cluster
-from trunkline.node.loops.loop import DerivedChange, Loop, Now, Outcome, Trigger
+from trunkline.node.loops.loop import WATCH_CPU_SHARE, DerivedChange, Loop, Now, Outcome, Trigger
 from trunkline.node.problems import Problems
 from trunkline.reasons.reason import Reason, reason_of, several
 from trunkline.results.problem_types import LOOP_FAILING
 from trunkline.runtime import supervise
 from trunkline.runtime.deadline import deadline
 from trunkline.runtime.logs import log
-from trunkline.runtime.threads import is_set_within
+from trunkline.runtime.threads import is_set_within, wait_for_operations
 
 CLOCK_CHECK_INTERVAL = 5.0
 """Maximum seconds between two steps of a loop that waits for a certain time, because the clock may be adjusted."""
+
+MAX_WATCH_DELAY = 5.0
+"""Maximum seconds for which the search for problems waits for urgent work, such as a large failover."""
 
 MAX_CPU_PAUSE = 30.0
 """Maximum seconds that a loop pauses to stay within its share of a core."""
@@ -100,6 +103,8 @@ class LoopRunner:
 
     async def _repeat(self, loop: Loop) -> None:
         while True:
+            if loop.max_cpu_share == WATCH_CPU_SHARE:
+                await wait_for_operations(MAX_WATCH_DELAY)
             loop.due.clear()
             try:
                 delay = await self._timed_step(loop)

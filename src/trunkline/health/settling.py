@@ -1,0 +1,35 @@
+"""Lets a node that is behind publish a dead server once, instead of once for each location that finds it down."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from math import inf
+
+from trunkline.documents.failover_time import JITTER, monitor_detection_time
+from trunkline.documents.monitors.monitor import Monitor
+from trunkline.health.observation import Report
+from trunkline.results.checks import TaskState
+
+BACKLOG = 32
+"""A node is behind if so many addresses wait for one publication."""
+
+PUBLICATION_TIME = 0.25
+"""The seconds of the promised time that are left for the publication."""
+
+
+def settles_at(reports: Collection[Report], monitor: Monitor) -> float:
+    """Until when the verdict on these reports may wait for the locations that still count their failed checks.
+
+    It waits only if one failure explains all reports: no check has passed since the first failed one, and all began to
+    fail within one interval. That failure is later than the last passed check, from which the promised time counts.
+    """
+    first_failures = [report.steadiness.first_failed for report in reports if report.steadiness.last_failed]
+    if not first_failures or not any(report.state is TaskState.OK for report in reports):
+        return -inf
+    began = min(first_failures)
+    has_passed_since = any(report.checked > began and not report.steadiness.last_failed for report in reports)
+    longest_interval = (1 + JITTER) * monitor.interval
+    if has_passed_since or max(first_failures) > began + longest_interval:
+        return -inf
+    last_pass = max(first_failures) - monitor.timeout - longest_interval
+    return last_pass + monitor_detection_time(monitor) - PUBLICATION_TIME
