@@ -37,6 +37,8 @@ def draw_story(seed):
     faults += _closed_paths(chance, installation)
     if seed % 11 in (3, 5):
         installation = replace(installation, fail_back_delay=chance.choice([10, 30, 60]))
+    if seed % 19 in (0, 1, 4, 5, 7, 8):
+        installation = replace(installation, is_behind=True)
     if seed % 13 in (3, 5, 9) and installation.agents:
         faults += _stuck_requests(chance, installation, faults)
     return story.Story(installation, tuple(faults), seconds + installation.fail_back_delay, seed)

@@ -93,6 +93,8 @@ class Installation:
     apart: str = ""
     fail_back_delay: int = 0
     flapping_seconds: int = 0
+    is_behind: bool = False
+    """Whether its nodes treat each failure as a part of a large one, and let verdicts settle."""
 
     @cached_property
     def servers(self):

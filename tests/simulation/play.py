@@ -28,6 +28,7 @@ from trunkline.alerts.limits import TextLimit
 from trunkline.control.incidents import list_incidents
 from trunkline.documents.contact_group import BAD
 from trunkline.engine import Engine
+from trunkline.health.settling import BACKLOG
 from trunkline.results.incidents import LoggedIncident
 from trunkline.store.document_codec import edit_of
 from trunkline.store.watch import Notifier
@@ -294,6 +295,7 @@ class _Stage:
             "trunkline.node.parts.alerting.last_written": lambda *paths: self._last_ran.get(
                 self._timeline.current.machine
             ),
+            "trunkline.node.health_checks.BACKLOG": 1 if self._installation.is_behind else BACKLOG,
             "trunkline.node.store_session.CHECK_INTERVAL": 3600.0,
             "trunkline.node.publish_loop.ignore_present_objects": lambda: None,
             "tests.simulation.members.HealthNode._engine_updated": note_update,

@@ -245,7 +245,6 @@ class PublishLoop:
                 await asyncio.sleep(RETRY_DELAY)
         finally:
             self._is_running = False
-            self._set_behind(False)
 
     async def _publish_until_error(self) -> None:
         try:
@@ -258,6 +257,8 @@ class PublishLoop:
             self._replace_all = True
             log.exception("internal error while publishing; what was published before still answers")
             self._problems.report(NOT_PUBLISHED, Reason("not_published", error=repr(error)))
+        finally:
+            self._set_behind(False)
 
     async def _publish_everything(self) -> None:
         """Waits for documents that can be published, publishes them, and starts the engine."""

@@ -1,0 +1,49 @@
+"""For how long a node that is behind lets a verdict wait for further locations."""
+
+from math import inf
+
+import pytest
+
+from trunkline.documents.monitors.monitor import Monitor
+from trunkline.health.observation import Report, Task
+from trunkline.health.settling import settles_at
+from trunkline.health.steadiness import UNMEASURED, Steadiness
+from trunkline.reasons.reason import text
+from trunkline.results.checks import TaskState
+
+TIMING = {"interval": 5, "timeout": 2, "evaluation_count": 3, "retry_interval": 1}
+MONITOR = Monitor.model_validate({"name": "web", "protocol": "http", **TIMING})
+
+
+def report(state, checked, steadiness):
+    return Report(Task("a", "web", 80), "", state, text(""), 0, inf, checked=checked, steadiness=steadiness)
+
+
+def down(first_failed):
+    return report(TaskState.ALERT, 106, Steadiness(0b10111, first_failed=first_failed))
+
+
+def counting(first_failed):
+    return report(TaskState.OK, 106, Steadiness(0b101, first_failed=first_failed))
+
+
+def passed(at):
+    return report(TaskState.OK, at, Steadiness(0b10))
+
+
+CASES = {
+    "the others still count": ([down(100), counting(101), counting(104)], 110.25),
+    "another has not checked since": ([down(100), passed(99)], 106.25),
+    "all have finished": ([down(100), down(100)], -inf),
+    "only some paths are broken": ([down(100), counting(101), passed(102)], -inf),
+    "a second failure follows": ([down(100), counting(106)], -inf),
+    "the server is back": ([passed(100), passed(101)], -inf),
+    "a location was down all along": ([down(20), counting(104)], -inf),
+    "an earlier release does not state its checks": ([down(100), report(TaskState.OK, 104, UNMEASURED)], -inf),
+}
+
+
+@pytest.mark.parametrize("case", CASES)
+def test_a_verdict_waits_only_for_one_common_failure(case):
+    reports, until = CASES[case]
+    assert settles_at(reports, MONITOR) == until
