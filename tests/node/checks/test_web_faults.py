@@ -265,3 +265,19 @@ async def test_messages_have_the_name_of_the_server(tmp_path, symptom, words):
     await site.settled(1)
     assert words in site.message
     assert "fails on a-1," in str(site.record.lost.by_address["a"].reason)
+
+
+@pytest.mark.parametrize("is_repaired", [False, True])
+async def test_a_lost_page_is_not_resolved_by_deleting_its_check(tmp_path, is_repaired):
+    site = WebSite(tmp_path)
+    await site.settled(2)
+    site.spoil(CHECKED, 404, "a")
+    site.symptoms[CHECKED, SERVERS["b"], "here"] = 302
+    assert await site.settled() == {"unexpected_status": "critical"}
+    (problem,) = site.problems.present
+    if is_repaired:
+        site.spoil(CHECKED, 302, "b")
+    else:
+        site.configure(given.address("a", SERVERS["a"]))
+    assert await site.settled() == {"unexpected_status": "warning"}
+    assert (site.record.as_ended(problem).reason.code == "closed_unrepaired") != is_repaired
