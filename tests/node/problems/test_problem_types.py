@@ -19,6 +19,7 @@ from tests.support.in_process_node import UP, NodeHarness, healthy, web
 from tests.support.sites import KEY, Sites, carrier_domain, sites
 from tests.support.waiting import wait_until
 from trunkline.alerts.alert import Alert
+from trunkline.alerts.impacts import Situation
 from trunkline.api.errors import AccessLog
 from trunkline.api.metrics import Metrics
 from trunkline.client.older_problems import problems_of_older_node
@@ -216,3 +217,14 @@ def test_an_expiring_certificate_that_becomes_unreadable_causes_a_critical_alert
     problems.report(problem_types.CERTIFICATE_UNREADABLE, text("unreadable"))
     assert [problem.type.kind.severity for problem in alerted] == ["warning", "critical"]
     assert [problem.code for problem in problems.present] == ["certificate"]
+
+
+@pytest.mark.parametrize(("down", "first"), [([], "checks_often_fail"), (["server-unicom"], "cannot_check")])
+async def test_no_alert_says_that_users_stay_on_a_server_that_has_died(down: list[str], first: str) -> None:
+    state = given.state(given.tutorial_config(), down)
+    inbox = Inbox()
+    reporter = Reporter(inbox, lambda: WITH_CONTACT, problem_delay=0, situation=Situation(state.config, state.current))
+    for problem_type in (problem_types.CHECKS_OFTEN_FAIL, replace(problem_types.CANNOT_CHECK, alert_delay=0.0)):
+        problem = NodeProblem(type=problem_type, reason=text("x"), since=0.0, objects={"address": {"server-unicom"}})
+        reporter.node_problem(problem, True)
+    assert (await inbox.get()).problem == first

@@ -330,18 +330,20 @@ class Reporter:
         Problems whose alerts were left out are remembered, so that the alerts about their end are left out too.
         """
         is_about_primary = bool(problem.reason.codes & {*PRIMARY_GONE, HANDOVER.code})
-        if event is Event.NODE_PROBLEM and (is_about_primary or self._repeats_flapping(problem)):
+        if event is Event.NODE_PROBLEM and (is_about_primary or self._adds_nothing(problem)):
             self._left_out.add(problem.code)
             return True
         is_left_out = problem.code in self._left_out
         self._left_out.discard(problem.code)
         return is_left_out
 
-    def _repeats_flapping(self, problem: NodeProblem) -> bool:
-        """Of a flapping server, operators know already that many of its checks fail."""
+    def _adds_nothing(self, problem: NodeProblem) -> bool:
+        """Operators know already that many checks of a flapping server fail. And no users stay on one that is down."""
         if problem.type is not CHECKS_OFTEN_FAIL or problem.code in self._reported:
             return False
-        return bool(problem.objects) and self.flapping.keys() >= set(problem.objects[Address.kind])
+        others = set(problem.objects.get(Address.kind, ())) - self.flapping.keys()
+        statuses = map(self._situation.availability.addresses.get, others)
+        return bool(problem.objects) and all(status and not status.anywhere.available for status in statuses)
 
     async def _catch_up(self, logged: Statuses) -> None:
         """Compares the current statuses with those in the log. Sends alerts for what changed while the node was not
