@@ -146,3 +146,16 @@ def test_a_lost_site_with_1000_servers_is_one_incident_with_short_messages() -> 
         assert len(message.title) <= 100
         assert len(message.body.splitlines()) < 15
     assert {alert["key"] for message in site.messages for alert in message.alerts} >= set(servers)
+
+
+@pytest.mark.parametrize("is_lost", [True, False])
+def test_a_lost_site_is_up_again_with_its_last_server(is_lost) -> None:
+    site = EditedSite(list(documents(2, 1)), table=embedded())
+    stop(site, "fra-0", *(["fra-1"] if is_lost else []))
+    site.dead.remove(site.config.addresses["fra-0 IPv4"].endpoint)
+    site.run(90)
+    assert titles(site)[-1].startswith("fra-0 is up again")
+    stop(site, "fra-1")
+    site.dead = set()
+    site.run(60)
+    assert titles(site)[-1].startswith("Frankfurt is up again" if is_lost else "fra-1 is up again")

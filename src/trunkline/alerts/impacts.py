@@ -13,6 +13,7 @@ from trunkline.documents.config import Config
 from trunkline.documents.contact_group import BAD, Event
 from trunkline.documents.line_names import lines_in
 from trunkline.documents.servers import Server
+from trunkline.documents.sites import Site
 from trunkline.health.availability import Availability, missed_pools
 from trunkline.health.by_line import main_lines
 from trunkline.health.events import (
@@ -32,7 +33,7 @@ from trunkline.impact.history.parts import Parts, Readers
 from trunkline.impact.load.moved_load import MovedLoad
 from trunkline.impact.problems.effect_names import replacements_in, with_servers
 from trunkline.impact.problems.faults import Faults
-from trunkline.impact.problems.lost_sites import is_dead, lost_sites, site_failure, site_of
+from trunkline.impact.problems.lost_sites import addresses_at, is_dead, lost_sites, site_failure, site_of
 from trunkline.lines.catalogue import DEFAULT, chain
 from trunkline.reasons.reason import Reason
 
@@ -110,6 +111,7 @@ class Impacts:
         self._titles = cache(self._find_title)
         self._is_in_doubt = cache(situation.is_in_doubt)
         self._is_server_down = cache(self._are_all_down)
+        self._returned = cache(self._find_returned)
 
     def of(self, change: StatusChange, users: Users) -> Impact:
         """What a change means for the clients of the access domains in `users`."""
@@ -153,7 +155,14 @@ class Impacts:
         endpoint = config.addresses[name].endpoint
         is_down = change.event in BAD and self._is_server_down(server)
         impacts = impact.effect, warnings, impact.without_server, *rates
-        return (ServerPart(server, name, endpoint, users.first, *impacts, self._faults, is_down),)
+        returned = self._returned(site_of(name, config))
+        return (ServerPart(server, name, endpoint, users.first, *impacts, self._faults, is_down, returned),)
+
+    def _find_returned(self, site: Site | None) -> frozenset[str]:
+        situation = self._situation
+        addresses = addresses_at(site, situation.config) if site else []
+        is_back = addresses and situation.news and situation.news.were_out_together(addresses)
+        return frozenset(addresses if is_back and not any(map(situation.site_fault, addresses)) else ())
 
     def failing_endpoints(self, change: StatusChange) -> frozenset[str]:
         """The endpoint of an address, or those of the unavailable addresses of a pool."""

@@ -43,6 +43,8 @@ class ServerPart(NamedTuple):
     faults: Faults
     is_server_down: bool
     """Whether all addresses of the server are down, including those whose alerts are in another message."""
+    returned: frozenset[str] = frozenset()
+    """All addresses of its site, if that was lost and is up again."""
 
 
 def fault_of(title: Reason) -> Hashable:

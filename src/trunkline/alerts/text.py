@@ -217,7 +217,8 @@ def _title_of_site(servers: Sequence[Alert]) -> Reason | None:
     incidents = _incidents_of(servers)
     if servers[0].event in BAD:
         return incidents[0].site if incidents and any(part.is_server_down for part in parts) else None
-    title = site_recovery([part.address for part in parts], parts[-1].faults.config)
+    addresses = {part.address for part in parts}.union(*{part.returned for part in parts})
+    title = site_recovery(sorted(addresses), parts[-1].faults.config)
     headline = next((incident.headline for incident in incidents if incident.headline), None)
     return Reason("users_first", headline=headline, title=title) if title and headline else title
 

@@ -120,6 +120,12 @@ class IncidentNews:
             lengths[0] += failures[0].began.high - incident.began.high
         return UserNews(incident, lasted=duration(lengths[0]) if is_one_failure else None)
 
+    def were_out_together(self, addresses: Collection[str]) -> bool:
+        """Whether the last failures of all these addresses have overlapped, and are over."""
+        failures = self._last_failures(("address", name) for name in addresses)
+        ends = [failure.ended.high for failure in failures if failure.ended]
+        return len(ends) == len(addresses) and max(failure.began.high for failure in failures) < min(ends)
+
     def _headline(self, affected: Sequence[Exposure | Interruption], *, is_in_doubt: bool) -> Reason:
         level = affected[0].audience.level
         code = "users_lost_server" if level == "failover" and is_in_doubt else _HEADLINES[level]

@@ -27,7 +27,7 @@ def site_of(address: str, config: Config) -> Site | None:
 def lost_sites(addresses: Iterable[str], statuses: Mapping[str, Status], config: Config) -> Iterator[list[str]]:
     """For each site of these addresses at which everything is dead: all its addresses."""
     for site in filter(None, _by_site(addresses, config)):
-        members = _addresses_at(site, config)
+        members = addresses_at(site, config)
         if members and all(is_dead(statuses.get(name)) for name in members):
             yield members
 
@@ -38,7 +38,7 @@ def as_sites(addresses: Collection[str], config: Config) -> Reason | None:
     others: list[Title] = []
     for site, failed in _by_site(addresses, config).items():
         count = _whole_servers(failed, config) if site else 0
-        if site and count and set(failed).issuperset(_addresses_at(site, config)):
+        if site and count and set(failed).issuperset(addresses_at(site, config)):
             sites.append(_name_of(site))
         elif site and count > 1:
             sites.append(Reason("servers_at_site", count=count, name=_name_of(site)))
@@ -106,7 +106,7 @@ def _by_site(addresses: Iterable[str], config: Config) -> dict[Site | None, list
     return groups
 
 
-def _addresses_at(site: Site, config: Config) -> list[str]:
+def addresses_at(site: Site, config: Config) -> list[str]:
     servers = *config.sites.servers[site], *config.sites.shared[site]
     return [name for server in servers for name in server.types]
 
