@@ -16,6 +16,10 @@ CASES = {
     "a standby of two sites": (["frankfurt: f1 > x", "tokyo: t1 > t2 > x"], "f1", "x"),
     "the only server helps another site": (["frankfurt: f1", "tokyo: t1 f1"], "f1", ""),
     "the only server of another site": (["frankfurt: f1 x", "germany: x"], "f1", "x"),
+    "a standby behind another site": (["frankfurt: f1 > t1 > x", "tokyo: t1"], "f1", "x"),
+    "a standby with other users": (["frankfurt: f1 > x", ": x y"], "f1", "x"),
+    "a second pool with other users": (["frankfurt: f1", "frankfurt: x", ": y > x"], "f1", "x"),
+    "the same servers without a site": (["frankfurt: f1 > f2", ": f1 > f2"], "f1 f2", ""),
     "one server for both": (["frankfurt: x", "tokyo: x"], "", "x"),
 }
 
@@ -26,7 +30,7 @@ def test_a_server_is_at_the_site_whose_users_get_it_first(lists: list[str], own:
     for number, text in enumerate(lists):
         site, members = text.split(": ")
         fields = {"addresses": members.replace(">", "").split(), "policy": "sequence" if ">" in text else "round_robin"}
-        pools[f"p{number}"] = Pool.model_validate({"name": f"p{number}", "site": site, **fields})
+        pools[f"p{number}"] = Pool.model_validate({"name": f"p{number}", "site": site or None, **fields})
     names = {ref.address for pool in pools.values() for ref in pool.addresses}
     addresses = {name: Address(name=name, endpoint=f"192.0.2.{number}") for number, name in enumerate(names, 1)}
     domain = AccessDomain.model_validate({"name": "www.example.com", "policy": "proximity", "pools": [*pools]})

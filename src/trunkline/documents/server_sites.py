@@ -1,7 +1,8 @@
 """The one definition of which servers make up a site.
 
 A server is at the site of its pools. If it is in pools of several sites, it stands by for the others, and is at the
-site whose users get it first.
+site whose users get it first. A standby is at no site if it follows the server of another site, or also has users
+in a pool without a site and without the first server of any site.
 """
 
 from __future__ import annotations
@@ -25,7 +26,8 @@ class _Role(IntEnum):
     NEXT = 1
     """It follows in a sequence, before any server that is the first of another site."""
     STANDBY = 2
-    UNUSED = 3
+    BEHIND_OTHERS = 3
+    UNUSED = 4
 
 
 class ServerSites:
@@ -36,17 +38,23 @@ class ServerSites:
         self.servers: dict[Site, list[Server]] = {site: [] for site in sorted(set(site_of_pool.values()))}
         """The servers of each site that a pool names. Both are ordered by name."""
         self.shared: dict[Site, list[Server]] = {site: [] for site in self.servers}
-        """The servers that have the same role for another site, and may be there."""
+        """The servers of its pools that may be elsewhere."""
         self.site_of: dict[Server, Site] = {}
         roles = _roles_of_pools(site_of_pool, domains) if site_of_pool else {}
-        candidates = _candidates([(pools[name], site, roles[name]) for name, site in site_of_pool.items()], servers)
-        with_own_server = {sites[0] for sites in candidates.values() if len(sites) == 1}
-        for server in sorted(candidates, key=attrgetter("name")):
-            sites = [site for site in candidates[server] if site not in with_own_server] or candidates[server]
-            if len(sites) == 1:
+        lowest = _lowest_roles([(pools[name], site, roles[name]) for name, site in site_of_pool.items()], servers)
+        with_own_server = {sites[0] for _, sites in lowest.values() if len(sites) == 1}
+        elsewhere = {server for server, (role, _) in lowest.items() if role is _Role.BEHIND_OTHERS}
+        for name in (roles.keys() & pools.keys()) - site_of_pool.keys():
+            members = lowest.keys() & {servers.of(ref.address) for ref in pools[name].addresses}
+            if all(lowest[server][0] not in (_Role.FIRST, _Role.UNUSED) for server in members):
+                elsewhere |= members
+        for server in sorted(lowest, key=attrgetter("name")):
+            _, candidates = lowest[server]
+            sites = [site for site in candidates if site not in with_own_server] or candidates
+            if len(sites) == 1 and server not in elsewhere:
                 self.site_of[server] = sites[0]
-            for site in candidates[server]:
-                (self.servers if sites == [site] else self.shared)[site].append(server)
+            for site in candidates:
+                (self.servers if self.site_of.get(server) == site else self.shared)[site].append(server)
 
 
 def _roles_of_pools(site_of_pool: Mapping[str, Site], domains: Iterable[AccessDomain]) -> dict[str, _Role]:
@@ -54,14 +62,17 @@ def _roles_of_pools(site_of_pool: Mapping[str, Site], domains: Iterable[AccessDo
     for settings in {domain.settings for domain in domains}:
         seen = set()
         for ref in sorted(settings.pools, key=attrgetter("serial", "pool")):
+            roles.setdefault(ref.pool, _Role.FIRST)
             if site := site_of_pool.get(ref.pool):
                 roles[ref.pool] = min(roles[ref.pool], _Role.STANDBY if site in seen else _Role.FIRST)
                 seen.add(site)
     return roles
 
 
-def _candidates(pools: Sequence[tuple[Pool, Site, _Role]], servers: Servers) -> dict[Server, list[Site]]:
-    """For each server, the sites for which it has its lowest role."""
+def _lowest_roles(
+    pools: Sequence[tuple[Pool, Site, _Role]], servers: Servers
+) -> dict[Server, tuple[_Role, list[Site]]]:
+    """For each server, its lowest role and the sites for which it has that role."""
     sites: defaultdict[Server, defaultdict[_Role, set[Site]]] = defaultdict(lambda: defaultdict(set))
     sequences = []
     for pool, site, role in pools:
@@ -75,6 +86,6 @@ def _candidates(pools: Sequence[tuple[Pool, Site, _Role]], servers: Servers) -> 
         role = _Role.NEXT
         for server in followers:
             if site not in sites[server].get(_Role.FIRST, {site}):
-                role = _Role.STANDBY
+                role = _Role.BEHIND_OTHERS
             sites[server][role].add(site)
-    return {server: sorted(by_role[min(by_role)]) for server, by_role in sites.items()}
+    return {server: (min(by_role), sorted(by_role[min(by_role)])) for server, by_role in sites.items()}

@@ -196,7 +196,7 @@ class Simulation:
     `brake`          why the brake would hold the changes until they are released; empty if it would not hold them
     `traffic`        the addresses and pools that would get more or fewer queries
     `server_of`      the server of each address that fails with its whole server, and with the same result
-    `left_out`       the servers that do not fail with their site, because they are equally part of another
+    `left_out`       the servers that do not fail with their site, because they may be elsewhere
 
     Three fields describe addresses that fail only at the locations on one line (a cut):
 

@@ -24,9 +24,8 @@ TEXTS = {
         "已跳过{site}中不属于您团队的 {names:、}[ 及另外 {more} 个] | 请联系其所有者或管理员",
     ),
     "site_shares_servers": Text(
-        "left out at {site}, as equally part of another site: {names:, }[ and {more} more] | name such servers one "
-        "by one",
-        "已跳过{site}中同时属于其他站点的 {names:、}[ 及另外 {more} 台] | 这类服务器请逐台指定",
+        "left out at {site}, as they may be elsewhere: {names:, }[ and {more} more] | name such servers one by one",
+        "已跳过{site}中可能位于别处的 {names:、}[ 及另外 {more} 台] | 这类服务器请逐台指定",
     ),
     "retired_pools_had": Text(
         "the pools of the site are deleted, so they no longer send users to {names:, }[ and {more} more] either",
