@@ -12,7 +12,9 @@ from tests.console.steps import IS_AS_WIDE_AS_THE_WINDOW, PHONE, serious
 from tests.console.translated_steps import agree, button, choose_scenario, create, field
 from tests.support import given
 from tests.support.given import override
+from tests.support.ports import free_port
 from tests.support.processes import GTM, MOBILE, TELECOM, UNICOM
+from tests.support.waiting import eventually
 from trunkline.console.i18n import Translator
 
 t = Translator("en")
@@ -84,6 +86,12 @@ def test_the_page_agrees_with_dns_while_sites_come_fail_and_go(open_page: Open, 
     assert sites_by_dns() == without_sydney
 
 
+def choose(page: Page, action: str) -> None:
+    expect(page.get_by_role("dialog")).to_have_count(0)
+    button(page, "Actions for Paris, France").click()
+    page.get_by_role("menuitem", name=action).click()
+
+
 def test_a_site_is_drained_put_back_simulated_and_retired_in_one_step(
     open_page: Open, console: TutorialConsole
 ) -> None:
@@ -98,12 +106,7 @@ def test_a_site_is_drained_put_back_simulated_and_retired_in_one_step(
         dialog = page.get_by_role("dialog")
         states = page.locator(".server-group").filter(has_text="Paris, France").locator(".chip span")
 
-        def choose(action: str) -> None:
-            expect(dialog).to_have_count(0)
-            button(page, "Actions for Paris, France").click()
-            page.get_by_role("menuitem", name=action).click()
-
-        choose("Drain …")
+        choose(page, "Drain …")
         dialog.get_by_label("Reason (visible to all users)").fill("power")
         button(dialog, "Drain").click()
         expect(states).to_have_text(["Drained"] * 12)
@@ -111,12 +114,61 @@ def test_a_site_is_drained_put_back_simulated_and_retired_in_one_step(
         button(dialog, "Apply").click()
         expect(states).to_have_text(["Drained", *["Not monitored"] * 11])
 
-        choose("Simulate its failure")
+        choose(page, "Simulate its failure")
         expect(page.locator(".effects")).to_contain_text(re.compile("unnoticed.*paris-11"))
 
         console.go(page, "/")
-        choose("Retire …")
+        choose(page, "Retire …")
         button(dialog, "Apply").click()
         expect(states).to_have_count(0)
         client.undo(client.documents().revision)
         expect(states).to_have_count(12)
+
+
+def test_a_card_for_part_of_a_site_acts_on_all_its_servers(open_page: Open, console: TutorialConsole) -> None:
+    dead = [given.address(f"paris-{number}", f"127.96.0.{number + 1}", monitors=["closed"]) for number in range(12)]
+    names = {address.name for address in dead}
+    monitor = given.monitor("closed", port=free_port(), interval=1, timeout=1, evaluation_count=1)
+    pool = given.pool("Paris", [*names, "alive"], site="Paris")
+    with console.tutorial.node.client() as client:
+        client.apply([monitor, *dead, given.address("alive"), pool, given.domain(NAME, ["Paris"], policy="proximity")])
+        page = open_page("/")
+        dialog = page.get_by_role("dialog")
+        cards = page.locator(".problem-list > li")
+        button(cards.filter(has_text="12 servers in Paris"), "Drain …").click()
+        dialog.get_by_label("Reason (visible to all users)").fill("rack")
+        button(dialog, "Drain").click()
+        expect(dialog).to_have_count(0)
+        assert {body["name"] for body in client.list("override").body} == names
+        assert max(len(problem.addresses) for problem in client.problems().problems) == 10
+        button(cards.filter(has_text="rack"), "Put back …").click()
+        button(dialog, "Apply").click()
+        expect(dialog).to_have_count(0)
+        eventually(lambda: client.list("override").body, lambda overrides: not overrides)
+
+
+def test_the_menu_of_a_site_changes_only_the_servers_of_a_team(open_page: Open, console: TutorialConsole) -> None:
+    owners = {"paris-1": "shop", "paris-2": None, "tokyo-1": "shop"}
+    with console.tutorial.node.client() as client:
+        client.apply({"teams": [{"name": "shop", "names": [NAME]}]})
+        for number, (name, team) in enumerate(owners.items(), 1):
+            address = given.address(name, f"127.96.0.{number}", team=team)
+            client.apply([address, given.pool(name, [name], site=name[:5], team=team)])
+        client.put(given.domain(NAME, ["paris-1", "tokyo-1"], policy="proximity"))
+        client.put(given.domain("other.example.com", ["paris-2"], policy="proximity"))
+        page = open_page("/", token=client.create_token("of-shop", role="operator", teams=["shop"]).secret)
+        dialog = page.get_by_role("dialog")
+        states = page.locator(".server-group").filter(has_text="Paris, France").locator(".chip span")
+        try:
+            choose(page, "Drain …")
+            expect(dialog).to_contain_text("not owned by your teams: paris-2")
+            dialog.get_by_label("Reason (visible to all users)").fill("power")
+            button(dialog, "Drain").click()
+            expect(states).to_have_text(["Drained", "Not monitored"])
+            for action, remaining in [("Put back …", 2), ("Retire …", 1)]:
+                choose(page, action)
+                button(dialog, "Apply").click()
+                expect(states).to_have_text(["Not monitored"] * remaining)
+            assert client.site("paris").addresses == ["paris-2"]
+        finally:
+            client.revoke_token("of-shop")

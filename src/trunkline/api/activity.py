@@ -74,12 +74,13 @@ async def read_problems(
     node: ThisNode,
     limit: Annotated[int, Query(ge=1, le=1000, description="the number of problems")] = 100,
     grids: Annotated[int, Query(ge=0, le=20, description="how many failures get a grid of lines and servers")] = 0,
+    all_addresses: Annotated[bool, Query(description="list more than ten addresses of a problem")] = False,
 ) -> ProblemList:
     """The list that Home and `trunkline status` show: outages, failing servers, overload, node problems, flapping,
     failovers, drains and upcoming maintenance. Effects with the same cause are listed as one problem. It includes the
     problems of the other nodes."""
     reader: ProblemReader = request.app.state.problems
-    return await reader.problems(node, limit, grids)
+    return await reader.problems(node, limit, grids, all_addresses=all_addresses)
 
 
 @router.add("GET /incidents", VIEWERS, "What is wrong now, by cause")

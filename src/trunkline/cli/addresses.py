@@ -170,6 +170,7 @@ class Selection:
             for name in names:
                 self._texts_of.setdefault(name, []).append((position, given))
         self.names = list(self._texts_of)
+        self.has_sites = bool(sites)
         self.is_large = len(servers) + len(names_by_text) > MAX_LISTED
         self.has_long_arguments = len(names_by_text) > MAX_LISTED
         options = (f"--site {shell_word(text)}" for text in sites)

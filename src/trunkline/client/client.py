@@ -147,11 +147,13 @@ class Client(DocumentClient, ServerClient, SignInClient, DoctorClient):
         """The status of the node."""
         return self.read(results.node_status.NodeStatus, "GET", "/v1/status")
 
-    def problems(self, *, limit: int = 100, grids: int = 0) -> results.problems.ProblemList:
+    def problems(
+        self, *, limit: int = 100, grids: int = 0, all_addresses: bool = False
+    ) -> results.problems.ProblemList:
         """Everything that is wrong now, the worst first, as Home and `trunkline status` show it. The first `grids`
         failures of servers have a grid of lines and servers."""
         try:
-            query = {"limit": limit, "grids": grids or None}
+            query = {"limit": limit, "grids": grids or None, "all_addresses": all_addresses or None}
             return self.read(results.problems.ProblemList, "GET", "/v1/problems", query)
         except NotFound:
             from trunkline.client.older_problems import problems_of_older_node  # slow to import

@@ -8,8 +8,10 @@ from itertools import islice
 from typing import TYPE_CHECKING, NamedTuple
 
 from trunkline.client.documents import DocumentClient
+from trunkline.documents.drains.drain_tags import SITE_TAG, given_tag
 
 if TYPE_CHECKING:
+    from trunkline.client import Client
     from trunkline.documents.maintenance import Maintenance, Occurrence
     from trunkline.results.documents import Plan
 
@@ -48,6 +50,16 @@ def _harmed(plan: Plan) -> list[tuple[object, ...]]:
     if plan.harm is None:
         return []
     return [(plan.harm.digest, group.effect, group.count, group.partly, group.lines) for group in plan.harm.groups]
+
+
+def drain_of_site(client: Client, names: Sequence[str]) -> tuple[list[str], str | None]:
+    """The addresses and tag of what putting a site back ends: its own drain, or else the newest if all are out."""
+    overrides = {row.name: row.override for row in client.address_statuses(names) if row.override}
+    tags = {tag for drain in overrides.values() for tag in (drain.tag, *(other.tag for other in drain.others))}
+    if SITE_TAG in tags or len(overrides) < len(names):
+        return list(names), SITE_TAG
+    newest = max(overrides.values(), key=lambda override: override.since)
+    return [name for name in names if overrides[name].reason == newest.reason], given_tag(newest.tag)
 
 
 def planned_maintenance(client: DocumentClient) -> list[Maintenance]:

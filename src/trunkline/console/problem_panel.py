@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
 from functools import partial
 from urllib.parse import quote
 
@@ -40,11 +41,14 @@ from trunkline.console.take_out.actions import (
     silence_address,
 )
 from trunkline.console.take_out.drain import drain_address, drain_servers, drain_site
-from trunkline.console.take_out.whole_servers import servers_of
+from trunkline.console.take_out.whole_servers import own_addresses, servers_of
 from trunkline.console.teams import if_addresses_are_owned
+from trunkline.documents.drains.drain_tags import SITE_TAG
+from trunkline.errors import DocumentError
 from trunkline.reasons.reason import Reason
+from trunkline.results.problem_kinds import MAX_LISTED_ADDRESSES
 from trunkline.results.problems import ListedProblem, ProblemList
-from trunkline.results.servers import ServerStatus, SiteServers
+from trunkline.results.servers import ServerStatus
 
 MAX_COLLAPSED_ROWS = 6
 """How many problems are shown at first. Critical problems are shown even beyond this number."""
@@ -302,55 +306,56 @@ def _actions(ctx: PageContext, problem: ListedProblem) -> Iterator[tuple[str, Ac
         yield t("Edit …"), partial(open_form, ctx, "address", name)
 
 
-async def _failed_servers(ctx: PageContext, problem: ListedProblem) -> list[ServerStatus]:
-    """The servers of a problem, if it is about whole machines, or lists only the first of very many addresses."""
-    servers = await servers_of(ctx, problem.addresses)
-    is_shortened = problem.address_count > len(problem.addresses)
-    are_whole = all(server.state == "down" or set(server.addresses) <= set(problem.addresses) for server in servers)
-    are_groups = any(len(server.addresses) > 1 for server in servers)
-    return servers if are_groups and (is_shortened or are_whole) else []
+async def _addresses_of(ctx: PageContext, problem: ListedProblem) -> list[str]:
+    """All addresses of a card that the user may change. The card has only the first, and its ID may have changed."""
+    if problem.address_count > len(problem.addresses):
+        with suppress(DocumentError):  # a node of an earlier release lists no more
+            listed = await ctx.call(ctx.client.problems, limit=MAX_ROWS, all_addresses=True)
+            problem = by_card(listed.problems, {problem.id: problem}).get(problem.id, problem)
+    return await own_addresses(ctx, problem.addresses)
 
 
-async def _site_of(ctx: PageContext, problem: ListedProblem) -> str | None:
-    """The site that all listed addresses share."""
-    sites = {server.site for server in await servers_of(ctx, problem.addresses)}
+async def _failed_servers(ctx: PageContext, addresses: Sequence[str]) -> list[ServerStatus]:
+    """The servers of these addresses, if they are whole machines."""
+    servers = await servers_of(ctx, addresses)
+    failed = set(addresses)
+    are_whole = all(server.state == "down" or failed.issuperset(server.addresses) for server in servers)
+    are_groups = len(servers) > MAX_LISTED_ADDRESSES or any(len(server.addresses) > 1 for server in servers)
+    return servers if are_groups and are_whole else []
+
+
+async def _site_of(ctx: PageContext, addresses: Sequence[str]) -> str | None:
+    """The site that all these addresses share."""
+    sites = {server.site for server in await servers_of(ctx, addresses)}
     return sites.pop() if len(sites) == 1 else None
 
 
-async def _whole_site(ctx: PageContext, problem: ListedProblem) -> SiteServers | None:
-    """The site, if the problem is about all its servers. The problem itself lists only the first addresses."""
-    name = await _site_of(ctx, problem)
-    if name is None:
-        return None
-    site = await ctx.call(ctx.client.site, name)
-    return site if is_lost_site(problem) or len(site.addresses) == problem.address_count else None
-
-
 async def _put_back(ctx: PageContext, problem: ListedProblem) -> None:
-    is_drain = problem.kind == "drain" and "servers_drained" in problem.summary_reason.codes
-    is_shortened = problem.address_count > len(problem.addresses)
-    if is_drain and is_shortened and (site := await _site_of(ctx, problem)):
-        await put_site_back(ctx, site, address=problem.addresses[0])
+    addresses = await _addresses_of(ctx, problem)
+    override = await ctx.call(ctx.client.get, "override", addresses[0])
+    if override.body.get("tag") == SITE_TAG and (site := await _site_of(ctx, addresses)):
+        await put_site_back(ctx, site)
     else:
-        await put_back(ctx, *problem.addresses)
+        await put_back(ctx, *addresses)
 
 
 async def _drain(ctx: PageContext, problem: ListedProblem) -> None:
-    if site := await _whole_site(ctx, problem):
-        await drain_site(ctx, site.name)
-    elif servers := await _failed_servers(ctx, problem):
+    addresses = await _addresses_of(ctx, problem)
+    if is_lost_site(problem) and (site := await _site_of(ctx, addresses)):
+        await drain_site(ctx, site)
+    elif servers := await _failed_servers(ctx, addresses):
         await drain_servers(ctx, servers)
     else:
-        await drain_address(ctx, *problem.addresses, whole_servers=False)
+        await drain_address(ctx, *addresses, whole_servers=False)
 
 
 async def _silence(ctx: PageContext, problem: ListedProblem) -> None:
-    addresses = (await _whole_site(ctx, problem) or problem).addresses
-    await silence_address(ctx, *addresses, whole_servers=bool(await _failed_servers(ctx, problem)))
+    addresses = await _addresses_of(ctx, problem)
+    await silence_address(ctx, *addresses, whole_servers=bool(await _failed_servers(ctx, addresses)))
 
 
 async def _end_silence(ctx: PageContext, problem: ListedProblem) -> None:
-    await end_silence(ctx, *(await _whole_site(ctx, problem) or problem).addresses)
+    await end_silence(ctx, *await _addresses_of(ctx, problem))
 
 
 def _details(t: Translator, problem: ListedProblem) -> list[Markup]:

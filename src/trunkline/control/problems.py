@@ -17,6 +17,7 @@ from trunkline.node.cluster_problems import with_other_nodes
 from trunkline.node.node import Node
 from trunkline.results.answers import Incident, Incidents
 from trunkline.results.checks import TaskState
+from trunkline.results.problem_kinds import MAX_LISTED_ADDRESSES
 from trunkline.results.problems import ListedProblem, ProblemList
 from trunkline.runtime.threads import operation
 from trunkline.snapshot.state import EngineState
@@ -28,7 +29,7 @@ class ProblemReader:
     def __init__(self) -> None:
         self._lock = asyncio.Lock()
 
-    async def problems(self, node: Node, limit: int, grids: int = 0) -> ProblemList:
+    async def problems(self, node: Node, limit: int, grids: int = 0, *, all_addresses: bool = False) -> ProblemList:
         """The worst problems of all nodes, at most `limit`. The first `grids` failures of servers have their grids."""
         async with self._lock:
             reports = node.cluster.problem_reports()
@@ -36,8 +37,10 @@ class ProblemReader:
                 listed = await asyncio.to_thread(node.problem_lister.list, node.problem_sources)
         if reports:
             listed = with_other_nodes(listed, reports[0], reports[1:])
+        most = None if all_addresses else MAX_LISTED_ADDRESSES
+        worst = (replace(problem, addresses=problem.addresses[:most]) for problem in listed.problems[:limit])
         title = partial(node.answering.servers.title, in_pool=True)
-        titled = (replace(problem, titles=tuple(map(title, problem.addresses))) for problem in listed.problems[:limit])
+        titled = (replace(problem, titles=tuple(map(title, problem.addresses))) for problem in worst)
         problems = tuple(_with_start(node, problem) for problem in titled)
         if grids and any(problem.cause for problem in problems):
             async with self._lock:
@@ -91,7 +94,7 @@ def _with_start(node: Node, problem: ListedProblem) -> ListedProblem:
     addresses failed or was taken out."""
     if problem.since or not problem.reason:
         return problem
-    starts = [_address_start(node, name) for name in problem.addresses]
+    starts = [_address_start(node, name) for name in problem.addresses[:MAX_LISTED_ADDRESSES]]
     return replace(problem, since=max(filter(None, starts), default=None))
 
 

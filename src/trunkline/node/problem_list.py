@@ -201,24 +201,20 @@ def _rows_of(problem: NodeProblem, sources: ProblemSources) -> Iterator[ListedPr
     """One row. Half-dead servers have none while they are down: that is another row, and their users have left."""
     row = problem.type.kind.problem(problem.code, problem.reason, problem.type.advice, since=problem.since)
     if problem.type is CHECKS_OFTEN_FAIL:
-        statuses = [*map(sources.published.availability.addresses.get, problem.objects.get("address", ()))]
+        addresses = sorted(problem.objects.get("address", ()))
+        statuses = [*map(sources.published.availability.addresses.get, addresses)]
         if not statuses or any(status and status.anywhere.available for status in statuses):
-            yield _about_servers(row)
+            yield _about_servers(row, addresses) if addresses else row
         return
     pages = (page for page in sources.lost_pages.pages if WITHOUT_PAGE.get(page.problem_type) is problem.type)
     addresses = sorted({page.address for page in pages})
-    yield replace(row, addresses=tuple(addresses[: kinds.MAX_LISTED_ADDRESSES]), address_count=len(addresses))
+    yield replace(row, addresses=tuple(addresses), address_count=len(addresses))
 
 
-def _about_servers(row: ListedProblem) -> ListedProblem:
+def _about_servers(row: ListedProblem, addresses: Sequence[str]) -> ListedProblem:
     """Makes the row of half-dead servers that stay in answers a failure of these servers, so that it gets a grid."""
-    parameters = dict(row.summary_reason.parameters)
-    names = parameters.get("addresses", ())
-    if not names:
-        return row
-    more = parameters.get("more")
-    cause = Reason("servers_often_fail", servers=Reason("first_names", names=names, more=more))
-    return replace(row, addresses=names, address_count=len(names) + (more or 0), cause=str(cause), cause_reason=cause)
+    cause = Reason("servers_often_fail", servers=first_names(addresses))
+    return replace(row, addresses=tuple(addresses), address_count=len(addresses), cause=str(cause), cause_reason=cause)
 
 
 def _node_problems(sources: ProblemSources) -> Iterator[ListedProblem]:

@@ -13,7 +13,7 @@ from trunkline.reasons.reason import Reason
 from trunkline.results.problems import ListedProblem
 
 MAX_LISTED_ADDRESSES = 10
-"""The maximum number of addresses in the field `addresses` of a problem."""
+"""The maximum number of addresses that the API lists for a problem, unless all are requested."""
 
 
 @dataclass(frozen=True)
@@ -46,7 +46,7 @@ class Kind:
             because=str(details) if details else "",
             reason=details,
             since=since,
-            addresses=tuple(addresses[:MAX_LISTED_ADDRESSES]),
+            addresses=tuple(addresses),
             overridden=overridden,
             access_domains=access_domains,
             examples=tuple(examples),

@@ -78,7 +78,7 @@ class ListedProblem:
     `summary`         one short line
     `because`         the details; empty if the summary says everything
     `since`           when the problem began, in seconds since the epoch; None if that is unknown
-    `addresses`       the names of the first few addresses that cause it
+    `addresses`       the names of the first few addresses that cause it, or of all if requested
     `overridden`      whether each of these addresses has an override
     `access_domains`  the number of affected access domains
     `examples`        the keys of the first few affected access domains

@@ -13,16 +13,16 @@ SITES = "frankfurt", "virginia", "singapore"
 TEAMS = "shop", "video"
 
 
-def install(gtm, count):
+def install(gtm, count, monitors=()):
     """Each name has a server at each site, and that of the next site stands by. The teams take turns."""
     gtm.apply({"teams": [{"name": team, "names": [f"{team}.example.com"]} for team in TEAMS]})
-    documents = [given.zone()]
+    documents = [given.zone(), *(given.monitor(name, interval=300) for name in monitors)]
     for number in range(count):
         team = TEAMS[number % 2]
         names = [f"n{number} {site}" for site in SITES]
         for index, site in enumerate(SITES):
             ip = f"127.{96 + index}.{number // 250}.{number % 250 + 1}"
-            documents.append(given.address(names[index], ip, server=f"{site}-{number}", team=team))
+            documents.append(given.address(names[index], ip, server=f"{site}-{number}", team=team, monitors=monitors))
             members = names[index], names[(index + 1) % 3]
             documents.append(given.pool(names[index], members, site=site, policy="sequence", team=team))
         documents.append(given.domain(f"n{number}.{team}.example.com", names, policy="proximity"))
@@ -148,3 +148,26 @@ def test_the_end_of_a_canary_says_that_answers_keep_one_address(do, gtm):
     assert "if server second fails" in do("server add second 127.96.1.1 --site frankfurt")
     do("server add canary 127.96.1.2 --site frankfurt --share 15")
     assert "policy=round_robin" in do("server remove canary")
+
+
+def test_the_drain_of_a_site_and_that_of_a_server_do_not_end_each_other(do, gtm):
+    install(gtm, 3)
+    do("drain frankfurt-0 --reason disk")
+    do("drain frankfurt-1 --reason release --tag ci")
+    do("drain --site frankfurt --reason power")
+    do("undrain frankfurt-1 --tag ci")
+    assert len(drained(gtm)) == 3
+    assert "frankfurt-0 is still not available" in do("undrain --site frankfurt")
+    do("undrain --site frankfurt", 4)
+    assert [body["reason"] for body in gtm.list("override").body] == ["disk"]
+    do("drain frankfurt-1 frankfurt-2 --reason 'the rest'")
+    do("undrain --site frankfurt")
+    assert drained(gtm) == {"n0 frankfurt"}
+
+
+def test_a_retired_site_leaves_its_standby_to_other_names(do, gtm):
+    install(gtm, 1)
+    at_site = given.pool("n0 frankfurt", ["n0 frankfurt", "spare"], site="frankfurt", policy="sequence")
+    gtm.apply([*given.addresses("spare", "b"), at_site, given.pool("p", ["spare", "b"]), given.domain(pools=["p"])])
+    assert "may be elsewhere: spare" in do("server remove --site frankfurt")
+    assert len(gtm.get("pool", "p").body["addresses"]) == 2

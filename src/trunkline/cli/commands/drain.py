@@ -36,7 +36,7 @@ from trunkline.cli.session import Session
 from trunkline.cli.tables import describe_other_drain
 from trunkline.client import Client
 from trunkline.client.drains import DrainPreview, preview_drain
-from trunkline.documents.drains.drain_tags import given_tag
+from trunkline.documents.drains.drain_tags import SITE_TAG, given_tag
 from trunkline.errors import Conflict, NotReady, Problem
 from trunkline.reasons.reason import Reason, several
 from trunkline.reasons.shell import shell_word
@@ -124,6 +124,7 @@ def drain(
     browser_seconds = 0 if browser_cache in ("0", "0s") else read_duration(browser_cache)
     selection = select_addresses(session.client, addresses, pools, sites)
     names = selection.names
+    tag = tag or (SITE_TAG if sites else None)
     schedule = None
     if at is not None:
         fields = {"name": names[0], "reason": reason.strip() or "dry run", "alert": alert}
@@ -245,7 +246,7 @@ def _way_back(selection: Selection, result: ApplyResult, tag: str | None, drains
     """The hint for ending this drain, and no other."""
     if selection.has_long_arguments and result.undoable and result.documents:
         return "to undo it: " + hint(f"trunkline undo {result.revision}")
-    option = f" --tag {shell_word(tag)}" if tag else ""
+    option = f" --tag {shell_word(tag)}" if tag and not (tag == SITE_TAG and selection.has_sites) else ""
     if not tag and any(given_tag(drain.tag) for override in drains.values() for drain in _all_of(override)):
         option = " --untagged"
     return selection.hint("to end the drain", f"trunkline undrain{option}")

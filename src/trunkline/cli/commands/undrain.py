@@ -30,7 +30,7 @@ from trunkline.cli.schedule import describe_schedule
 from trunkline.cli.session import Session
 from trunkline.cli.when_up import plan_when_up
 from trunkline.client import Client
-from trunkline.client.drains import planned_maintenance
+from trunkline.client.drains import drain_of_site, planned_maintenance
 from trunkline.errors import NotFound
 from trunkline.reasons.reason import Reason
 from trunkline.results.documents import ApplyResult, ChangeKind, DocumentChange, Plan
@@ -82,6 +82,9 @@ def undrain(
     client = session.client
     selection = select_addresses(client, addresses, pools, sites)
     names = selection.names
+    if sites and not (tag or untagged or planned or series):
+        names, tag = drain_of_site(client, names)
+        untagged = not tag
     make_plan = partial(client.plan_undrain, names, planned=planned, series=series, tag=tag, untagged=untagged)
     try:
         if when_up:

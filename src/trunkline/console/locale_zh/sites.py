@@ -21,8 +21,6 @@ WORDS = {
     "Actions for {site}": "{site}站点的操作",
     "Simulate its failure": "模拟该站点故障",
     "Failed sites": "故障的站点",
-    "Only the drain “{reason}” ends. The others continue.": "只结束原因为“{reason}”的摘除，其他摘除继续有效。",
-    "None of your servers at this site is drained.": "您在该站点没有已摘除的服务器。",
     "To {name}": "解析到 {name}",
     "{region}, exact place unknown": "{region}（具体位置未知）",
     "Chart of who gets which site. The lists say the same.": "各站点用户的示意图，内容与列表相同。",

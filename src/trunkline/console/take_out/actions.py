@@ -8,6 +8,7 @@ from functools import partial
 
 from nicegui import ui
 
+from trunkline.client.drains import drain_of_site
 from trunkline.console.console_state import ObjectStatus
 from trunkline.console.page import PageContext
 from trunkline.console.parts.fields import Fields, fill_in
@@ -18,7 +19,6 @@ from trunkline.console.previews.confirm import confirm_write, draw_answers, draw
 from trunkline.console.take_out.drain import drain_address
 from trunkline.console.take_out.inputs import NO_END, draw_reason, durations
 from trunkline.console.take_out.whole_servers import OUT, own_addresses, servers_of, with_same_orders
-from trunkline.documents.drains.drain_tags import given_tag
 from trunkline.documents.pool import Override
 from trunkline.documents.reading.read import read_document
 from trunkline.documents.silence import Silence
@@ -112,23 +112,13 @@ async def put_back(ctx: PageContext, *addresses: str) -> None:
     await confirm_write(ctx, plan, ctx.client.delete, Override.kind, name, expected=fetched.revision)
 
 
-async def put_site_back(ctx: PageContext, name: str, *, address: str = "") -> None:
-    """Ends one drain at a site after a preview: that of this address, or else the newest. Servers that are out for
-    another reason stay out."""
+async def put_site_back(ctx: PageContext, name: str) -> None:
+    """Ends the drain of a site after a preview. Servers that are out for another reason stay out."""
     t = ctx.t
     site = await ctx.call(ctx.client.site, name)
-    rows = await ctx.call(ctx.client.address_statuses, site.addresses)
-    drains = {row.name: row.override for row in rows if row.override and row.override.state == "drain"}
     for reason in site.left_out:
         ui.notify(t.reason(reason))
-    if not drains:
-        ui.notify(t("None of your servers at this site is drained."))
-        return
-    meant = drains.get(address) or max(drains.values(), key=lambda drain: drain.since)
-    names = [other for other, drain in drains.items() if (drain.reason, drain.tag) == (meant.reason, meant.tag)]
-    if len(names) < len(drains):
-        ui.notify(t("Only the drain “{reason}” ends. The others continue.", reason=meant.reason))
-    tag = given_tag(meant.tag)
+    names, tag = await ctx.call(drain_of_site, ctx.client, site.addresses)
     plan = await ctx.call(ctx.client.plan_undrain, names, tag=tag, untagged=not tag)
     subject = t("Put {name} back", name=site_name(t, name))
     await confirm_write(ctx, plan, ctx.client.undrain, names, tag=tag, untagged=not tag, subject=subject)

@@ -27,6 +27,7 @@ from trunkline.console.previews.confirm import (
 from trunkline.console.previews.harm import as_previewed, confirm_harm, draw_harm
 from trunkline.console.take_out.inputs import NO_END, draw_reason, durations, input_error, submit_on_enter
 from trunkline.console.take_out.whole_servers import OUT, own_addresses, servers_of
+from trunkline.documents.drains.drain_tags import SITE_TAG
 from trunkline.documents.maintenance import Maintenance
 from trunkline.documents.pool import Override
 from trunkline.documents.reading.read import read_document
@@ -80,7 +81,7 @@ async def drain_site(ctx: PageContext, name: str) -> ApplyResult | None:
         Text("p", t("Servers") + t(": ") + shorten_list([*site.servers]))
         for reason in site.left_out:
             draw_warning(t.reason(reason))
-        return partial(_DrainForm(ctx, site.addresses, (), fields, preview, whole_servers=False).write, skips_out=True)
+        return partial(_DrainForm(ctx, site.addresses, (), fields, preview, whole_servers=False).write, tag=SITE_TAG)
 
     return await fill_in(ctx, t("Drain {name}", name=site_name(t, name)), t("Drain"), draw, "plan")
 
@@ -180,26 +181,22 @@ class _DrainForm:
             draw_answers(t, preview.plan.answers, servers=preview.plan.server_titles)
             draw_later_answers(t, preview.plan)
 
-    async def write(self, *, skips_out: bool = False) -> ApplyResult | None:
+    async def write(self, *, tag: str | None = None) -> ApplyResult | None:
         """Writes the drain or the maintenance of all chosen addresses in one revision. Returns None if the drain would
-        do harm and the user does not confirm it. `skips_out` leaves out the addresses that are drained or forced down.
-        Raises TrunklineError."""
+        do harm and the user does not confirm it. A drain with a `tag` joins the others. Raises TrunklineError."""
         ctx = self._ctx
         reason = self._read_reason()
-        document = self._read_maintenance(reason) if self._is_planned.value else self._read_override(reason)
+        document = self._read_maintenance(reason) if self._is_planned.value else self._read_override(reason, tag)
         names = self._names
         schedule = document if isinstance(document, Maintenance) else None
         preview = await ctx.call(preview_drain, ctx.client, names, schedule)  # the one on the screen may be outdated
         if not await confirm_harm(ctx.t, preview.plan.harm, ctx.t("Drain")):
             return None
-        if len(names) == 1 and isinstance(document, Override):
+        if len(names) == 1 and not (schedule or tag):
             with as_previewed(preview.plan.harm):
                 return await ctx.write(ctx.client.put, document, why=reason, expected=0)
-        stored = await ctx.call(ctx.client.list, document.kind)
-        if skips_out:
-            out = {body["name"] for body in stored.body if body.get("state") in OUT}
-            names = [name for name in names if name not in out] or names
-        states = {body["name"]: body.get("state") for body in stored.body if body["name"] in names}
+        stored = (await ctx.call(ctx.client.list, document.kind)).body if schedule or not tag else []
+        states = {body["name"]: body.get("state") for body in stored if body["name"] in names}
         servers = await servers_of(ctx, [name for name, state in states.items() if state in OUT])
         wider = (server for server in servers if set(server.addresses).intersection(names) - states.keys())
         continuing = {name for server in wider for name in server.addresses if states.get(name) in OUT}
@@ -210,10 +207,10 @@ class _DrainForm:
         with as_previewed(preview.plan.harm):
             return await ctx.write(ctx.client.apply, documents, why=reason)
 
-    def _read_override(self, reason: str) -> Override:
+    def _read_override(self, reason: str, tag: str | None) -> Override:
         expires = self._read_end(starts=round(time.time()), zone=self._ctx.t.zone)
         body = {"name": self._name, "state": "drain", "reason": reason, "expires": expires, "alert": self._alert.value}
-        return read_document(Override, body, locate=lambda path: "")
+        return read_document(Override, {**body, "tag": tag}, locate=lambda path: "")
 
     def _read_maintenance(self, reason: str) -> Maintenance:
         zone_name = self._time_zone.value.strip()
