@@ -10,11 +10,11 @@ from tests.simulation.exceptions import EXCEPTIONS, edited
 from tests.simulation.floor import HELD, Floor
 from tests.simulation.judge import Violation, judge, play_and_judge, summed_up
 from tests.simulation.knowledge import Knowledge
-from tests.simulation.old_evidence import EXAMPLES, SWEEPS
+from tests.simulation.old_evidence import EXAMPLES, SWEEPS, WITH_AGENT
 from tests.simulation.play import Record, play
 from tests.simulation.regret import lost_seconds
-from tests.simulation.story import Story, loses_uplink, refuses_some
-from tests.simulation.written_stories import MOBILE, ONE_NODE, STORIES
+from tests.simulation.story import Story, loses_uplink, path_breaks, refuses_some, stops
+from tests.simulation.written_stories import MOBILE, ONE_NODE, STORIES, TWO_NODES
 
 WRITTEN = STORIES | EXAMPLES
 
@@ -66,6 +66,23 @@ def test_a_story_ends_well_whatever_its_timing(title):
 @pytest.mark.parametrize("seed", [820072, 960288, 960335, 960576, 960665, 960733, 960752, 960928, 980973])
 def test_a_random_story_with_old_evidence_breaks_no_property(seed):
     assert list(map(str, play_and_judge(draw_story(seed)).violations)) == []
+
+
+@pytest.mark.slow
+@pytest.mark.repeated
+@pytest.mark.parametrize("seed", [53000073, 53000275, 53000822, 53001905])
+def test_a_random_story_with_a_late_pass_or_overlapping_failures_breaks_no_property(seed):
+    story = draw_story(seed)
+    assert list(map(str, judge(story, play(story)))) == []
+
+
+@pytest.mark.slow
+def test_a_node_that_starts_as_a_cut_heals_moves_a_line_for_one_interval_at_most():
+    faults = stops("ns1").at(10, 91), path_breaks("mobile", MOBILE, "ns1", "ns2").at(10, 91)
+    story = Story(replace(WITH_AGENT, nodes=TWO_NODES), faults, 130)
+    for violation in judge(story, play(story)):
+        assert violation.property == 2
+        assert violation.seconds <= Knowledge(story).between_checks
 
 
 @pytest.mark.slow

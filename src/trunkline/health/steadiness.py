@@ -35,6 +35,9 @@ CALM_CHECKS = 2 * RECENT_CHECKS
 OUTAGE_ROW = 3
 """So many failed checks in a row look like an outage."""
 
+CRASH_LOOP = 3
+"""So many outages among the kept results are more than a deployment and its rollback."""
+
 KEPT_RESULTS = 40
 """The number of checks that the share of failed checks refers to."""
 
@@ -96,9 +99,10 @@ class Steadiness:
 
     @property
     def passes_now(self) -> bool:
-        """One passed check shows that an outage is over. After scattered failures, it may be luck."""
-        has_only_outages = all(len(row) >= OUTAGE_ROW for row in self._rows[1:] if row)  # the first may be cut off
-        return self._failed_among(1 if has_only_outages else RECENT_CHECKS) == 0
+        """One passed check shows that an outage is over. After scattered failures or in a crash loop, it may not."""
+        rows = [row for row in self._rows[1:] if row]  # the first may be cut off
+        is_one_enough = all(len(row) >= OUTAGE_ROW for row in rows) and len(rows) < CRASH_LOOP
+        return self._failed_among(1 if is_one_enough else RECENT_CHECKS) == 0
 
     @property
     def has_failed_lately(self) -> bool:
