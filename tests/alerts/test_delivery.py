@@ -308,6 +308,21 @@ async def test_a_webhook_gets_very_many_alerts_in_several_messages(monkeypatch: 
     assert sizes == [("json://a", 1), ("json://a", 2), ("wecombot://key", 3)]
 
 
+async def test_the_first_part_for_a_webhook_tells_of_all_parts(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("trunkline.alerts.delivery.MAX_FOR_WEBHOOK", 2)
+    results = Results()
+    post = Post(failures=1)
+    delivery = Delivery(results, send=post, gaps=[0])
+    async with running(delivery):
+        for number in range(5):
+            delivery.take(alert(number), [OPS])
+        await results.next(5)
+    refused, first, *others = (message for _, message, _ in post.sent)
+    assert first == refused
+    assert "alert 4" in first.body
+    assert [(part.title, len(part.alerts)) for part in others] == [("trunkline: continued", size) for size in (2, 1)]
+
+
 @pytest.mark.usefixtures("small_limit")
 async def test_above_the_limit_the_oldest_alerts_are_given_up() -> None:
     results = Results()

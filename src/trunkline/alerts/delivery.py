@@ -168,9 +168,9 @@ class Delivery:
         if outbox.attempt is None:
             async with self._start_lock:
                 self._pace.count_message(outbox.url, self._monotonic())
-                outbox.attempt = self._begin(outbox.url, outbox.take_message(), outbox.pages)
+                outbox.attempt = self._begin(outbox.url, outbox.take_message(), outbox)
                 await asyncio.wait({outbox.attempt.future}, timeout=HEAD_START)
-        future, batch, page_change = outbox.attempt
+        future, batch, page_change, described = outbox.attempt
         error = await error_within(self._timeout, future)
         if isinstance(error, TooLargeError) and len(batch) > 1:
             outbox.attempt = None
@@ -178,12 +178,14 @@ class Delivery:
             return await self._attempt(outbox)
         if error is None and outbox.pages and page_change:
             outbox.pages.note_sent(page_change)
+        for pending in described:
+            pending.is_described = error is None
         for pending in batch:
             pending.tries += 1
         finished_alerts = [pending for pending in batch if error is None or self._gives_up(pending, error)]
         to_retry = [pending for pending in batch if error is not None and not self._gives_up(pending, error)]
         if to_retry and not future.done():
-            outbox.attempt = Attempt(future, to_retry, page_change)
+            outbox.attempt = Attempt(future, to_retry, page_change, described)
         else:
             outbox.attempt = None
             outbox.put_back(to_retry)
@@ -194,20 +196,22 @@ class Delivery:
         max_tries = MAX_CRITICAL_TRIES if must_arrive else len(self._retry_delays) + 1
         return isinstance(error, FinalError) or pending.tries >= max_tries
 
-    def _begin(self, url: str, batch: list[PendingAlert], pages: Pages | None) -> Attempt:
+    def _begin(self, url: str, batch: list[PendingAlert], outbox: Outbox) -> Attempt:
         """Starts to send these alerts in one message, in the language of the newest."""
         alerts = [pending.alert for pending in batch]
-        change = pages.change_for(alerts) if pages else None
+        change = outbox.pages.change_for(alerts) if outbox.pages else None
+        described = outbox.to_describe(batch)
+        news = [pending.alert for pending in described]
 
         def write(limit: TextLimit) -> Message:
-            message = message_of_all(alerts, limit, batch[-1].language)
+            message = message_of_all(alerts, limit, batch[-1].language, news)
             if change is None:
                 return message
             opens = change.page.key if change.opens else ""
             return replace(message, opens=opens, closes=change.closed, calls=change.calls)
 
-        future = begin(self._send, url, write, _message_type(still_true(alerts)))
-        return Attempt(future, batch, change)
+        future = begin(self._send, url, write, _message_type(still_true(news or alerts)))
+        return Attempt(future, batch, change, described)
 
     async def _report_all(self, finished: Sequence[PendingAlert], error: str | None, skipped: str = "") -> None:
         """`skipped` says why the alerts were not sent, although nothing has failed."""
@@ -245,6 +249,7 @@ class PendingAlert:
     receivers: dict[str, str] = field(default_factory=dict)
     """For each contact group that has a channel with this URL, the title of that channel."""
     tries: int = 0
+    is_described: bool = False
 
     def outcomes(self, error: str | None, skipped: str) -> list[DeliveryResult]:
         """The result of the delivery, once for each contact group. The alert was sent unless a cause is given."""
@@ -263,6 +268,7 @@ class Attempt(NamedTuple):
     future: asyncio.Future[str | None]
     alerts: list[PendingAlert]
     page_change: PageChange | None
+    described: list[PendingAlert]
 
 
 class Outbox:
@@ -352,6 +358,11 @@ class Outbox:
         numbers = {pending.alert.number for pending in batch}
         self.put_back(pending for pending in waiting if pending.alert.number not in numbers)
         return batch
+
+    def to_describe(self, batch: Sequence[PendingAlert]) -> list[PendingAlert]:
+        """What the text for `batch` is about. A webhook's first part tells of all, unless it has room for one only."""
+        further = self._waiting.values() if self._is_webhook and len(batch) > 1 else ()
+        return [pending for pending in (*batch, *further) if not pending.is_described]
 
     def take_dropped(self) -> list[PendingAlert]:
         """Removes and returns the alerts that were dropped because too many waited."""

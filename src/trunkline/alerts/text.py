@@ -70,18 +70,23 @@ Fits = Callable[[str], bool]
 """A function that checks whether a text is within a limit."""
 
 
-def message_of_all(alerts: Sequence[Alert], limit: TextLimit, language_code: LanguageCode = "en") -> Message:
+def message_of_all(
+    alerts: Sequence[Alert], limit: TextLimit, language_code: LanguageCode = "en", news: Sequence[Alert] | None = None
+) -> Message:
     """One message for one or more alerts. Several alerts appear in full if they fit, and otherwise only as titles.
 
     Programs get all alerts but the reminder, which has no end. The text leaves out those that no longer hold, and the
     alert of a pool if it has the alert of an address that caused it. The word trunkline is always included, because
-    chat robots may be set to accept only messages with a keyword.
+    chat robots may be set to accept only messages with a keyword. With `news`, the text is about these alerts instead.
     """
-    message = _text_of_all(alerts, limit, language_code)
+    message = _text_of_all(alerts if news is None else news, limit, language_code)
     return replace(message, alerts=[alert.as_fields() for alert in alerts if alert.problem != REMINDER])
 
 
 def _text_of_all(alerts: Sequence[Alert], limit: TextLimit, language_code: LanguageCode) -> Message:
+    if not alerts:
+        language = alert_language(language_code, None)
+        return Message(TITLE_PREFIX + language(Reason("alerts_continued_title")), language(Reason("alerts_continued")))
     first_by_id = {alert.id: alert for alert in reversed(alerts)}
     alerts = _by_server(_by_importance(_without_consequences(still_true(alerts))))
     language = alert_language(language_code, alerts[0].time_zone)

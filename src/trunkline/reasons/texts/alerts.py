@@ -98,6 +98,8 @@ TEXTS = {
     "see_troubleshooting": Text("For details and remedies: trunkline status", "详情和处理方法：trunkline status"),
     "characters_left_out": Text("{text} ... {count} more characters", "{text}……省略 {count} 字"),
     "lines_left_out": Text("({count:more line|more lines})", "（省略 {count} 行）"),
+    "alerts_continued_title": Text("continued", "续上条"),
+    "alerts_continued": Text("Further alerts of the previous message.", "上一条消息的其余告警。"),
     "alerts_left_out": Text("and {count} more in the alert log", "另有 {count} 条，见告警日志"),
     "reminder_title": Text(
         "weekly reminder: {count:thing needs|things need} attention", "每周提醒：{count} 项需要处理"
