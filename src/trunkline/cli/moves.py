@@ -31,7 +31,7 @@ def move_lines(answers: Sequence[AnswerChange], plan: Plan) -> Output:
     for move, changes in sorted(moves.items(), key=lambda pair: _size(pair[1]), reverse=True)[:MAX_MOVES]:
         names = _names({change.access_domain for change in changes})
         yield Text(f"{move}, {names} ({_clients(changes)})")
-    yield from more(len(moves) - MAX_MOVES, "moves; --dry-run --json lists all")
+    yield from more(len(moves) - MAX_MOVES, "moves; a preview with --json lists all")
 
 
 def _size(changes: Sequence[AnswerChange]) -> tuple[int, int]:

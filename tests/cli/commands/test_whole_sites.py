@@ -171,3 +171,12 @@ def test_a_retired_site_leaves_its_standby_to_other_names(do, gtm):
     gtm.apply([*given.addresses("spare", "b"), at_site, given.pool("p", ["spare", "b"]), given.domain(pools=["p"])])
     assert "may be elsewhere: spare" in do("server remove --site frankfurt")
     assert len(gtm.get("pool", "p").body["addresses"]) == 2
+
+
+def test_the_simulation_of_a_large_site_has_counts_and_examples(do, gtm):
+    install(gtm, 20, monitors=["web"])
+    output = do("simulate --site frankfurt")
+    assert "Frankfurt, Germany → Virginia, United States, 20 names" in output
+    assert len(output.splitlines()) <= 15
+    assert len(do("simulate --site frankfurt --site virginia --site singapore").splitlines()) <= 15
+    assert "n19.video" in do("simulate --site frankfurt --all")

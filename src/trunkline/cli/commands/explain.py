@@ -11,8 +11,8 @@ import typer
 from rich.text import Text
 from rich.tree import Tree
 
-from trunkline.cli.addresses import MAX_LISTED, Sites
-from trunkline.cli.change_output import ListAll, changed_answers, groups_of
+from trunkline.cli.addresses import MAX_LISTED, MAX_NAMED, Sites
+from trunkline.cli.change_output import ListAll, changed_answers, groups_of, render_moves
 from trunkline.cli.commands.weak_points import Check, Each, Only, Pairs, show_weak_points
 from trunkline.cli.kinds import names_of
 from trunkline.cli.options import TIME_EXAMPLES, read_optional_time
@@ -27,6 +27,7 @@ from trunkline.cli.output import (
     format_time,
     grid,
     health_text,
+    more,
     reason_beside,
     table,
 )
@@ -232,29 +233,44 @@ def simulate(
     for site in sites or ():
         session.client.site(site, whole=True)  # says so if the node is too old
     result = session.client.simulate(addresses or (), pools or (), lines or (), cuts or (), sites or ())
-    session.print(result, _render_simulation(result, list_all=list_all))
+    is_large = sites and len(result.addresses_out) > MAX_LISTED and not list_all
+    moves = _moves_between_sites(session, result) if is_large else None
+    session.print(result, _render_simulation(result, moves, list_all=list_all))
 
 
-def _render_simulation(result: Simulation, *, list_all: bool) -> Output:
+def _moves_between_sites(session: Session, result: Simulation) -> Output:
+    from trunkline.results.documents import Plan  # slow to import
+
+    titles = {ip: server.site or server.name for server in session.client.servers() for ip in server.endpoints}
+    plan = Plan(result.revision, (), result.answers, traffic=result.traffic, servers=titles)
+    yield from render_moves(plan, is_large=True)
+
+
+def _render_simulation(result: Simulation, moves: Output | None = None, *, list_all: bool) -> Output:
     yield from (Text(f"warning: {reason}", "yellow") for reason in result.left_out)
     yield grid(_failures(result, list_all=list_all))
-    yield from changed_answers(result.answers, list_all=list_all)
-    max_rows = None if list_all else MAX_ROWS
-    for group in groups_of(result.own_lines_lost, list_all=list_all)[:max_rows]:
-        answer = f"{', '.join(group.row.after)} ({group.row.rule_name})"
-        loss = "have nothing available" if group.row.rule_name == "as_if_up" else "lose their own line"
-        text = f"clients on {group.row.line} would {loss}, and get {answer}"
-        yield Text(f"{first_names(group.access_domains)}: {text}", "yellow")
-    for fallback in groups_of(result.fallen_back, list_all=list_all)[:max_rows]:
+    yield from moves or changed_answers(result.answers, list_all=list_all)
+    losses = [*_losses(result, list_all=list_all)]
+    shown = losses if list_all else losses[: MAX_NAMED if moves else MAX_ROWS]
+    yield from shown
+    yield from more(len(losses) - len(shown))
+    yield from () if moves else (*render_loads(result.traffic), "")
+    changes = count(len(result.answers), "steered answer")
+    yield Text(f"with revision {result.revision} and the present health, {changes} would change")
+
+
+def _losses(result: Simulation, *, list_all: bool) -> Iterator[Text]:
+    for fallback in groups_of(result.fallen_back, list_all=list_all):
         answer = f"{', '.join(fallback.row.after) or 'nothing'} ({fallback.row.rule_name})"
         extent = " on some lines" if fallback.row.reason.codes & {"nothing_on_own_lines", "nothing_for_line"} else ""
         left = "only unsteady servers" if "only_unsteady" in fallback.row.reason.codes else "nothing available"
         text = f"would have {left}{extent}, and answer {answer}"
         yield Text(f"{first_names(fallback.access_domains)} {text}", "red")
-    yield from render_loads(result.traffic)
-    yield ""
-    changes = count(len(result.answers), "steered answer")
-    yield Text(f"with revision {result.revision} and the present health, {changes} would change")
+    for group in groups_of(result.own_lines_lost, list_all=list_all):
+        answer = f"{', '.join(group.row.after)} ({group.row.rule_name})"
+        loss = "have nothing available" if group.row.rule_name == "as_if_up" else "lose their own line"
+        text = f"clients on {group.row.line} would {loss}, and get {answer}"
+        yield Text(f"{first_names(group.access_domains)}: {text}", "yellow")
 
 
 def _failures(result: Simulation, *, list_all: bool) -> Iterator[tuple[str, str | Text]]:
