@@ -12,7 +12,7 @@ import pytest
 
 from tests.support.given import address, monitor
 from tests.support.node_process import NodeProcess
-from tests.support.waiting import eventually
+from tests.support.waiting import TIMEOUT, eventually
 from trunkline.checks.agent_protocol import MAX_REPORTS
 from trunkline.client import Client
 from trunkline.documents.monitors.monitor import Location
@@ -54,6 +54,20 @@ def test_a_location_gets_its_checks(gtm: Client) -> None:
     body, _ = assignments
     assert body["tasks"] == [{"address": "shop", "endpoint": "127.0.0.1", "monitor": "web", "port": 1}]
     assert [(monitor["name"], monitor["protocol"]) for monitor in body["monitors"]] == [("web", "tcp")]
+
+
+@pytest.mark.usefixtures("shop")
+@pytest.mark.slow
+@pytest.mark.timers
+def test_lost_workers_of_an_agent_are_a_problem_and_a_metric(node: NodeProcess, gtm: Client) -> None:
+    def metrics() -> str:
+        return httpx.get(f"{node.url}/metrics", timeout=TIMEOUT).text
+
+    problem = 'trunkline_problem{code="agent_workers_lost"}'
+    gtm.report(BEIJING, [], workers={"running": 1, "lost": 2})
+    assert f'workers_lost{{location="{BEIJING}"}} 2' in eventually(metrics, lambda lines: problem in lines)
+    gtm.report(BEIJING, [], workers={"running": 3, "lost": 0})
+    eventually(metrics, lambda lines: problem not in lines)
 
 
 @pytest.mark.usefixtures("shop")

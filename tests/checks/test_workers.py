@@ -4,11 +4,12 @@ import asyncio
 import os
 import signal
 import subprocess
-from collections.abc import AsyncIterator, Callable
+from collections.abc import AsyncIterator
 from dataclasses import fields
 
 import pytest
 
+from tests.support.waiting import wait_until
 from trunkline.checks.demand import Demand
 from trunkline.checks.prober import NetworkProber, Outcome
 from trunkline.checks.workers import pool, worker
@@ -37,7 +38,7 @@ class Stage:
         self.port = 0
 
     async def respond(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
-        request = await reader.readuntil(b"\r\n\r\n")
+        request = await reader.read(4096)
         self.from_workers += b"worker" in request
         writer.write(b"HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n")
         writer.close()
@@ -59,19 +60,13 @@ async def stage(monkeypatch: pytest.MonkeyPatch) -> AsyncIterator[Stage]:
     monkeypatch.setattr(subprocess, "Popen", start_marked)
     monkeypatch.setattr(pool, "spare_cores", lambda: 1)
     monkeypatch.setattr(pool, "REVIEW_INTERVAL", 0.01)
-    async with await asyncio.start_server(stage.respond, "127.0.0.1") as server:
+    async with await asyncio.start_server(stage.respond, "127.0.0.1", backlog=1000) as server:
         stage.port = server.sockets[0].getsockname()[1]
         running = asyncio.create_task(stage.pool.run())
         yield stage
         running.cancel()
         await asyncio.wait([running])
     assert all(process.wait(30) is not None for process in stage.processes)
-
-
-async def until(condition: Callable[[], object]) -> None:
-    async with asyncio.timeout(60):
-        while not condition():
-            await asyncio.sleep(0.01)
 
 
 def test_packing_keeps_all_fields_of_an_outcome() -> None:
@@ -86,7 +81,7 @@ def test_packing_keeps_all_fields_of_an_outcome() -> None:
 async def test_a_worker_checks_like_its_parent_and_retires(stage: Stage, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(worker, "BEATS_UNTIL_AVOIDED", 80)
     in_place = await NetworkProber().check(WEB, "127.0.0.1", stage.port)
-    await until(lambda: stage.pool.loads)
+    await wait_until(lambda: stage.pool.loads)
     in_worker = await stage.check()
     assert (in_worker.ok, in_worker.reason.code, in_worker.cost) == (True, "http_ok", in_place.cost)
     assert stage.from_workers == 1
@@ -97,24 +92,24 @@ async def test_a_worker_checks_like_its_parent_and_retires(stage: Stage, monkeyp
 
     monkeypatch.setattr(pool, "CALM_SECONDS", 0)
     stage.demand.cores = 0.01
-    await until(lambda: stage.processes[0].returncode is not None)
+    await wait_until(lambda: stage.processes[0].returncode is not None)
 
 
 @pytest.mark.slow
 async def test_checks_pass_while_a_worker_is_stopped_killed_or_of_another_version(
     stage: Stage, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    await until(lambda: stage.pool.loads)
+    await wait_until(lambda: stage.pool.loads)
     (first,) = stage.processes
     first.send_signal(signal.SIGSTOP)
     assert (await stage.check()).ok
     assert (stage.from_workers, stage.pool.loads) == (0, [])
     first.send_signal(signal.SIGCONT)
-    await until(lambda: stage.pool.loads)
+    await wait_until(lambda: stage.pool.loads)
 
     monkeypatch.setattr(worker, "__version__", "0.0.1")
     first.kill()
     assert (await stage.check()).ok
-    await until(lambda: stage.pool.lost == 2)
+    await wait_until(lambda: stage.pool.lost == 2)
     assert [process.returncode for process in stage.processes] == [-signal.SIGKILL, pool.OTHER_VERSION]
     assert (await stage.check()).ok

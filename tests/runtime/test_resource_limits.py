@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from trunkline.runtime.resource_limits import job_memory_limit, spare_cores
+from trunkline.runtime.resource_limits import job_memory_limit, spare_cores, spare_memory
 
 GIB = 1 << 30
 USED = f"anon {200 << 20}\nfile {GIB}\n"
@@ -26,6 +26,8 @@ VERSION_1 = {"memory/memory.limit_in_bytes": GIB, "memory/memory.stat": f"total_
 def test_the_limit_leaves_room_for_the_node(group: str, files: dict[str, object], mib: int, tmp_path: Path) -> None:
     write_groups(tmp_path, group, files)
     assert job_memory_limit(tmp_path) == mib << 20
+    (tmp_path / "proc/meminfo").write_text("MemFree: 1 kB\nMemAvailable: 1048576 kB\n")
+    assert spare_memory(tmp_path) == min(mib, 928) << 20
 
 
 @pytest.mark.parametrize(

@@ -36,6 +36,9 @@ SPARE_SLOTS_PER_SLOT = 2
 DESCRIPTORS_PER_SLOT = 4
 """There are only as many spare slots as leave each slot this many file descriptors. A check may need two of them."""
 
+BYTES_PER_SLOT = 128 << 10
+"""The memory of a check that hangs in the TLS handshake."""
+
 T = TypeVar("T")
 
 
@@ -55,9 +58,9 @@ class Lane(NamedTuple):
     pace: Pace
 
 
-def affordable_slots(descriptors: int) -> int:
-    """The most slots that have all their spare slots, in a process that may have so many file descriptors."""
-    return descriptors // DESCRIPTORS_PER_SLOT // (1 + SPARE_SLOTS_PER_SLOT)
+def affordable_slots(descriptors: int, memory: int) -> int:
+    """The most slots that have all their spare slots, with so many file descriptors and bytes."""
+    return min(descriptors // DESCRIPTORS_PER_SLOT, memory // BYTES_PER_SLOT) // (1 + SPARE_SLOTS_PER_SLOT)
 
 
 def spare_slots(count: int, descriptors: int) -> int:

@@ -22,10 +22,20 @@ def job_memory_limit(root: Path = Path("/")) -> int:
     except OSError:
         return MAX_MEMORY
     own_size = int(pages) * resource.getpagesize()
-    return min(MAX_MEMORY, own_size + spare_memory(root))
+    return min(MAX_MEMORY, own_size + _spare_in_groups(root))
 
 
 def spare_memory(root: Path = Path("/")) -> int:
+    """The bytes that both the machine and the control groups of this process have left."""
+    spare = _spare_in_groups(root)
+    with suppress(OSError, ValueError):
+        words = (root / "proc/meminfo").read_text().split()
+        available = int(words[words.index("MemAvailable:") + 1]) << 10
+        spare = min(spare, available - NODE_RESERVE)
+    return max(0, spare)
+
+
+def _spare_in_groups(root: Path) -> int:
     """The bytes that the control groups of this process have left for children, at most MAX_MEMORY."""
     free = MAX_MEMORY + NODE_RESERVE
     for folder in _groups(root, "memory"):

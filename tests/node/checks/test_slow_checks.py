@@ -11,6 +11,7 @@ import pytest
 
 from tests.support import given
 from tests.support.in_process_node import DOWN, UP, web
+from tests.support.waiting import wait_until
 from trunkline.checks import scheduler
 from trunkline.checks.agent_protocol import CheckReport, decode_assignments, encode_assignments
 from trunkline.checks.check_slots import CheckSlots, Lane, Pace, spare_slots
@@ -88,13 +89,13 @@ async def test_a_failure_is_detected_while_600_servers_hang(
 @pytest.mark.parametrize(("at_once", "hanging"), [(0, 600), (512, 480)], ids=["by default", "with --max-checks"])
 async def test_the_slots_grow_with_the_assignments(at_once: int, hanging: int, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(scheduler, "descriptor_limit", lambda: 65_536)
+    monkeypatch.setattr(scheduler, "spare_memory", lambda: 1 << 30)
     servers = Servers()
     assignment = Assignment(unchecked(interval=0.01, timeout=0.01), HANGS)
     checks = CheckScheduler(servers, "here", asyncio.Queue().put, at_once=at_once)
     async with checks.running(), asyncio.timeout(PATIENCE):
         checks.assign({Task("server", "web", port): assignment for port in range(1000, 1600)})
-        while servers.hanging < hanging:
-            await asyncio.sleep(0.05)
+        await wait_until(lambda: servers.hanging >= hanging)
     assert servers.hanging == hanging
 
 

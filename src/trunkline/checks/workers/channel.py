@@ -15,7 +15,7 @@ from trunkline.reasons.reason import Reason
 BEAT_INTERVAL = 0.25
 """The most seconds between two beats of a worker."""
 
-MAX_WAITING = 64
+MAX_WAITING = 128
 """So many checks may wait in a worker for their start. A longer queue would undo the priorities of `CheckQueue`."""
 
 OTHER_VERSION = 3
@@ -30,6 +30,7 @@ class Beat(NamedTuple):
     begun: int = 0
     load: float = 0.0
     search_lateness: float = 0.0
+    is_behind: bool = False
 
 
 def packed(outcome: Outcome) -> tuple[Any, ...]:

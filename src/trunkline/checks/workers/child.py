@@ -12,6 +12,7 @@ from collections import deque
 from contextlib import suppress
 from functools import lru_cache
 from pathlib import Path
+from time import monotonic
 from typing import Any
 
 import uvloop
@@ -26,8 +27,11 @@ from trunkline.reasons.reason import reason_of
 from trunkline.runtime.loop_load import busy_share, thread_times
 from trunkline.runtime.memory import tune_gc
 
-NICENESS = 5
+NICENESS = 3
 """Answers and decisions come first. With much more, other programs could starve the checks."""
+
+MAX_WAIT = 0.5
+"""A check that has waited for so many seconds goes back to the parent. After half of them, the worker is behind."""
 
 BEATS_PER_LOAD = 20
 """The load is the average over so many beats."""
@@ -44,6 +48,7 @@ class Child:
         self._turn = asyncio.Lock()
         self._begun = 0
         self._load = 0.0
+        self._waited = 0.0
 
     async def run(self) -> None:
         link = socket.socket(fileno=os.dup(sys.stdin.fileno()))
@@ -57,33 +62,41 @@ class Child:
                 self._load = round(busy_share(times[0], times[-1]), 2)
 
     def _beat(self) -> None:
-        self._channel.send(Beat(self._begun, self._load, search_lateness()))
+        self._channel.send(Beat(self._begun, self._load, search_lateness(), is_behind=self._waited > MAX_WAIT / 2))
+        self._waited = 0.0
 
     def _take(self, message: tuple[Any, ...]) -> None:
         number, *request = message
         if request:
-            self._running[number] = asyncio.create_task(self._check(number, *request))
+            self._running[number] = asyncio.create_task(self._answer(number, request))
         elif task := self._running.pop(number, None):
             self._begun = max(self._begun, number)
             task.cancel()
 
-    async def _check(self, number: int, settings: bytes, endpoint: str, port: int, ip: str, seconds: float) -> None:
+    async def _answer(self, number: int, request: list[Any]) -> None:
+        arrived = monotonic()
         await wait_for_turn(self._turn)
+        waited = monotonic() - arrived
+        self._waited = waited
         self._begun = max(self._begun, number)
         if number % (MAX_WAITING // 4) == 0:
             self._beat()
-        result: object = None  # the parent repeats the check
-        try:
-            monitor, destinations = _read_settings(settings)
-            target = Target(endpoint, port, monitor.ip_version, destinations, chosen=ip, timeout=monitor.timeout)
-            result = packed(await timed_check(monitor, target, seconds))
-        except CannotProbe as error:
-            if not reason_of(error).code.startswith("resolver_"):  # only the parent has other names to test it with
-                result = error
-        except Exception as error:
-            result = RuntimeError(f"in a worker: {error!r}")
+        result = await _check(*request) if waited < MAX_WAIT else None
         self._running.pop(number, None)
         self._channel.send((number, result))
+
+
+async def _check(settings: bytes, endpoint: str, port: int, ip: str | None, seconds: float) -> object:
+    """The packed outcome, or an error. None if the parent has to repeat the check."""
+    try:
+        monitor, destinations = _read_settings(settings)
+        target = Target(endpoint, port, monitor.ip_version, destinations, chosen=ip, timeout=monitor.timeout)
+        return packed(await timed_check(monitor, target, seconds))
+    except CannotProbe as error:
+        # After a redirect to another name. The parent knows more names, with which it can test the resolver.
+        return None if reason_of(error).code.startswith("resolver_") else error
+    except Exception as error:
+        return RuntimeError(f"in a worker: {error!r}")
 
 
 def main() -> None:

@@ -35,7 +35,8 @@ class Worker:
 
     @property
     def has_room(self) -> bool:
-        return self.is_ready and not self.is_retiring and self._sent - self.beat.begun < MAX_WAITING
+        is_full = self.beat.is_behind or self._sent - self.beat.begun >= MAX_WAITING
+        return self.is_ready and not self.is_retiring and not is_full
 
     async def run(self) -> int:
         """Runs the process until it is lost or has retired, and returns its exit code. Raises OSError."""
@@ -44,7 +45,7 @@ class Worker:
         with theirs:
             transport, _ = await asyncio.get_running_loop().create_unix_connection(lambda: self._channel, sock=ours)
             # In a group of its own, it gets no Ctrl-C, and the kernel ends it if it is stopped when the parent dies.
-            process = await in_daemon_thread(lambda: subprocess.Popen(command, stdin=theirs, process_group=0))
+            process = await in_daemon_thread(lambda: subprocess.Popen(command, stdin=theirs.fileno(), process_group=0))
         try:
             while process.poll() is None and self._is_of_use():
                 await asyncio.sleep(BEAT_INTERVAL)
