@@ -31,7 +31,7 @@ from trunkline.impact.history.incident import Incident
 from trunkline.impact.history.news import IncidentNews, UserNews
 from trunkline.impact.history.parts import Parts, Readers
 from trunkline.impact.load.moved_load import MovedLoad
-from trunkline.impact.problems.effect_names import replacements_in, with_servers
+from trunkline.impact.problems.effect_names import replacements_in
 from trunkline.impact.problems.faults import Faults
 from trunkline.impact.problems.lost_sites import addresses_at, is_dead, lost_sites, site_failure, site_of
 from trunkline.lines.catalogue import DEFAULT, chain
@@ -137,7 +137,7 @@ class Impacts:
         if not is_problem:
             return Impact(names_without_server, None, ())
         effects = {self._effects[name] for name in changed_addresses(change, situation.config) if name in self._effects}
-        common_effect = with_servers(effects.pop(), situation.config.servers) if len(effects) == 1 else None
+        common_effect = situation.config.servers.retitled(effects.pop()) if len(effects) == 1 else None
         loads = (*self._moved(change, users), *_overloads(users, situation))
         return Impact(names_without_server, common_effect, loads)
 

@@ -13,7 +13,7 @@ from trunkline.console.forms.dialog import open_form
 from trunkline.console.i18n import Translator
 from trunkline.console.page import PageContext
 from trunkline.console.parts.data_table import Rows
-from trunkline.console.parts.formatting import object_path
+from trunkline.console.parts.formatting import object_path, server_path
 from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, icon, item, join_markup, span, unbroken
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.relative_time import duration
@@ -359,14 +359,14 @@ async def _end_silence(ctx: PageContext, problem: ListedProblem) -> None:
 
 
 def _details(t: Translator, problem: ListedProblem) -> list[Markup]:
-    """The causes and effects in sentences, with links to the addresses, their events, and the access domains."""
+    """The causes and effects in sentences, with links to the servers, their events, and the access domains."""
     sentences = t.reason(problem.reason).split("\n") if problem.reason else []
     if problem.grid or _lost_page(problem):
         sentences.insert(0, t.reason(problem.summary_reason))
     rows = [*map(item, sentences)]
-    for name in problem.addresses:
-        events = html_tag("a", {"href": f"/events?sought={quote(name, safe='')}"}, t("Events"))
-        rows.append(item(html_tag("a", {"href": object_path("address", name)}, name), " · ", events))
+    for title, name in dict(zip(problem.titles or problem.addresses, problem.addresses, strict=True)).items():
+        events = html_tag("a", {"href": f"/events?sought={quote(title, safe='')}"}, t("Events"))
+        rows.append(item(html_tag("a", {"href": server_path(name)}, title), " · ", events))
     rows += [item(html_tag("a", {"href": object_path("access_domain", key)}, key)) for key in problem.examples]
     if left_out := problem.access_domains - len(problem.examples):
         rows.append(item(t("… and {count} more", count=left_out), classes="quiet"))

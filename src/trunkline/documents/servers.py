@@ -32,9 +32,12 @@ _ABOUT_MEMBERS = frozenset(
 _ABOUT_ADDRESSES = _ABOUT_MEMBERS.union(
     ("address_fails", "address_passes", "address_fails_often", "address_degraded", "fails_for", "still_fails_for"),
     ("used_unchecked", "up_unchecked", "passes_with_fault", "alert_disabled", "alert_moved", "flapping"),
+    (f"{users}_{when}_get" for users in ("all", "clients", "regions") for when in ("now", "still")),
     ("overload", "load_stated", "main_sender", "unnoticed_no_monitor", "unnoticed_manual", "unnoticed_forced_up"),
 )
-_NAMING = frozenset({"address", "addresses", "name", "names", "other", "servers", "too_coarse", "without_spill"})
+_NAMING = frozenset(
+    {"address", "addresses", "name", "names", "other", "after", "servers", "too_coarse", "without_spill"}
+)
 """The parameters in which reasons with those codes name addresses."""
 
 
@@ -174,16 +177,19 @@ class Servers:
         is_version = alike.total() == 1 and type_ != "domain"
         return f"{server.name} {type_}" if is_version else f"{server.name} ({name})"
 
-    def retitled(self, reason: Reason, *, is_list: bool = False) -> Reason:
+    def retitled(self, reason: Reason, outer_key: str = "") -> Reason:
         """The reason with the `title` of each address. A member with the name of a pool may be that pool, and stays."""
         in_pool = reason.code in _ABOUT_MEMBERS
 
         def shown(key: str, value: Any) -> Any:
             if isinstance(value, tuple):
-                return tuple(shown(key, member) for member in value)
-            is_name = (is_list or reason.code in _ABOUT_ADDRESSES) and key in _NAMING
+                members = [shown(key, member) for member in value]
+                return tuple(dict.fromkeys(members) if key == "after" else members)
+            is_name = (outer_key or reason.code in _ABOUT_ADDRESSES) and key in _NAMING
             if isinstance(value, Reason):
-                return self.retitled(value, is_list=is_name)
+                return self.retitled(value, key if is_name else "")
+            if is_name and "after" in (key, outer_key):  # what users get instead is always a whole server
+                return self.of(value).name
             is_address = is_name and (key.startswith("address") or value not in self._used_pools)
             return self.title(value, in_pool=in_pool) if is_address else value
 

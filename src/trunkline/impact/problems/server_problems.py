@@ -15,7 +15,6 @@ from trunkline.documents.servers import Title
 from trunkline.health.by_line import main_lines
 from trunkline.impact.name_counts import is_ipv6, names_of
 from trunkline.impact.problems.checked_pages import only_checked, uncertain_names
-from trunkline.impact.problems.effect_names import with_servers
 from trunkline.impact.problems.faults import Faults
 from trunkline.impact.problems.lost_sites import as_sites, site_failure
 from trunkline.impact.problems.object_problems import MAX_EXAMPLES, MAX_IN_SENTENCE, ObjectProblem
@@ -490,7 +489,7 @@ def _details(problem: ObjectProblem, config: Config) -> Reason:
         name=config.servers.titles([problem.name])[0] if problem.kind == "address" else problem.name,
         endpoint=problem.endpoint,
         cause=problem.reason,
-        effect=with_servers(problem.effect_reason, config.servers),
+        effect=config.servers.retitled(problem.effect_reason),
     )
 
 
