@@ -7,6 +7,7 @@ from hashlib import sha256
 from typing import Annotated
 
 from fastapi import Depends, Query, Request, Response
+from pydantic_core import from_json
 
 from trunkline.api.access import Caller, ThisNode
 from trunkline.api.activity import Wait, until_shutdown
@@ -114,7 +115,10 @@ async def take_reports(request: Request, response: Response, node: ThisNode, cal
 
 def _parse_reports(body: bytes) -> Reports:
     """The fields of reports have limits of their own, so only other content is searched for long values."""
-    data = parse_json(body)
+    try:
+        data = from_json(body, allow_inf_nan=False)
+    except ValueError:
+        data = parse_json(body)  # it is much slower, but explains the mistake
     has_only_reports = isinstance(data, dict) and data.keys() == {"place", "reports"}
     return read_document(Reports, data, lambda path: "reports", is_short=has_only_reports)
 
