@@ -215,9 +215,8 @@ class HealthChecks:
         return time.time()
 
     @property
-    def is_behind(self) -> bool:
-        """Whether many addresses wait for their publication."""
-        return len(self.changed) >= BACKLOG
+    def is_settling(self) -> bool:
+        return bool(self._settling)
 
     @property
     def has_news(self) -> bool:
@@ -226,7 +225,7 @@ class HealthChecks:
 
     def pop_changed_addresses(self) -> set[str]:
         """Takes the addresses to publish from `changed`: all, unless this node is behind. See `health.settling`."""
-        if not self.is_behind:
+        if len(self.changed) < BACKLOG:
             self._settling.clear()
         else:
             now = self.now()

@@ -21,7 +21,6 @@ import asyncio
 import math
 import time
 from collections.abc import Awaitable, Callable, Collection
-from contextlib import ExitStack
 from enum import Enum, auto
 from itertools import islice
 from typing import NamedTuple
@@ -61,6 +60,9 @@ MAX_TOUCHED = 1000
 MAX_NAMED_DOCUMENTS = 5
 """The maximum number of documents that a problem lists by name."""
 
+LARGE_FAILOVER_TIME = 7.0
+"""Seconds from the first verdicts of a large failure until all are published, with checks every five seconds."""
+
 RETRY_DELAY = 1.0
 """Seconds until verdicts are published again after an internal error."""
 
@@ -94,6 +96,12 @@ class _TableRequest(NamedTuple):
 
     table: LineTable
     done: asyncio.Future[None]
+
+
+async def _give_priority_to_failover() -> None:
+    """Makes saves, logs, watches and the garbage collector wait."""
+    with operation(), gc_paused():
+        await asyncio.sleep(LARGE_FAILOVER_TIME)
 
 
 class PublishLoop:
@@ -142,8 +150,7 @@ class PublishLoop:
         self._with_overrides = Config(), 0
         """The documents that were published with the overrides of a rejected revision, and that revision's number."""
         self._table_request: _TableRequest | None = None
-        self._is_behind = False
-        self._priority = ExitStack()
+        self._priority: asyncio.Task[None] | None = None
 
     @property
     def ready(self) -> bool:
@@ -245,6 +252,8 @@ class PublishLoop:
                 await asyncio.sleep(RETRY_DELAY)
         finally:
             self._is_running = False
+            if self._priority:
+                self._priority.cancel()
 
     async def _publish_until_error(self) -> None:
         try:
@@ -257,8 +266,6 @@ class PublishLoop:
             self._replace_all = True
             log.exception("internal error while publishing; what was published before still answers")
             self._problems.report(NOT_PUBLISHED, Reason("not_published", error=repr(error)))
-        finally:
-            self._set_behind(False)
 
     async def _publish_everything(self) -> None:
         """Waits for documents that can be published, publishes them, and starts the engine."""
@@ -318,19 +325,11 @@ class PublishLoop:
         self._publisher.demand = self._agreement.newest.demand
         has_new_demand = self._publisher.demand is not self._publisher.compiled.demand
         if has_verdicts or has_new_resolutions or has_new_demand:
-            await uninterrupted(self._publisher.publish_health(self._checks.health.verdicts, changed))
+            await self._publisher.publish_health(self._checks.health.verdicts, changed)
         if has_verdicts:
             self._state_file.urgent.set()
-        self._set_behind(self._checks.is_behind)
-
-    def _set_behind(self, is_behind: bool) -> None:
-        """While publications are behind, saves, logs, watches and the garbage collector wait."""
-        if not is_behind:
-            self._priority.close()
-        elif not self._is_behind:
-            self._priority.enter_context(operation())
-            self._priority.enter_context(gc_paused())
-        self._is_behind = is_behind
+        if self._checks.is_settling and (self._priority is None or self._priority.done()):
+            self._priority = asyncio.create_task(_give_priority_to_failover())
 
     def _is_pending(self, config: Config) -> bool:
         """Whether these documents still have to be published."""

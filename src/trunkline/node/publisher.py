@@ -22,6 +22,7 @@ from trunkline.lines.table import LineTable
 from trunkline.node.disk.state_file import HealthChange
 from trunkline.node.engine_update import EngineUpdate
 from trunkline.runtime.observers import Observers
+from trunkline.runtime.supervise import uninterrupted
 from trunkline.runtime.threads import wait_for_operations
 from trunkline.snapshot.advance import advance, advance_health
 from trunkline.snapshot.braking import with_moves_noted
@@ -173,13 +174,21 @@ class Publisher:
 
         A new `demand` is published last, so that a failover does not wait for it. The brake ignores the changes that
         the demand causes.
-        """
-        await self._publish_verdicts(verdicts, names)
-        if self.demand is not self.compiled.demand:
-            step = await asyncio.to_thread(lambda: self._send(advance(self.published, Inputs(demand=self.demand))))
-            await self._adopt(step)
 
-    async def _publish_verdicts(self, verdicts: Verdicts, names: Collection[str]) -> None:
+        A cancellation does not interrupt it. A failover in the event loop needs no task for that, because it never
+        yields. Such a task would wait three times for its turn.
+        """
+        work = self._work_for(names)
+        publication = self._publish_verdicts(verdicts, names, work)
+        await (uninterrupted(publication) if work > MAX_FAILOVER_IN_LOOP else publication)
+        if self.demand is not self.compiled.demand:
+            await uninterrupted(self._publish_demand())
+
+    async def _publish_demand(self) -> None:
+        step = await asyncio.to_thread(lambda: self._send(advance(self.published, Inputs(demand=self.demand))))
+        await self._adopt(step)
+
+    async def _publish_verdicts(self, verdicts: Verdicts, names: Collection[str], work: int) -> None:
         before = self.published
 
         def decide() -> Step:
@@ -187,7 +196,7 @@ class Publisher:
                 before, verdicts, names, self.resolutions, now=time.time(), monotonic=time.monotonic()
             )
 
-        step = await _promptly(decide, self._work_for(names))
+        step = await _promptly(decide, work)
         held = step.state.held
         addresses = {name for kind, name in step.reevaluated if kind == Address.kind}
         with self._observers.guard("saved_health"):

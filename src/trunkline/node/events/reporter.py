@@ -40,7 +40,7 @@ from trunkline.results.problem_types import CHECKS_OFTEN_FAIL
 from trunkline.runtime.logs import log
 from trunkline.runtime.observers import Observers
 from trunkline.runtime.supervise import uninterrupted
-from trunkline.runtime.threads import MAX_OBJECTS_IN_LOOP, off_loop, operation
+from trunkline.runtime.threads import MAX_OBJECTS_IN_LOOP, off_loop, operation, wait_for_operations
 from trunkline.snapshot.state import EngineState
 from trunkline.store.contract import INCIDENT, STATUS, LogEntry, Store
 
@@ -49,6 +49,9 @@ RETRY_DELAY = 5.0
 
 PROBLEM_DELAY = 5.0
 """Seconds for which a problem must last before an alert is sent."""
+
+MAX_WAIT_FOR_FAILOVER = 3.0
+"""Seconds for which the alerts of a large failure wait until its last answers are published."""
 
 FROM_BACKUP = "not sent, because it is from before a restore"
 
@@ -255,6 +258,7 @@ class Reporter:
         while self._without_alerts and len(self._without_alerts[0].changes) <= MAX_OBJECTS_IN_LOOP:
             await self._create_next_alerts()
         if self._without_alerts:
+            await wait_for_operations(MAX_WAIT_FOR_FAILOVER)
             with operation():  # the logs of a large failure wait, or its alerts would fall behind by seconds
                 while self._without_alerts:
                     await self._create_next_alerts()

@@ -22,7 +22,7 @@ from trunkline.runtime.threads import is_set_within, wait_for_operations
 CLOCK_CHECK_INTERVAL = 5.0
 """Maximum seconds between two steps of a loop that waits for a certain time, because the clock may be adjusted."""
 
-MAX_WATCH_DELAY = 5.0
+MAX_WATCH_DELAY = 7.0
 """Maximum seconds for which the search for problems waits for urgent work, such as a large failover."""
 
 MAX_CPU_PAUSE = 30.0
