@@ -1,5 +1,6 @@
 """For how long a node that is behind lets a verdict wait for further locations."""
 
+from dataclasses import replace
 from math import inf
 
 import pytest
@@ -8,11 +9,14 @@ from trunkline.documents.monitors.monitor import Monitor
 from trunkline.health.observation import Report, Task
 from trunkline.health.settling import settles_at
 from trunkline.health.steadiness import UNMEASURED, Steadiness
+from trunkline.health.verdict import UNKNOWN, Verdict
 from trunkline.reasons.reason import text
 from trunkline.results.checks import TaskState
 
 TIMING = {"interval": 5, "timeout": 2, "evaluation_count": 3, "retry_interval": 1}
 MONITOR = Monitor.model_validate({"name": "web", "protocol": "http", **TIMING})
+DOWN = Verdict(TaskState.ALERT)
+DOWN_FOR_ONE_LINE = Verdict(TaskState.OK, lines=(("cn_mobile", DOWN),))
 
 
 def report(state, checked, steadiness):
@@ -46,4 +50,13 @@ CASES = {
 @pytest.mark.parametrize("case", CASES)
 def test_a_verdict_waits_only_for_one_common_failure(case):
     reports, until = CASES[case]
-    assert settles_at(reports, MONITOR) == until
+    assert settles_at(DOWN_FOR_ONE_LINE, UNKNOWN, reports, MONITOR) == until
+
+
+@pytest.mark.parametrize(
+    ("published", "until"),
+    [(UNKNOWN, -inf), (DOWN_FOR_ONE_LINE, -inf), (replace(DOWN, responding=UNKNOWN), -inf), (DOWN, 114)],
+)
+def test_a_task_that_is_down_for_all_waits_only_if_nothing_but_its_reason_is_new(published, until):
+    verdict = replace(DOWN, reason=text("at more locations"))
+    assert settles_at(verdict, published, [down(100), down(100), counting(104)], MONITOR) == until

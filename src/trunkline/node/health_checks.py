@@ -21,6 +21,7 @@ from trunkline.health.receipt import Receipt
 from trunkline.health.recent import Recent
 from trunkline.health.resolution import NOTHING_RESOLVED, Resolutions
 from trunkline.health.settling import BACKLOG, settles_at
+from trunkline.health.verdict import UNKNOWN, Verdict
 from trunkline.results.checks import TaskState
 from trunkline.runtime.clock_steps import ClockSteps
 from trunkline.runtime.observers import Observers
@@ -106,6 +107,8 @@ class HealthChecks:
         """The names of the addresses whose verdicts have changed since the last publication."""
         self._settling: dict[str, float] = {}
         """Those of them that wait for further locations, and until when."""
+        self._settled: dict[Task, Verdict] = {}
+        """The verdicts that were published since this node is behind."""
         self.scheduler = CheckScheduler(prober, location, self._take_own, at_once=max_concurrent_checks)
         self.listeners: list[Callable[[Collection[News], str, float], None]] = []
         """The functions that receive the reports and lookup results that this node passes on; see `pass_on`."""
@@ -183,6 +186,7 @@ class HealthChecks:
     def _use(self, basis: _Basis, tasks: _ChangedTasks) -> None:
         self._assigned = basis
         self._settling.clear()
+        self._settled.clear()
         _, changed = self.health.expect(tasks.expected, self.now(), tasks.former)
         self.changed |= changed
         self.scheduler.assign(self._down_first(tasks.assignments), tasks.former)
@@ -225,27 +229,33 @@ class HealthChecks:
 
     def pop_changed_addresses(self) -> set[str]:
         """Takes the addresses to publish from `changed`: all, unless this node is behind. See `health.settling`."""
-        if len(self.changed) < BACKLOG:
-            self._settling.clear()
-        else:
+        if self._assigned and len(self.changed) >= BACKLOG:
             now = self.now()
             for name in self.changed.difference(self._settling):
-                if (until := self._settles_at(name, now)) > now:
-                    self._settling[name] = until
-                    self._plan_review(until)
+                self._let_settle(name, self._assigned, now)
+        else:
+            self._settling.clear()
+            self._settled.clear()
         due = self.changed.difference(self._settling)
         self.changed -= due
         return due
 
-    def _settles_at(self, name: str, now: float) -> float:
-        if not self._assigned or name not in self._assigned.config.addresses:
-            return -inf
-        config, resolutions = self._assigned
+    def _let_settle(self, name: str, basis: _Basis, now: float) -> None:
+        """Adds an address to those that wait, if all its tasks allow that."""
+        address = basis.config.addresses.get(name)
+        tasks = tasks_of(address, basis.config, basis.resolutions) if address else ()
+        verdicts = {task: self.health.verdicts.get(task, UNKNOWN) for task in tasks}
         times = []
-        for task in tasks_of(config.addresses[name], config, resolutions):
+        for task, verdict in verdicts.items():
             reports = [report for report in self.health.reports.get(task, {}).values() if report.expires > now]
-            times.append(settles_at(reports, config.monitors[task.monitor]))
-        return min(times, default=-inf)
+            monitor = basis.config.monitors[task.monitor]
+            times.append(settles_at(verdict, self._settled.get(task, UNKNOWN), reports, monitor))
+        until = min(times, default=now)
+        if until > now:
+            self._settling[name] = until
+            self._plan_review(until)
+        else:
+            self._settled |= verdicts
 
     def counted_reports(self, address: str, config: Config) -> Iterator[Report]:
         """The reports on an address that count now. May be called from another thread.
@@ -289,7 +299,10 @@ class HealthChecks:
         now = self.now()
         rejudged = self.health.review(now)
         self.changed |= rejudged
-        self._settling = {name: until for name, until in self._settling.items() if until > now and name not in rejudged}
+        overdue = sorted((until, name) for name, until in self._settling.items() if until <= now)
+        # Only some in each turn: on an overloaded node, the awaited reports have arrived, and must be read first.
+        for name in rejudged.union(name for _, name in overdue[:BACKLOG]):
+            self._settling.pop(name, None)
         self._plan_review(min(self._settling.values(), default=inf))
         self._on_report()
 
