@@ -14,13 +14,14 @@ from tests.support.waiting import TIMEOUT
 from trunkline.documents.config import Config
 from trunkline.errors import EntryUnreadable, StoreNotWritable, StoreUnreadable
 from trunkline.node.cluster import Alone
-from trunkline.node.loops.loop import DerivedChange, Loop, Now, Outcome, Trigger
+from trunkline.node.loops.loop import WATCH_CPU_SHARE, DerivedChange, Loop, Now, Outcome, Trigger
 from trunkline.node.loops.runner import CLOCK_CHECK_INTERVAL, FAILURES_UNTIL_PROBLEM, LoopRunner
 from trunkline.node.problems import Finding, Problems
 from trunkline.reasons.reason import text
 from trunkline.results.problem_kinds import NODE
 from trunkline.results.problem_types import ProblemType
 from trunkline.runtime import supervise
+from trunkline.runtime.threads import operation
 
 pytestmark = pytest.mark.anyio
 
@@ -216,3 +217,18 @@ async def test_a_loop_ends_when_documents_change_while_it_is_cancelled(turns: in
     done, _ = await asyncio.wait({running}, timeout=TIMEOUT)
     running.cancel()
     assert done
+
+
+class Watch(Scripted):
+    name = "watch"
+    max_cpu_share = WATCH_CPU_SHARE
+
+
+async def test_only_watches_wait_for_a_large_failover():
+    watch, other = Watch(Outcome()), Scripted()
+    with operation():
+        running = asyncio.create_task(Setup(watch, other).runner.run())
+        await other.wait_for_steps(1)
+        assert not watch.results.empty()
+    await watch.wait_for_steps(1)
+    running.cancel()
