@@ -8,7 +8,7 @@ from trunkline.control.other_ways import OtherWays
 from trunkline.documents.servers import Servers
 from trunkline.errors import DocumentError
 from trunkline.health.resolution import NOTHING_RESOLVED
-from trunkline.reasons.reason import Reason
+from trunkline.reasons.reason import Reason, read_reason
 
 
 def addresses(text):
@@ -90,6 +90,8 @@ def test_a_part_of_a_machine_is_not_taken_for_the_whole(others, alone, in_pool):
     servers = in_one_pool("192.0.2.1", *others)
     assert str(servers.retitled(Reason("address_fails", address="a0"))) == f"{alone} is down"
     assert str(servers.retitled(Reason("selected", name="a0"))) == in_pool
+    sent = servers.retitled(Reason("address_fails", address="a0")).as_json()
+    assert (sent["address"], str(read_reason(sent, ""))) == ("a0", f"{alone} is down")
 
 
 @pytest.mark.parametrize("reason", [Reason("selected", name="a1"), Reason("drain_passes_brake", address="a0")])

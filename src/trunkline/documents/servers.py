@@ -19,7 +19,7 @@ from unicodedata import normalize
 
 from trunkline.documents.containers.index import Referrers
 from trunkline.documents.pool import Address
-from trunkline.reasons.reason import Reason
+from trunkline.reasons.reason import SHOWN, Reason
 
 Title = str | Reason
 """An address, a server, or one IP version of a server."""
@@ -193,7 +193,12 @@ class Servers:
             is_address = is_name and (key.startswith("address") or value not in self._used_pools)
             return self.title(value, in_pool=in_pool) if is_address else value
 
-        return Reason(reason.code, **{key: shown(key, value) for key, value in reason.parameters})
+        parameters = dict(reason.parameters)
+        for key, value in reason.parameters:
+            is_for_programs = key in _NAMING and "after" not in (key, outer_key)
+            if (titled := shown(key, value)) != value:
+                parameters[SHOWN + key if is_for_programs else key] = titled
+        return Reason(reason.code, **parameters)
 
     def names(self, addresses: Iterable[str]) -> list[str]:
         """The names of the servers of these addresses."""

@@ -45,6 +45,9 @@ _BRACKETS = re.compile(r" \((?P<english>[^()]*)\)(?P<continues> (?!\|))?|（(?P<
 _SPACE_AFTER_COUNT = re.compile(r"(另外 [\d,]+ [个台项][一-鿿]{0,3}) (?=[一-鿿])")
 """Chinese templates have a space after a list of names. It is wrong if the list ends with a count."""
 
+SHOWN = "shown_"
+"""A parameter `shown_address` takes the place of `address` in the sentence. Programs and commands get `address`."""
+
 REMEDY = " | "
 """Separates the message in a template from the remedy, which says how to correct the problem."""
 
@@ -143,6 +146,8 @@ class Form(NamedTuple):
     """The parameters that are arguments of commands. In a command, the parameter NAME is written as `quoted_NAME`."""
     bracketed: frozenset[str]
     """The parameters that are inside round brackets."""
+    replaced: tuple[str, ...]
+    """The parameters that have a SHOWN one."""
 
 
 @cache
@@ -203,7 +208,8 @@ def form_of(template: str, present: set[str], *, in_brackets: bool = False) -> F
         if name and style:
             styles[name] = style
     message, _, remedy = without_styles.partition(REMEDY)
-    return Form(message, remedy, styles, arguments, bracketed)
+    replaced = tuple(name for name in present if SHOWN + name in present)
+    return Form(message, remedy, styles, arguments, bracketed, replaced)
 
 
 def _with_commas(remark: re.Match[str]) -> str:
@@ -251,6 +257,8 @@ class Language:
             self._forms[form_key] = form
         for name in form.arguments:
             values[f"quoted_{name}"] = shell_arguments(str(values[name]))
+        for name in form.replaced:
+            values[name] = values.pop(SHOWN + name)
         for name, value in values.items():
             # `format_map` handles plain texts and integers by itself, which is faster.
             if name in form.styles or name in self.shown or not isinstance(value, str | int):
@@ -389,11 +397,12 @@ def _from_json(body: Any, depth: int) -> Reason:
         raise ValueError(code)
     known_names = {*names_in(template), "remedy"}
     parameters = {}
-    for name, value in body.items():
+    for key, value in body.items():
+        name = key.removeprefix(SHOWN)
         if name in known_names:
             allowed_depth = min(depth, MAX_REPEATED_DEPTH) if name in _repeated_names(code) else depth
-            parameters[name] = _value_from_json(value, allowed_depth)
-            _require_type(name, parameters[name])
+            parameters[key] = _value_from_json(value, allowed_depth)
+            _require_type(name, parameters[key])
     return Reason(code, **parameters)
 
 

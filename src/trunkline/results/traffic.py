@@ -85,7 +85,8 @@ class Load:
                 code = "node_capacity_used" if self.then is None else "node_capacity_needed"
             else:
                 code = "capacity_used" if self.then is None else "capacity_needed"
-            object.__setattr__(self, "warning", Reason(code, name=self.title or self.name, **figures))
+            title = None if self.title in ("", self.name) else self.title
+            object.__setattr__(self, "warning", Reason(code, name=self.name, shown_name=title, **figures))
 
     @property
     def rate(self) -> float:

@@ -314,5 +314,7 @@ def _no_failover(spots: Sequence[Unchecked], config: Config) -> Reason:
 
 
 def _named(addresses: Collection[str], config: Config) -> dict[str, object]:
-    titles = config.servers.titles(sorted(addresses))
-    return {"addresses": tuple(titles[:MAX_NAMED_ADDRESSES]), "more": len(titles[MAX_NAMED_ADDRESSES:]) or None}
+    named = tuple(sorted(addresses)[:MAX_NAMED_ADDRESSES])
+    titles = tuple(config.servers.titles(named))
+    more = len(addresses) - len(named) or None
+    return {"addresses": named, "shown_addresses": None if titles == named else titles, "more": more}
