@@ -310,7 +310,9 @@ def _reports_unable(spot: Unchecked, now: float) -> bool:
 def _no_failover(spots: Sequence[Unchecked], config: Config) -> Reason:
     addresses = {spot.task.address for spot in spots}
     lines = sorted({spot.line for spot in spots})
-    return Reason("failures_unnoticed", **_named(addresses, config), lines=None if DEFAULT in lines else tuple(lines))
+    named = _named(addresses, config)
+    named_lines = None if DEFAULT in lines else tuple(lines)
+    return Reason("failures_unnoticed", addresses=named.pop("addresses"), **named, lines=named_lines)
 
 
 def _named(addresses: Collection[str], config: Config) -> dict[str, object]:
