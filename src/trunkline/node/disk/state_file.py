@@ -47,6 +47,9 @@ RETRY_DELAY = 10.0
 RECORD_TIMEOUT = 0.2
 """Maximum seconds that a failover waits for its change to be saved, so that a hanging disk does not delay it."""
 
+USUAL_RECORD_TIME = 0.01
+RECORD_TIME_PER_ADDRESS = 0.001
+
 MAX_WAITING_RECORDS = 10
 """Maximum number of records that wait for a hanging disk, because each keeps a snapshot in memory."""
 
@@ -113,9 +116,7 @@ class StateFile:
         self._one_at_a_time = threading.Lock()
         self._recorder = ThreadPoolExecutor(1, thread_name_prefix="state")
         self._waiting: deque[asyncio.Future[bool]] = deque(maxlen=MAX_WAITING_RECORDS)
-        self._last_record = threading.Event()
-        """Set when the last record is written."""
-        self._last_record.set()
+        self._save_seconds = 0.0
 
     def load(self, engine: Engine, *, is_loaded: bool = False) -> None:
         """Reads the saved state. Also loads the last snapshot into the engine, unless `is_loaded` is True.
@@ -136,14 +137,13 @@ class StateFile:
     async def record(self, change: HealthChange, tallies: Tallies, reports: tuple[Report, ...]) -> None:
         """Records a change of health. Called before it is published.
 
-        It holds the event loop meanwhile: in a large failure, the publication's next turn would come half a second
-        later. It does not wait for a disk that has not finished the last record.
+        It holds the event loop for as long as a healthy disk needs: in a large failure, the publication's next turn
+        would come half a second later.
         """
         if len(self._waiting) == MAX_WAITING_RECORDS and not self._waiting[0].done():
             self.unrecorded.set()
             return
-        is_disk_free = self._last_record.is_set()
-        self._last_record = recorded = threading.Event()
+        recorded = threading.Event()
 
         def record() -> bool:
             try:
@@ -155,8 +155,9 @@ class StateFile:
         recording.add_done_callback(self._note_recorded)
         self._waiting.append(recording)
         self._has_new_records |= bool(change.names)
-        if is_disk_free:
-            recorded.wait(RECORD_TIMEOUT)
+        usual_time = min(USUAL_RECORD_TIME + len(change.names) * RECORD_TIME_PER_ADDRESS, RECORD_TIMEOUT)
+        if not recorded.wait(usual_time):
+            await asyncio.wait({recording}, timeout=RECORD_TIMEOUT - usual_time)
 
     def _note_recorded(self, recording: asyncio.Future[bool]) -> None:
         if not recording.result():
@@ -197,7 +198,6 @@ class StateFile:
             self._has_new_records = False
             self.due.clear()
             self.urgent.clear()
-            began = time.monotonic()
             try:
                 failure = await in_background(self._save)
             except asyncio.CancelledError:
@@ -209,7 +209,7 @@ class StateFile:
                 await asyncio.sleep(RETRY_DELAY)
                 continue
             self._problems.clear(STATE_NOT_SAVED)
-            cpu_pause = (time.monotonic() - began) / MAX_SHARE
+            cpu_pause = self._save_seconds / MAX_SHARE
             shorter, longer = sorted((MIN_DELAY, cpu_pause))
             await asyncio.sleep(shorter)
             await is_set_within(self.urgent, longer - shorter)
@@ -227,6 +227,7 @@ class StateFile:
         When the process ends, an earlier call may still be running in its thread. The lock ensures that the newer state
         is written last.
         """
+        began = time.monotonic()
         try:
             with self._one_at_a_time:
                 if always or self._may_write():
@@ -235,6 +236,7 @@ class StateFile:
                     save(self._file, self._journal, snapshot, state)
         except OSError as error:
             return Reason("state_not_saved", path=str(self._file.path), error=str(error.strerror))
+        self._save_seconds = time.monotonic() - began
         return None
 
 
