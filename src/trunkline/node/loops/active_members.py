@@ -3,6 +3,7 @@ Reports the lists for which nodes have used different active members."""
 
 from __future__ import annotations
 
+import asyncio
 from collections import defaultdict
 from collections.abc import Callable, Collection
 from operator import attrgetter
@@ -12,11 +13,11 @@ from trunkline.documents.node_documents import ActiveMember
 from trunkline.node.loops.loop import DerivedChange, Loop, Now, Outcome, Trigger
 from trunkline.node.overruled_members import Overruled
 from trunkline.node.problems import Finding
-from trunkline.node.publisher import Publisher
+from trunkline.node.publisher import MAX_WAIT_FOR_WRITER, Publisher
 from trunkline.node.store_session import StoreSession
 from trunkline.reasons.reason import Reason
 from trunkline.results.problem_types import MEMBERS_APART, MEMBERS_SPLIT
-from trunkline.runtime.threads import in_background
+from trunkline.runtime.threads import wait_for_operations
 from trunkline.steering.candidates import active_member
 from trunkline.steering.memory import documents_to_store, lists_apart
 
@@ -50,6 +51,7 @@ class ActiveMembers(Loop):
 
     async def step(self, now: Now) -> Outcome:
         """Finds the active members and last available addresses that the published answers have changed."""
+        await wait_for_operations(MAX_WAIT_FOR_WRITER)  # until they are stored, a recovery would move users back
         published = self._publisher.published
         config = published.compiled.config
         if not config.documents:
@@ -58,11 +60,11 @@ class ActiveMembers(Loop):
         self._unwritten = keys
         self._recompiled = set()
         tidy = config is not self._tidied
-        put, deleted = await in_background(
+        put, deleted = await asyncio.to_thread(
             documents_to_store, config, published.availability, keys, tidy=tidy, held=published.compiled.held
         )
         if tidy and not put:  # otherwise the next configuration decides
-            self._findings = await in_background(_findings_in, config) if config.active_members else []
+            self._findings = await asyncio.to_thread(_findings_in, config) if config.active_members else []
         if any(document.kind == ActiveMember.kind and document.key in config.active_members for document in put):
             await self._documents.meet_others()  # or a node that has just come back may never see that they differed
 
