@@ -6,7 +6,7 @@ import pytest
 
 from tests.simulation.judge import judge
 from tests.simulation.play import play
-from tests.simulation.story import Story, carrier_loses, loses_power, path_breaks
+from tests.simulation.story import Story, carrier_loses, loses_power, path_breaks, stops
 from tests.simulation.written_stories import GOING_LIVE, MOBILE
 from trunkline.control import agents
 from trunkline.replication.report_queue import ReportQueue
@@ -59,3 +59,11 @@ def test_a_verdict_does_not_wait_beyond_the_promise_for_a_location_that_is_lost_
     faults = loses_power(MOBILE).at(20, 60), loses_power("unicom").at(27.6, 60)
     first, *_ = publications(*faults, is_behind=True)
     assert publications(*faults, is_behind=False)[0] < first <= 20 + 14
+
+
+@pytest.mark.slow
+def test_a_stopping_node_publishes_what_settles():
+    death = loses_power(MOBILE).at(20, 60)
+    (settled,) = publications(death, is_behind=True)
+    stop = stops("ns1").at(settled - 0.3, 60)
+    assert publications(death, stop, is_behind=True) == [pytest.approx(settled - 0.3, abs=0.1)]

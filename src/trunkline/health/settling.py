@@ -30,8 +30,7 @@ def settles_at(verdict: Verdict, published: Verdict, reports: Collection[Report]
         return _counted_at(reports, monitor)
     if replace(verdict, reason=published.reason) != published:
         return -inf
-    first_failure = min((report.steadiness.first_failed for report in reports), default=-inf)
-    return first_failure + monitor_detection_time(monitor)
+    return min(_first_failures(reports), default=-inf) + monitor_detection_time(monitor)
 
 
 def _counted_at(reports: Collection[Report], monitor: Monitor) -> float:
@@ -40,7 +39,7 @@ def _counted_at(reports: Collection[Report], monitor: Monitor) -> float:
     It waits only if one failure explains all reports: no check has passed since the first failed one, and all began to
     fail within one interval. That failure is later than the last passed check, from which the promised time counts.
     """
-    first_failures = [report.steadiness.first_failed for report in reports if report.steadiness.last_failed]
+    first_failures = _first_failures(reports)
     if not first_failures or not any(report.state is TaskState.OK for report in reports):
         return -inf
     began = min(first_failures)
@@ -50,3 +49,7 @@ def _counted_at(reports: Collection[Report], monitor: Monitor) -> float:
         return -inf
     last_pass = max(first_failures) - monitor.timeout - longest_interval
     return last_pass + monitor_detection_time(monitor) - PUBLICATION_TIME
+
+
+def _first_failures(reports: Collection[Report]) -> list[float]:
+    return [report.steadiness.first_failed for report in reports if report.steadiness.last_failed]

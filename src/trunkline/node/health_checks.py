@@ -227,9 +227,9 @@ class HealthChecks:
         """Whether some of the `changed` addresses may have to be published now."""
         return len(self.changed) > len(self._settling)
 
-    def pop_changed_addresses(self) -> set[str]:
+    def pop_changed_addresses(self, *, may_settle: bool) -> set[str]:
         """Takes the addresses to publish from `changed`: all, unless this node is behind. See `health.settling`."""
-        if self._assigned and len(self.changed) >= BACKLOG:
+        if may_settle and self._assigned and len(self.changed) >= BACKLOG:
             now = self.now()
             for name in self.changed.difference(self._settling):
                 self._let_settle(name, self._assigned, now)
@@ -301,7 +301,8 @@ class HealthChecks:
         self.changed |= rejudged
         overdue = sorted((until, name) for name, until in self._settling.items() if until <= now)
         # Only some in each turn: on an overloaded node, the awaited reports have arrived, and must be read first.
-        for name in rejudged.union(name for _, name in overdue[:BACKLOG]):
+        released = overdue[: max(BACKLOG, len(overdue) // 4)]
+        for name in rejudged.union(name for _, name in released):
             self._settling.pop(name, None)
         self._plan_review(min(self._settling.values(), default=inf))
         self._on_report()

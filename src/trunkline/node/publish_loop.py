@@ -142,6 +142,7 @@ class PublishLoop:
         self._ask_for_active_members = ask_for_active_members
         self._takes_over = takes_over
         self._is_running = False
+        self._is_finishing = False
         self._work = asyncio.Event()
         self._touched: set[Key] | None = set()
         self._rejection: _Rejection | None = None
@@ -229,10 +230,18 @@ class PublishLoop:
         await done
 
     async def finish(self) -> None:
-        """Returns when the last write is published or rejected."""
+        """Returns when the last write is published or rejected, and no verdict settles: the next process would
+        publish it without asking the brake."""
         if self.published and self._is_running:
+            self._is_finishing = True
             self._work.set()
-            await self._changes.until(lambda: not self._is_pending(self._documents.config), FINAL_PUBLICATION_TIMEOUT)
+            try:
+                await self._changes.until(self._has_finished, FINAL_PUBLICATION_TIMEOUT)
+            finally:
+                self._is_finishing = False
+
+    def _has_finished(self) -> bool:
+        return not (self._is_pending(self._documents.config) or self._checks.is_settling)
 
     def answer_from_disk(self) -> bool:
         """Answers with the last snapshot until documents are published. Returns False if there is no snapshot."""
@@ -320,8 +329,8 @@ class PublishLoop:
         if has_new_resolutions:
             self._checks.use_resolutions(resolutions)
             self._publisher.resolutions = resolutions
-        changed = self._checks.pop_changed_addresses()
-        has_verdicts = bool(changed or self._publisher.held)
+        changed = self._checks.pop_changed_addresses(may_settle=not self._is_finishing)
+        has_verdicts = bool(changed or (self._publisher.held and not self._checks.is_settling))
         self._publisher.demand = self._agreement.newest.demand
         has_new_demand = self._publisher.demand is not self._publisher.compiled.demand
         if has_verdicts or has_new_resolutions or has_new_demand:

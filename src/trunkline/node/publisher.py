@@ -175,8 +175,8 @@ class Publisher:
         A new `demand` is published last, so that a failover does not wait for it. The brake ignores the changes that
         the demand causes.
 
-        A cancellation does not interrupt it. A failover in the event loop needs no task for that, because it never
-        yields. Such a task would wait three times for its turn.
+        A cancellation does not interrupt it. A failover in the event loop needs no task for that, because it yields only
+        to a slow disk, before it has changed any answer. Such a task would wait three times for its turn.
         """
         work = self._work_for(names)
         publication = self._publish_verdicts(verdicts, names, work)
@@ -208,7 +208,7 @@ class Publisher:
         """An upper bound for the number of objects that new verdicts on these addresses affect, together with the new
         resolutions and what the brake holds."""
         config = self.published.config
-        names = {*addresses, *(self.held.statuses if self.held else ())}
+        names = {*addresses, *self.published.awaiting_brake, *(self.held.statuses if self.held else ())}
         work = len(self.compiled.spill.competitions.by_key) + len(self.published.moves.by_key)
         if self.resolutions is not self.current.resolutions:
             names.update(config.addresses_with(self.resolutions.changed_since(self.current.resolutions)))
