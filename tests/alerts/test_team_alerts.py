@@ -9,10 +9,11 @@ import pytest
 from tests.impact.history.site import Site, carrier_config
 from tests.support import given
 from trunkline.alerts.alert import Alert
-from trunkline.alerts.compose import TeamNews, alerts_for, team_alert
+from trunkline.alerts.compose import alerts_for
 from trunkline.alerts.gate import MAX_WAIT, Gate
 from trunkline.alerts.impacts import Situation
 from trunkline.alerts.limits import TextLimit
+from trunkline.alerts.node_alerts import TeamNews, team_alert
 from trunkline.alerts.recipients import DNS_NAME, concerns_of, recipients
 from trunkline.alerts.text import message_of_all
 from trunkline.documents.config import Config

@@ -170,7 +170,7 @@ def test_names_that_compete_for_servers_are_compared_with_their_usual_shares() -
 
 
 def test_of_many_different_settings_only_some_are_examined(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("trunkline.impact.problems.object_problems.MAX_GROUPS", 2)
+    monkeypatch.setattr("trunkline.impact.problems.effects.MAX_GROUPS", 2)
     different = [domain(f"{end}.example.com", [*ON_LINES, pool.name], **NEAR) for end, pool in OWN_POOLS.items()]
     (incident,) = incidents(config(servers(), OWN_POOLS.values(), different), "u")
     assert incident.effect == "5 names affected: clients on unicom now get d"

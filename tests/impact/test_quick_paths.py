@@ -11,7 +11,7 @@ from tests.support.random_configs import random_situation
 from tests.support.sites import KEY, Sites, carrier_domain, sites
 from trunkline.documents.node_documents import ActiveMember
 from trunkline.health.demand import Demand
-from trunkline.impact.problems.object_problems import EffectFinder
+from trunkline.impact.problems.effects import EffectFinder
 from trunkline.impact.weak_points.layouts import Groups
 from trunkline.snapshot.advance import advance
 from trunkline.snapshot.compile import Choices

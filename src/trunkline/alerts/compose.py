@@ -2,38 +2,31 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Iterable, Sequence
+from dataclasses import replace
 from functools import cache, partial
-from heapq import nsmallest
 from itertools import count
 
-from trunkline.alerts.alert import REMINDER, AffectedUsers, Alert
+from trunkline.alerts.alert import AffectedUsers, Alert
 from trunkline.alerts.ends import withdrawal_message
 from trunkline.alerts.gate import Gate, Withdrawal
 from trunkline.alerts.impacts import Events, Impacts, Situation, changed_addresses, pool_members
-from trunkline.alerts.recipients import DNS_NAME, node_recipients, recipients
-from trunkline.documents.config import Config, Key
+from trunkline.alerts.recipients import recipients
+from trunkline.documents.config import Config
 from trunkline.documents.contact_group import BAD, Event, Severity
 from trunkline.health.events import (
-    MAX_LISTED_NAMES,
     AlertReasons,
     StatusChange,
     Users,
     alert_message,
-    node_message,
     pools_of,
     users_of,
 )
 from trunkline.impact.history.news import UserNews
 from trunkline.impact.problems.checked_pages import only_checked
 from trunkline.reasons.reason import Reason
-from trunkline.results.problem_types import LOCATIONS_SILENT, UNREACHABLE, ProblemType
 
-NODE = "node"
-"""The kind of the alerts that a node sends about itself."""
-
-_temporary_numbers = count(-1, -1)
+temporary_numbers = count(-1, -1)
 """Temporary numbers for alerts that are not in the log yet. They are negative, unlike numbers in the log."""
 
 
@@ -63,100 +56,15 @@ def _withdrawal_alert(withdrawal: Withdrawal, config: Config, now: float) -> Ale
     """Ends an alert, for the contacts that its subject had before it was disabled or deleted."""
     event, subject, severity, former_config, users = withdrawal
     kind, key = subject
-    groups = _subscribed_groups(recipients(event, subject, users, former_config), event, severity, config)
+    groups = subscribed_groups(recipients(event, subject, users, former_config), event, severity, config)
     message = withdrawal_message(kind, key, exists=subject in config.documents)
-    return Alert.of(next(_temporary_numbers), now, event, kind, key, message, groups, severity)
+    return Alert.of(next(temporary_numbers), now, event, kind, key, message, groups, severity)
 
 
 def _with_brake(death: StatusChange, situation: Situation) -> StatusChange:
     """The brake may have been released since the last alert about this address."""
     _, name = death.subject
     return replace(death, status=replace(death.status, held=name in situation.held))
-
-
-def node_alert(
-    event: Event,
-    node: str,
-    key: str,
-    problem_type: ProblemType,
-    reason: Reason,
-    config: Config,
-    at: float,
-    *,
-    was_critical: bool = False,
-) -> Alert:
-    """The alert that a problem of a node has begun or ended. `was_critical` is about the last alert of this problem."""
-    severity = Severity.CRITICAL if was_critical else _severity_of(problem_type, reason)
-    groups = _subscribed_groups(node_recipients(event, config), event, severity, config)
-    message = node_message(event, node, problem_type, reason)
-    lost_nodes = dict(reason.parameters).get("nodes", ()) if problem_type is UNREACHABLE else ()
-    if event is Event.NODE_RECOVERED and lost_nodes and config.nodes.keys().isdisjoint(lost_nodes):
-        message = AlertReasons(Reason("lost_node_removed_title", nodes=lost_nodes), Reason("lost_node_removed"))
-    alert = Alert.of(next(_temporary_numbers), at, event, NODE, key, message, groups, severity)
-    return replace(alert, problem=_problem_id(problem_type, reason))
-
-
-def reminder_alert(
-    event: Event, key: str, message: AlertReasons, severity: Severity, config: Config, at: float
-) -> Alert:
-    """The weekly reminder, for the contacts that get the problems of nodes."""
-    groups = _subscribed_groups(node_recipients(event, config), event, severity, config)
-    alert = Alert.of(next(_temporary_numbers), at, event, NODE, key, message, groups, severity)
-    return replace(alert, problem=REMINDER)
-
-
-@dataclass(frozen=True)
-class TeamNews:
-    """That a problem has reached these objects, which a team owns or uses, or has left them."""
-
-    event: Event
-    team: str
-    objects: Collection[Key]
-    groups: Collection[str]
-    continues: bool = False
-    """For a recovery: whether others still have the problem."""
-
-
-def team_alert(
-    news: TeamNews, node: str, key: str, problem_type: ProblemType, reason: Reason, config: Config, at: float
-) -> Alert:
-    """The alert about a problem for one team. Its groups are those that `node_alert` does not reach."""
-    event = news.event
-    severity = Severity(problem_type.kind.severity)
-    own_groups = sorted(set(news.groups).difference(node_recipients(event, config)))
-    groups = _subscribed_groups(own_groups, event, severity, config)
-    titles = tuple(_title_of(object_key) for object_key in nsmallest(MAX_LISTED_NAMES, news.objects))
-    concerned = Reason("concerns_team", team=news.team, names=titles, more=len(news.objects) - len(titles) or None)
-    if news.continues and reason.code == "closed_unrepaired":
-        of_others = Reason("continues_for_others", cause=dict(reason.parameters)["cause"])
-        message = replace(node_message(event, node, problem_type, reason), body=of_others)
-    elif news.continues:
-        message = AlertReasons(Reason("over_for_team", team=news.team), Reason("continues_for_others", cause=reason))
-    else:
-        message = node_message(event, node, problem_type, reason)
-    message = replace(message, body=Reason("message", sentences=(concerned, message.body)))
-    alert = Alert.of(next(_temporary_numbers), at, event, NODE, key, message, groups, severity)
-    return replace(alert, problem=f"{_problem_id(problem_type, reason)}/{news.team}")
-
-
-def _severity_of(problem_type: ProblemType, reason: Reason) -> Severity:
-    """A silent location wakes nobody as long as others would notice a dead server."""
-    if reason.code != LOCATIONS_SILENT.code:
-        return Severity(problem_type.kind.severity)
-    unnoticed = dict(reason.parameters).get("effect")
-    is_unchecked = unnoticed is not None and "lines" not in dict(unnoticed.parameters)
-    return Severity.CRITICAL if is_unchecked else Severity.WARNING
-
-
-def _problem_id(problem_type: ProblemType, reason: Reason) -> str:
-    """Each zone has its own problems of the delegation."""
-    zone = dict(reason.parameters).get("zone") if problem_type.code.startswith("delegation_") else None
-    return f"{problem_type.code}/{zone}" if zone else problem_type.code
-
-
-def _title_of(key: Key) -> Reason:
-    kind, name = key
-    return Reason("dns_name", name=name) if kind == DNS_NAME else Reason("document", kind=kind, name=name)
 
 
 def _alert(change: StatusChange, users: Users, impacts: Impacts, config: Config, gate: Gate) -> Alert:
@@ -190,8 +98,8 @@ def _alert(change: StatusChange, users: Users, impacts: Impacts, config: Config,
     if change.is_drill:
         message = replace(message, title=Reason("in_drill", title=message.title))
     recipient_groups = () if decision.not_sent else recipients(event, change.subject, users, config)
-    groups = _subscribed_groups(recipient_groups, event, decision.severity, config)
-    alert = Alert.of(next(_temporary_numbers), change.status.at, event, kind, key, message, groups, decision.severity)
+    groups = subscribed_groups(recipient_groups, event, decision.severity, config)
+    alert = Alert.of(next(temporary_numbers), change.status.at, event, kind, key, message, groups, decision.severity)
     causes = _causing_addresses(change, impacts.events, config)
     incident = impacts.incident_title(change, [key] if kind == "address" else causes, news)
     not_sent = decision.not_sent
@@ -252,7 +160,7 @@ def _causing_addresses(change: StatusChange, events: Events, config: Config) -> 
     return tuple(name for name in pool_members(change, config) if (("address", name), event) in events)
 
 
-def _subscribed_groups(names: Sequence[str], event: Event, severity: Severity, config: Config) -> tuple[str, ...]:
+def subscribed_groups(names: Sequence[str], event: Event, severity: Severity, config: Config) -> tuple[str, ...]:
     """The names of the groups among `names` that have a channel which wants this event with this severity."""
     groups = (config.contact_groups[name] for name in names if name in config.contact_groups)
     return tuple(group.name for group in groups if any(channel.wants(event, severity) for channel in group.channels))

@@ -31,7 +31,7 @@ from trunkline.impact.history.incident import Incident
 from trunkline.impact.history.news import IncidentNews, UserNews
 from trunkline.impact.history.parts import Parts, Readers
 from trunkline.impact.load.moved_load import MovedLoad
-from trunkline.impact.problems.effect_names import replacements_in
+from trunkline.impact.problems.effects import replacements_in
 from trunkline.impact.problems.faults import Faults
 from trunkline.impact.problems.lost_sites import addresses_at, is_dead, lost_sites, site_failure, site_of
 from trunkline.lines.catalogue import DEFAULT, chain

@@ -17,7 +17,7 @@ from trunkline.impact.history.availability import WINDOW, UnknownTime, availabil
 from trunkline.impact.history.grouping import ID_FORMAT
 from trunkline.impact.history.incident import Incident
 from trunkline.impact.history.summary import described
-from trunkline.impact.problems.object_problems import ANY
+from trunkline.impact.problems.effects import ANY
 from trunkline.node.events.gaps import watched_lines
 from trunkline.node.events.incidents import IncidentRecord
 from trunkline.node.node import Node

@@ -16,8 +16,8 @@ from trunkline.documents.line_names import lines_in
 from trunkline.documents.line_summary import summarise_clients
 from trunkline.documents.servers import Server, Servers
 from trunkline.health.by_line import category_of, main_lines
+from trunkline.impact.problems.effects import widest_lines
 from trunkline.impact.problems.lost_pages import LostPages
-from trunkline.impact.problems.object_problems import widest_lines
 from trunkline.lines.catalogue import DEFAULT, Category, chain
 from trunkline.node.traffic.series import SeriesTable
 from trunkline.reasons.reason import Reason, several

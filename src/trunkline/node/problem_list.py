@@ -14,9 +14,9 @@ from trunkline.health.utilisation import Overload
 from trunkline.impact.analyses import object_problems_of, outages_of, spills_of
 from trunkline.impact.changes.maintenance import outage_while_drained
 from trunkline.impact.history.incident import Incident
+from trunkline.impact.problems.effects import MAX_EXAMPLES
 from trunkline.impact.problems.lost_pages import NO_LOST_PAGES, LostPages
 from trunkline.impact.problems.lost_sites import lost_sites
-from trunkline.impact.problems.object_problems import MAX_EXAMPLES
 from trunkline.impact.problems.server_problems import (
     OpenIncident,
     first_names,

@@ -175,8 +175,8 @@ class Publisher:
         A new `demand` is published last, so that a failover does not wait for it. The brake ignores the changes that
         the demand causes.
 
-        A cancellation does not interrupt it. A failover in the event loop needs no task for that, because it yields only
-        to a slow disk, before it has changed any answer. Such a task would wait three times for its turn.
+        A cancellation does not interrupt it. A failover in the event loop needs no task for that, because it yields
+        only to a slow disk, before it has changed any answer. Such a task would wait three times for its turn.
         """
         work = self._work_for(names)
         publication = self._publish_verdicts(verdicts, names, work)

@@ -15,7 +15,7 @@ import trustme
 from tests.support import given
 from tests.support.in_process_node import StandingBy
 from tests.support.ports import free_port
-from trunkline.alerts.compose import TeamNews, team_alert
+from trunkline.alerts.node_alerts import TeamNews, team_alert
 from trunkline.checks.prober import NetworkProber
 from trunkline.documents.accepted_gap import AcceptedGap
 from trunkline.documents.contact_group import Event

@@ -7,7 +7,7 @@ import pytest
 
 from tests.support import given
 from tests.support.in_process_node import NodeHarness, healthy
-from trunkline.alerts.compose import node_alert
+from trunkline.alerts.node_alerts import node_alert
 from trunkline.documents.contact_group import Event
 from trunkline.node.loops.active_members import SplitMembers
 from trunkline.node.loops.loop import Now

@@ -15,7 +15,7 @@ from tests.support.changes import plan, release_brake
 from tests.support.in_process_node import DOWN, MOBILE, UP, NodeHarness, web
 from tests.support.sites import KEY, Sites, carrier_domain, percent_on, sites
 from tests.support.waiting import wait_until
-from trunkline.alerts.compose import node_alert
+from trunkline.alerts.node_alerts import node_alert
 from trunkline.client.answer_groups import answer_text
 from trunkline.control import object_status
 from trunkline.control.diagnostics.explain import explain, explain_at

@@ -14,7 +14,7 @@ from trunkline.impact.load.counted import Counted
 from trunkline.impact.load.traffic import queries_with_views
 from trunkline.impact.name_counts import names_of
 from trunkline.impact.present import Present
-from trunkline.impact.problems.object_problems import widest_lines
+from trunkline.impact.problems.effects import widest_lines
 from trunkline.impact.trial.findings import Findings
 from trunkline.reasons.reason import Reason
 from trunkline.results.harm import LOST_SETTINGS, Effect, Harm, HarmedNames

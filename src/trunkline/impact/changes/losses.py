@@ -37,7 +37,7 @@ from trunkline.impact.changes.affected_queries import (
 from trunkline.impact.changes.services import UNANSWERED, WORKING, Outcome, Outcomes, Service, Services
 from trunkline.impact.changes.unresolved_hosts import may_change_hosts, new_uses, unresolved_hosts
 from trunkline.impact.name_counts import names_of
-from trunkline.impact.problems.object_problems import widest_lines
+from trunkline.impact.problems.effects import widest_lines
 from trunkline.reasons.reason import Reason
 from trunkline.snapshot.sources import IP_TYPES
 from trunkline.snapshot.state import EngineState

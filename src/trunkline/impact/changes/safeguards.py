@@ -17,7 +17,7 @@ from trunkline.health.assignment import runs_at
 from trunkline.health.by_line import lines_of_location, locations_by_line, main_lines
 from trunkline.impact.changes.affected_queries import names_below
 from trunkline.impact.present import Present
-from trunkline.impact.problems.object_problems import widest_lines
+from trunkline.impact.problems.effects import widest_lines
 from trunkline.reasons.reason import Reason
 from trunkline.results.harm import Effect
 

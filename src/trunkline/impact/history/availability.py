@@ -12,7 +12,7 @@ from trunkline.health.by_line import category_of
 from trunkline.impact.history.failures import Interruption
 from trunkline.impact.history.incident import Incident
 from trunkline.impact.history.summary import Span, possible_spans, seconds_without_service, total_length, within
-from trunkline.impact.problems.object_problems import ANY
+from trunkline.impact.problems.effects import ANY
 from trunkline.lines.catalogue import DEFAULT, ancestors
 from trunkline.results.incidents import Bounds, LineAvailability, NameAvailability
 

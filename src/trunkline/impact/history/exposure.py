@@ -26,8 +26,8 @@ from trunkline.health.by_line import category_of, main_lines
 from trunkline.health.status import Health, Rank, Status, lines_of_statuses
 from trunkline.impact.changes.dead_ends import DeadEnds
 from trunkline.impact.name_counts import names_of
+from trunkline.impact.problems.effects import ANY, keys_by_choices, widest_lines
 from trunkline.impact.problems.lost_pages import NO_LOST_PAGES, LostPages
-from trunkline.impact.problems.object_problems import ANY, keys_by_choices, widest_lines
 from trunkline.impact.problems.outages import Outage, outages_among
 from trunkline.lines.catalogue import DEFAULT, Category, ancestors, chain
 from trunkline.results.incidents import Level

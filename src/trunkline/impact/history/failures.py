@@ -18,7 +18,7 @@ from trunkline.health.counting import DELIVERY_TIME
 from trunkline.health.observation import Report
 from trunkline.impact.history.exposure import Audience, Part, Statuses
 from trunkline.impact.history.partial import partial_failure
-from trunkline.impact.problems.object_problems import ANY
+from trunkline.impact.problems.effects import ANY
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
 from trunkline.results.incidents import Bounds, ReportGap

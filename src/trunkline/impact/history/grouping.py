@@ -27,8 +27,8 @@ from trunkline.documents.sites import Site
 from trunkline.health.by_line import main_lines
 from trunkline.impact.history.failures import Failure, FailureId
 from trunkline.impact.history.incident import Incident
+from trunkline.impact.problems.effects import ANY
 from trunkline.impact.problems.lost_sites import site_of
-from trunkline.impact.problems.object_problems import ANY
 from trunkline.lines.catalogue import DEFAULT
 from trunkline.results.incidents import Bounds
 

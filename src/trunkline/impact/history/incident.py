@@ -12,9 +12,9 @@ from trunkline.documents.config import Config, Key
 from trunkline.documents.servers import Title
 from trunkline.impact.history.failures import Failure, Interruption
 from trunkline.impact.problems.checked_pages import uncertain_names
+from trunkline.impact.problems.effects import ANY, MAX_IN_SENTENCE, widest_lines
 from trunkline.impact.problems.faults import Faults
 from trunkline.impact.problems.lost_sites import as_sites
-from trunkline.impact.problems.object_problems import ANY, MAX_IN_SENTENCE, widest_lines
 from trunkline.reasons.causes import doubted_refusal
 from trunkline.reasons.reason import Reason
 from trunkline.results.incidents import LEVELS, Bounds, CauseKind, Level

@@ -18,8 +18,8 @@ from trunkline.health.by_line import category_of
 from trunkline.impact.history.exposure import Audience
 from trunkline.impact.history.failures import Failure, Interruption
 from trunkline.impact.history.incident import Incident, last_end
+from trunkline.impact.problems.effects import ANY
 from trunkline.impact.problems.faults import Faults
-from trunkline.impact.problems.object_problems import ANY
 from trunkline.impact.problems.server_problems import first_names
 from trunkline.impact.typed_names import Naming
 from trunkline.lines.catalogue import DEFAULT, LARGE_CARRIERS, Category

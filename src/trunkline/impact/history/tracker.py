@@ -33,8 +33,8 @@ from trunkline.impact.history.exposure import (
 from trunkline.impact.history.failures import Failure, FailureId, Interruption, Onset, recovery_time, relapse_onset
 from trunkline.impact.history.following import Difference, Follower
 from trunkline.impact.history.grouping import Incidents
+from trunkline.impact.problems.effects import ANY, MAX_IN_SENTENCE
 from trunkline.impact.problems.lost_pages import NO_LOST_PAGES, LostPages
-from trunkline.impact.problems.object_problems import ANY, MAX_IN_SENTENCE
 from trunkline.results.incidents import Bounds, LoggedIncident
 from trunkline.snapshot.state import EngineState
 

@@ -9,7 +9,7 @@ from trunkline.documents.servers import Servers
 from trunkline.health.availability import Availability
 from trunkline.health.demand import Counts
 from trunkline.impact.load.traffic import divide
-from trunkline.impact.problems.object_problems import EffectFinder
+from trunkline.impact.problems.effects import EffectFinder
 from trunkline.impact.problems.server_problems import first_names
 from trunkline.lines.table import LineTable
 from trunkline.reasons.reason import Reason

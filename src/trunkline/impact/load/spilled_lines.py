@@ -9,7 +9,7 @@ from trunkline.documents.line_summary import (
     summarise_clients,
 )
 from trunkline.impact.name_counts import names_of
-from trunkline.impact.problems.object_problems import MAX_IN_SENTENCE, widest_lines
+from trunkline.impact.problems.effects import MAX_IN_SENTENCE, widest_lines
 from trunkline.impact.problems.server_problems import first_names
 from trunkline.lines.catalogue import DEFAULT
 from trunkline.reasons.reason import Reason

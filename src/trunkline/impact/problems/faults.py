@@ -11,7 +11,7 @@ from trunkline.documents.servers import Server, Title
 from trunkline.health.availability import Availability
 from trunkline.health.status import Health
 from trunkline.impact.name_counts import names_of
-from trunkline.impact.problems.object_problems import MAX_IN_SENTENCE
+from trunkline.impact.problems.effects import MAX_IN_SENTENCE
 from trunkline.impact.typed_names import typed_name
 from trunkline.reasons.reason import Reason
 

@@ -31,8 +31,8 @@ from trunkline.health.by_line import (
     stand_ins,
 )
 from trunkline.health.status import Health
+from trunkline.impact.problems.effects import ANY, EffectFinder, widest_lines
 from trunkline.impact.problems.faults import Faults
-from trunkline.impact.problems.object_problems import ANY, EffectFinder, widest_lines
 from trunkline.impact.problems.server_problems import first_names
 from trunkline.impact.typed_names import typed_name
 from trunkline.lines.catalogue import DEFAULT, Category, ancestors, chain

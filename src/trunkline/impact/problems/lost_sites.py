@@ -8,8 +8,7 @@ from trunkline.documents.config import Config
 from trunkline.documents.servers import Title
 from trunkline.documents.sites import Site, find_site
 from trunkline.health.status import Health, Status
-from trunkline.impact.problems.effect_names import replacements_in
-from trunkline.impact.problems.object_problems import MAX_IN_SENTENCE
+from trunkline.impact.problems.effects import MAX_IN_SENTENCE, replacements_in
 from trunkline.reasons.reason import Reason
 
 _PLURALS = ("names_and_last", "servers_at_site")

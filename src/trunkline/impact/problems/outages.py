@@ -10,7 +10,7 @@ from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, Key
 from trunkline.health.availability import Availability, can_serve, missed_pools
 from trunkline.impact.changes.dead_ends import DeadEnds
-from trunkline.impact.problems.object_problems import keys_by_choices, widest_lines
+from trunkline.impact.problems.effects import keys_by_choices, widest_lines
 from trunkline.snapshot.compile import Choices, Compiled
 from trunkline.steering.choice import distinct_choices
 

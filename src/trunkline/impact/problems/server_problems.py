@@ -15,9 +15,10 @@ from trunkline.documents.servers import Title
 from trunkline.health.by_line import main_lines
 from trunkline.impact.name_counts import is_ipv6, names_of
 from trunkline.impact.problems.checked_pages import only_checked, uncertain_names
+from trunkline.impact.problems.effects import MAX_EXAMPLES, MAX_IN_SENTENCE
 from trunkline.impact.problems.faults import Faults
 from trunkline.impact.problems.lost_sites import as_sites, site_failure
-from trunkline.impact.problems.object_problems import MAX_EXAMPLES, MAX_IN_SENTENCE, ObjectProblem
+from trunkline.impact.problems.object_problems import ObjectProblem
 from trunkline.impact.problems.outages import Outage, only_version
 from trunkline.impact.typed_names import typed_name
 from trunkline.reasons.causes import DEAD_ENDS, causes_in, doubted_refusal, spares_users

@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from heapq import nsmallest
 
 from trunkline.documents.config import Config
-from trunkline.impact.problems.object_problems import widest_lines
+from trunkline.impact.problems.effects import widest_lines
 from trunkline.impact.weak_points.search import Finding, Search
 from trunkline.reasons.reason import Reason
 from trunkline.reasons.shell import shell_word

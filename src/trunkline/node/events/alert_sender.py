@@ -14,10 +14,10 @@ from typing import Protocol
 
 from trunkline.alerts.alert import Alert
 from trunkline.alerts.channels import title_of, url_of
-from trunkline.alerts.compose import NODE
 from trunkline.alerts.gate import Gate
 from trunkline.alerts.grouping import Grouping
 from trunkline.alerts.kept import Addressed
+from trunkline.alerts.node_alerts import NODE
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import BAD, ContactGroup
 from trunkline.node.events.entries import alert_of

@@ -8,7 +8,7 @@ from itertools import islice
 
 from trunkline.documents.config import Config
 from trunkline.health.by_line import lines_of_location, main_lines
-from trunkline.impact.problems.object_problems import widest_lines
+from trunkline.impact.problems.effects import widest_lines
 from trunkline.node.events.incident_entries import gap_entry, gap_of
 from trunkline.results.incidents import ReportGap
 from trunkline.store.contract import LogEntry

@@ -18,8 +18,8 @@ from trunkline.impact.history.failures import Onset, onset_of
 from trunkline.impact.history.incident import Incident
 from trunkline.impact.history.summary import described
 from trunkline.impact.history.tracker import IncidentTracker
+from trunkline.impact.problems.effects import ANY
 from trunkline.impact.problems.lost_pages import NO_LOST_PAGES, LostPages
-from trunkline.impact.problems.object_problems import ANY
 from trunkline.impact.typed_names import Naming, ShownNames
 from trunkline.node.events import incident_entries as entries
 from trunkline.node.events.expiry_clock import LARGE_STEP, ExpiryClock

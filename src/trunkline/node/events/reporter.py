@@ -12,11 +12,12 @@ from typing import NamedTuple, cast
 
 from trunkline.alerts.alert import Alert
 from trunkline.alerts.channels import title_of
-from trunkline.alerts.compose import TeamNews, alerts_for, node_alert, reminder_alert, team_alert
+from trunkline.alerts.compose import alerts_for
 from trunkline.alerts.ends import with_site_fault
 from trunkline.alerts.gate import Gate
 from trunkline.alerts.impacts import Situation, site_fault_of
 from trunkline.alerts.kept import Addressed
+from trunkline.alerts.node_alerts import TeamNews, node_alert, reminder_alert, team_alert
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import BAD, Event, Severity
 from trunkline.documents.pool import Address

@@ -10,7 +10,7 @@ import asyncio
 from collections.abc import Callable, Collection, Sequence
 from dataclasses import dataclass, field, replace
 
-from trunkline.alerts.compose import TeamNews
+from trunkline.alerts.node_alerts import TeamNews
 from trunkline.alerts.recipients import Concern, concerns_of
 from trunkline.documents.config import Config, Key
 from trunkline.documents.contact_group import Event

@@ -6,8 +6,8 @@ import platform
 import time
 
 from trunkline.alerts.attempt import Send
-from trunkline.alerts.compose import TeamNews
 from trunkline.alerts.delivery import Delivery
+from trunkline.alerts.node_alerts import TeamNews
 from trunkline.documents.contact_group import Event
 from trunkline.node.disk.journal import last_written
 from trunkline.node.disk.state_file import STATE
