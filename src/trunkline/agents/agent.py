@@ -494,7 +494,8 @@ class NodeLink:
             hosts, lookups = self.outbox.take_lookups(time.time())
             tasks, reports = self.outbox.take(time.time())
             send = self.sending.report
-            if workers and (workers.loads or workers.lost) and time.monotonic() >= workers_due:
+            is_due = self.outbox.with_reasons and time.monotonic() >= workers_due  # older nodes refuse both fields
+            if is_due and workers and (workers.loads or workers.lost):
                 send = partial(send, workers=workers.count().model_dump())
                 workers_due = time.monotonic() + WORKERS_INTERVAL
             try:
