@@ -21,7 +21,7 @@ MAX_CHECKS_PER_SECOND_WITH_WORKERS = 1800
 MAX_WORKER_LOAD = 0.6
 """Workers stay busier than this only if the node lacks the cores or the memory for more."""
 
-MAX_LOAD = 0.4
+MAX_LOAD = 0.35
 """The share of the time for which a node may be busy while all is well. A large failure doubles its work, and
 more at its peak."""
 
