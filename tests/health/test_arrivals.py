@@ -66,3 +66,20 @@ def test_a_pass_from_before_the_failure_at_another_location_begins_no_up(up_sinc
     }
     passed = replace(report(checked, results=0b100), since=up_since)
     assert Arrivals("ns1").merged(passed, known, DEADLINES, now) == (known | {"far": passed} if is_taken else None)
+
+
+@pytest.mark.parametrize(
+    ("last_check", "checked", "is_taken"),
+    [
+        pytest.param(980, 1008, False, id="the down is from before a restart"),
+        pytest.param(980, 1011, True, id="the pass follows the failure"),
+        pytest.param(1005, 1009.9, True, id="nodes in contact must agree, whichever report they get first"),
+    ],
+)
+def test_a_pass_from_before_a_failure_does_not_replace_the_down_of_a_lost_location(last_check, checked, is_taken):
+    known = {
+        "far": replace(report(last_check, TaskState.ALERT), since=970),
+        "ns1": replace(report(1010, TaskState.ALERT), place="ns1", since=1010),
+    }
+    passed = replace(report(checked, results=0b110), since=checked)
+    assert Arrivals("ns1").merged(passed, known, DEADLINES, 1011) == (known | {"far": passed} if is_taken else None)
