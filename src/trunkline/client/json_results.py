@@ -83,7 +83,8 @@ class _ResultDict(dict[str, Any]):
     def __eq__(self, other: object) -> bool:
         if not isinstance(other, self._shape):
             return dict.__eq__(self, other)
-        return all(getattr(self, name) == getattr(other, name) for name in _field_names(self._shape))
+        compared = (field.name for field in fields(self._shape) if field.compare)
+        return all(getattr(self, name) == getattr(other, name) for name in compared)
 
     def __ne__(self, other: object) -> bool:
         return not self == other
