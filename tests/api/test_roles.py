@@ -179,7 +179,7 @@ def test_channel_urls_are_only_visible_to_admins(gtm: Client, clients: Mapping[R
         assert [path for path, response in responses.items() if SECRET in response.text] == []
         assert "contact_groups" not in responses["/documents"].json()
         assert responses["/history"].json()[0]["changes"] == [
-            {"kind": "contact_group", "key": "on-call", "before": {}, "after": {}}
+            {"kind": "contact_group", "key": "on-call", "before": {}, "after": {}, "title": ""}
         ]
     assert SECRET in str(gtm.documents().body)
     assert SECRET in str(gtm.history(limit=2))

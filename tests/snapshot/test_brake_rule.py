@@ -172,7 +172,7 @@ def test_a_held_standby_that_users_get_is_critical() -> None:
 
 
 def test_a_server_that_dies_during_a_large_hold_is_counted_in_the_critical_problem() -> None:
-    """A problem names only its first addresses."""
+    """The API lists only a problem's first addresses."""
     servers = [f"s{number:02}" for number in range(MAX_LISTED_ADDRESSES + 3)]
     domains = [given.domain(f"*.{name}.example.com", [name, "spare"], policy="sequence") for name in servers]
     settings = Settings(by_line=True, spill_over=True, brake=Brake(per_cent=5))
@@ -182,7 +182,7 @@ def test_a_server_that_dies_during_a_large_hold_is_counted_in_the_critical_probl
     (row,) = world.problems()
     assert world.gets(f"*.{servers[-1]}") == {servers[-1]}
     assert (row.severity, row.address_count, row.access_domains) == ("critical", len(servers), len(servers))
-    assert list(row.addresses) == servers[:-3]
+    assert list(row.addresses) == servers
 
 
 def test_a_failing_standby_that_stays_active_is_critical_without_a_brake() -> None:

@@ -8,6 +8,7 @@ import pytest
 from tests.support import given
 from trunkline.cli import servers
 from trunkline.cli.node_client import NodeClient
+from trunkline.documents.monitors.monitor import Location
 
 SITES = "frankfurt", "virginia", "singapore"
 TEAMS = "shop", "video"
@@ -16,7 +17,9 @@ TEAMS = "shop", "video"
 def install(gtm, count, monitors=()):
     """Each name has a server at each site, and that of the next site stands by. The teams take turns."""
     gtm.apply({"teams": [{"name": team, "names": [f"{team}.example.com"]} for team in TEAMS]})
-    documents = [given.zone(), *(given.monitor(name, interval=300) for name in monitors)]
+    documents = [given.zone()]
+    for name in monitors:  # without an agent, no check finds that these servers do not exist
+        documents += Location(name=name), given.monitor(name, interval=300, places=[name])
     for number in range(count):
         team = TEAMS[number % 2]
         names = [f"n{number} {site}" for site in SITES]
@@ -65,6 +68,8 @@ def test_the_drain_of_a_site_takes_six_requests_and_a_few_lines(do, gtm, request
     assert lines[0].startswith(f"Frankfurt, Germany → Virginia, United States, {count:,} names")
     assert lines[-1] == "to end the drain: trunkline undrain --site eu-central-1"
     assert drained(gtm) == {f"n{number} frankfurt" for number in range(count)}
+    (shortened,) = [row for row in gtm.problems().problems if row.kind == "drain"]
+    assert (len(shortened.addresses), shortened.address_count) == (10, count)
     assert len(do("undrain --site 法兰克福").splitlines()) <= 15
     assert not drained(gtm)
 
