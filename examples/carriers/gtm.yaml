@@ -24,7 +24,7 @@ monitors:
     status_threshold: 400
     interval: 1            # seconds
     timeout: 0.5
-    evaluation_count: 2    # failures in a row
+    evaluation_count: 2    # consecutive failures
     places: [mobile, telecom, unicom]
 
 addresses:
