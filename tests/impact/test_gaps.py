@@ -258,7 +258,7 @@ CLOSED_ELSEWHERE: list[tuple[str, tuple[Plant, ...], str]] = [
     (
         f"weak_point:{SERVER}",
         (put(given.pool("all", [SERVER]), without=CARRIER_POOLS), ONE_POOL),
-        f"simulate --address '{SERVER}'",
+        "simulate --address mobile-1",
     ),
     ("unsteady_servers_kept:agent:mobile", (facts(agents_without_strikes=["mobile"]),), "upgrade the agent"),
     (
