@@ -6,10 +6,12 @@ import asyncio
 import math
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
+from datetime import UTC
 from typing import Any, NamedTuple, TypeVar
 
 from pydantic import TypeAdapter
 
+from trunkline.alerts.language import alert_language
 from trunkline.control.history_groups import MAX_GROUPED_CHANGES, group_changes
 from trunkline.control.roles import Principal, is_zone_of_others, readers, reads_secrets
 from trunkline.control.teams.former_owners import FormerOwners
@@ -108,9 +110,9 @@ def _fields(log: _Log, entry: LogEntry, servers: Servers) -> dict[str, Any]:
     fields["machine"] = servers.title(entry.key) if entry.kind == "address" else ""
     for reason_field, sentence_field in log.sentence_fields.items():
         stored = read_reason(entry.body.get(reason_field), entry.body[sentence_field])
-        fields[reason_field] = servers.retitled(stored)
-        if fields[reason_field] != stored:
-            fields[sentence_field] = str(fields[reason_field])
+        fields[reason_field] = servers.retitled(stored, only_adds=True)  # programs get what was logged
+    if title := fields.get("title_reason"):
+        fields["shown_title"] = alert_language("en", UTC)(title)
     if not_sent := entry.body.get("not_sent"):
         fields["not_sent"] = read_reason(not_sent, not_sent["code"])
     if regions := _regions_in(entry.body):

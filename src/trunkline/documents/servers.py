@@ -177,7 +177,7 @@ class Servers:
         is_version = alike.total() == 1 and type_ != "domain"
         return f"{server.name} {type_}" if is_version else f"{server.name} ({name})"
 
-    def retitled(self, reason: Reason, outer_key: str = "") -> Reason:
+    def retitled(self, reason: Reason, outer_key: str = "", *, only_adds: bool = False) -> Reason:
         """The reason with the `title` of each address. A member with the name of a pool may be that pool, and stays."""
         in_pool = reason.code in _ABOUT_MEMBERS
 
@@ -187,7 +187,7 @@ class Servers:
                 return tuple(dict.fromkeys(members) if key == "after" else members)
             is_name = (outer_key or reason.code in _ABOUT_ADDRESSES) and key in _NAMING
             if isinstance(value, Reason):
-                return self.retitled(value, key if is_name else "")
+                return self.retitled(value, key if is_name else "", only_adds=only_adds)
             if is_name and "after" in (key, outer_key):  # what users get instead is always a whole server
                 return self.of(value).name
             is_address = is_name and (key.startswith("address") or value not in self._used_pools)
@@ -195,7 +195,7 @@ class Servers:
 
         parameters = dict(reason.parameters)
         for key, value in reason.parameters:
-            is_for_programs = key in _NAMING and "after" not in (key, outer_key)
+            is_for_programs = key in _NAMING and (only_adds or "after" not in (key, outer_key))
             if (titled := shown(key, value)) != value:
                 parameters[SHOWN + key if is_for_programs else key] = titled
         return Reason(reason.code, **parameters)

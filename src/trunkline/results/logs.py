@@ -33,6 +33,8 @@ class LoggedAlert(Logged):
     body: str
     groups: tuple[str, ...]
     title_reason: Reason
+    shown_title: str = field(default="", kw_only=True)
+    """The title with the present names of machines."""
     reason: Reason
     severity: str = "warning"
     not_sent: Reason | None = None

@@ -106,7 +106,8 @@ def _render(newest: Sequence[Event], *, is_cut: bool) -> output.Output:
 
 
 def _alert(alert: LoggedAlert) -> Text:
-    return Text(f"{alert.title} (not sent: {alert.not_sent})" if alert.not_sent else alert.title)
+    title = alert.shown_title or alert.title
+    return Text(f"{title} (not sent: {alert.not_sent})" if alert.not_sent else title)
 
 
 def _answers(group: AnswerGroup[LoggedSwitch]) -> Text:
@@ -122,7 +123,7 @@ def _endpoints(endpoints: Iterable[str]) -> str:
 
 def _health(status: LoggedStatus) -> Text:
     state = output.health_text(status.health) if status.enabled else output.state_text("disabled")
-    reason = output.reason_beside(status.health, status.because)
+    reason = output.reason_beside(status.health, str(status.reason))
     title = output.document_title(status.kind, status.machine or status.key)
     return Text.assemble(f"{title} is ", state, f": {reason}" if reason else "")
 

@@ -179,7 +179,7 @@ def _render_answers(groups: Iterable[AnswerGroup[LoggedSwitch]], *, list_all: bo
         time = output.time_cell(switch.at)
         domains = output.first_names(group.access_domains)
         clients = switch.line if list_all else str(switch.regions or switch.line)
-        rows.add_row(time, domains, clients, _answer(switch.before), _answer(switch.after), switch.because)
+        rows.add_row(time, domains, clients, _answer(switch.before), _answer(switch.after), str(switch.reason))
     yield rows
 
 
@@ -211,7 +211,8 @@ def _alerts(entries: Iterable[LoggedAlert]) -> output.Output:
     rows = output.table("number", output.time_column("time"), "event", "severity", "title", "contact groups")
     for alert in entries:
         groups = f"not sent: {alert.not_sent}" if alert.not_sent else ", ".join(alert.groups)
-        rows.add_row(str(alert.number), output.time_cell(alert.at), alert.event, alert.severity, alert.title, groups)
+        title = alert.shown_title or alert.title
+        rows.add_row(str(alert.number), output.time_cell(alert.at), alert.event, alert.severity, title, groups)
     yield rows
 
 
@@ -229,7 +230,7 @@ def _health(entries: Iterable[LoggedStatus]) -> output.Output:
     for entry in entries:
         title = output.document_title(entry.kind, entry.machine or entry.key)
         state = output.availability_text(enabled=entry.enabled, available=entry.available)
-        rows.add_row(output.time_cell(entry.at), title, state, output.health_text(entry.health), entry.because)
+        rows.add_row(output.time_cell(entry.at), title, state, output.health_text(entry.health), str(entry.reason))
     yield rows
 
 
