@@ -11,7 +11,7 @@ from random import Random
 
 import uvloop
 
-from trunkline.agents.agent import NodeLink
+from trunkline.agents.node_link import NodeLink
 from trunkline.checks.agent_protocol import decode_assignments, sequence_numbers
 from trunkline.checks.check_state import CheckState
 from trunkline.checks.scheduler import rules_of

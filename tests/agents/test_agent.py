@@ -13,8 +13,10 @@ import pytest
 from tests.support.given import monitor
 from tests.support.waiting import TIMEOUT
 from trunkline.agents import agent as agent_module
-from trunkline.agents.agent import Agent, NodeLink
+from trunkline.agents import node_link
+from trunkline.agents.agent import Agent
 from trunkline.agents.learned_urls import UrlRules
+from trunkline.agents.node_link import NodeLink
 from trunkline.checks.agent_protocol import encode_assignments
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.errors import NotFound, TrunklineError, Unauthorized, Unreachable
@@ -99,7 +101,8 @@ async def running_agent(
 
 @pytest.fixture(autouse=True)
 def without_delays(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(agent_module, "REPORT_INTERVAL", 0.01)
+    monkeypatch.setattr(node_link, "REPORT_INTERVAL", 0.01)
+    monkeypatch.setattr(node_link, "RETRY_DELAY", 0.01)
     monkeypatch.setattr(agent_module, "RETRY_DELAY", 0.01)
 
 

@@ -9,7 +9,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from tests.support.given import monitor
-from trunkline.agents.agent import Outbox
+from trunkline.agents.node_link import Outbox
 from trunkline.checks.agent_protocol import CheckReport, decode_assignments, encode_assignments
 from trunkline.health.assignment import Assignment
 from trunkline.health.observation import Report, Task

@@ -7,7 +7,7 @@ import pytest
 
 from tests.simulation.processes import Timeline
 from tests.support.given import monitor
-from trunkline.agents.agent import Outbox
+from trunkline.agents.node_link import Outbox
 from trunkline.health.assignment import Assignment
 from trunkline.health.counting import DELIVERY_TIME, Deadlines
 from trunkline.health.observation import Report, Task

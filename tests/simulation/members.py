@@ -6,7 +6,7 @@ from functools import partial
 
 from tests.simulation.configuration import line_table
 from tests.simulation.installation import REFERENCE
-from trunkline.agents import agent
+from trunkline.agents import agent, node_link
 from trunkline.checks.agent_protocol import Reports
 from trunkline.checks.check_state import CheckState
 from trunkline.checks.prober import NetworkProber
@@ -103,7 +103,7 @@ async def run_agent(location, nodes, network, addresses):
 
     def link_to(node):
         client = AgentClient(network, node.name)
-        return agent.NodeLink(location.name, client, client, addresses.url_of(node.name))
+        return node_link.NodeLink(location.name, client, client, addresses.url_of(node.name))
 
     max_checks = location.max_checks or MAX_CONCURRENT_CHECKS
     running = agent.Agent(location.name, list(map(link_to, nodes)), prober, max_checks, network.resolve)
@@ -131,7 +131,7 @@ class AgentClient:
                 if not await node.change_feed.until(has_changed, max(0.0, deadline - process.time())):
                     return None
 
-        return await self._request(handle, agent.LONG_POLL_TIMEOUT + agent.REQUEST_TIMEOUT)
+        return await self._request(handle, node_link.LONG_POLL_TIMEOUT + node_link.REQUEST_TIMEOUT)
 
     async def report(self, location, reports, lookups):
         message = Reports.model_validate({"place": location, "reports": reports, "lookups": lookups})
@@ -139,7 +139,7 @@ class AgentClient:
         async def handle(process):
             agents.accept_reports(process.node, message)
 
-        await self._request(handle, agent.REQUEST_TIMEOUT)
+        await self._request(handle, node_link.REQUEST_TIMEOUT)
 
 
 class LinkToNode:

@@ -1,5 +1,6 @@
 """Plays a story with the product's nodes and agents, and records what users and operators get."""
 
+import operator
 import random
 import socket
 from bisect import bisect_right
@@ -287,7 +288,8 @@ class _Stage:
             "trunkline.checks.reach._is_routed_elsewhere": network.has_route,
             "trunkline.checks.reach.has_proxy": lambda url: bool(network.proxies()),
             "trunkline.checks.check_state.CheckState.report": report_by_release(self._installation),
-            "trunkline.agents.agent.in_daemon_thread": lambda call, *arguments, **options: call(*arguments, **options),
+            "trunkline.agents.agent.in_daemon_thread": operator.call,
+            "trunkline.agents.node_link.in_daemon_thread": operator.call,
             "trunkline.alerts.delivery.begin": self._send,
             "trunkline.alerts.grouping.Grouping.add": note_alert,
             "trunkline.node.parts.alerting.Delivery": partial(Delivery, monotonic=clock),

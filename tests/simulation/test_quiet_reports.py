@@ -6,7 +6,7 @@ from tests.simulation.installation import Installation
 from tests.simulation.play import play
 from tests.simulation.story import Story, loses_power
 from tests.simulation.written_stories import AGENTS, MOBILE, NODES_BESIDE_SERVERS
-from trunkline.agents.agent import REPORT_INTERVAL, Outbox
+from trunkline.agents.node_link import REPORT_INTERVAL, Outbox
 from trunkline.health import report_delay
 from trunkline.replication.report_queue import ReportQueue
 
