@@ -150,8 +150,9 @@ OUTAGES_OPTIONS = $(if $(WITHIN),--within $(WITHIN)) $(if $(SEEDS),--seeds $(SEE
 	$(if $(NETWORKS),--networks $(NETWORKS)) $(if $(PROGRAM),--program $(PROGRAM)) $(if $(PARTS),--parts $(PARTS)) \
 	$(if $(SAME_TIMING),--same-timing) $(if $(SAVE),--save)
 SHORT_OUTAGES := --within 10s --rows 502 site-primary path-primary --networks 3 --excuse-slow-machine --only-service
+# With OpenSSL's defaults, because a machine's choice of the key exchange can triple the CPU time of the users' requests.
 outages: install ## measure users' seconds without service in each kind of failure
-	@PYTHONPATH=examples/carriers:bench $(BIN)/python -m tests.outages $(if $(SHORT),$(SHORT_OUTAGES)) $(OUTAGES_OPTIONS)
+	@OPENSSL_CONF=/dev/null PYTHONPATH=examples/carriers:bench $(BIN)/python -m tests.outages $(if $(SHORT),$(SHORT_OUTAGES)) $(OUTAGES_OPTIONS)
 
 simulation: install ## play random stories of failures on a virtual clock
 ifdef HALF_DEAD
