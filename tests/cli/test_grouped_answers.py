@@ -81,7 +81,7 @@ def test_a_drain_has_its_warnings_before_what_follows_the_rollout(capsys: pytest
         Console(width=150, markup=False).print(line)
     at_once, _, afterwards = capsys.readouterr().out.partition("When the staged rollout continues:")
     assert "nothing is available" in at_once
-    assert "→ new, " in afterwards
+    assert "→ new for " in afterwards
 
 
 class Log:

@@ -83,3 +83,7 @@ def test_a_usage_error_names_the_arguments_as_help_does() -> None:
     result = CliRunner().invoke(CLI, ["rollback"], prog_name="trunkline")
     assert result.exit_code == 2
     assert "Usage: trunkline rollback [OPTIONS] REVISION\n" in result.stderr
+
+
+def test_the_description_names_carriers_and_sites() -> None:
+    assert re.search("carrier.*nearest site", help_of().splitlines()[1])

@@ -14,7 +14,7 @@ from trunkline.cli.help_text import SHARED_OPTIONS, parameter_rows, section
 from trunkline.cli.root_command import create_root_class
 from trunkline.cli.usage import CONTEXT_SETTINGS
 
-ABOUT = "Authoritative DNS: each user gets a healthy address on their carrier's network."
+ABOUT = "Authoritative DNS: each user gets a healthy address, by carrier or nearest site."
 
 SYNONYMS: Mapping[str, str] = {"get": "show", "list": "show", "ls": "show"}
 """Names that users of other tools type. `--help` does not list them."""

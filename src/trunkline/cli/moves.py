@@ -23,14 +23,14 @@ MAX_NAMED = 3
 
 
 def move_lines(answers: Sequence[AnswerChange], plan: Plan) -> Output:
-    """Lines such as "telecom-1 → mobile-1, 20 names (line telecom)", the largest first."""
+    """Lines such as "telecom-1 → mobile-1 for 20 names (line telecom)", the largest first."""
     titles = plan.server_titles
     moves: dict[str, list[AnswerChange]] = {}
     for change in answers:
         moves.setdefault(_move(change, titles, plan.server_of), []).append(change)
     for move, changes in sorted(moves.items(), key=lambda pair: _size(pair[1]), reverse=True)[:MAX_MOVES]:
         names = _names({change.access_domain for change in changes})
-        yield Text(f"{move}, {names} ({_clients(changes)})")
+        yield Text(f"{move} for {names} ({_clients(changes)})")
     yield from more(len(moves) - MAX_MOVES, "moves; a preview with --json lists all")
 
 

@@ -135,7 +135,7 @@ def test_a_drain_and_its_end_are_short_with_any_number_of_names(run, gtm, option
     for batch in [names] if option == "--pools-of" else [[name] for name in names]:
         assert run("scenario", "multi-isp", *batch, option, "www.example.com", "--enable").exit_code == 0
     gtm.apply({"addresses": [body | {"monitors": []} for body in gtm.list("address").body]})  # no server is running
-    assert f"telecom-1 → mobile-1, {count} names (line telecom)" in short_output("drain telecom-1 --dry-run")
+    assert f"telecom-1 → mobile-1 for {count} names (line telecom)" in short_output("drain telecom-1 --dry-run")
     assert "to end the drain: trunkline undrain telecom-1" in short_output("drain telecom-1 --reason disks")
     short_output("drain telecom-1 --reason release --tag deploy")
     assert "to end the drain: trunkline undrain --untagged telecom-1" in short_output("drain telecom-1 --reason fans")

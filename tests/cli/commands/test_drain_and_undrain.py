@@ -44,7 +44,7 @@ class TestWithNode:
     def test_a_dry_run_names_the_servers_and_the_names_left_without_one(self, run: Run, gtm: Client) -> None:
         revision = gtm.apply([domain(f"{name}.example.com", ["Unicom"]) for name in "ab"]).revision
         output = run("drain", "server-unicom", "--dry-run").stdout
-        assert "server-unicom → server-mobile, gtm.example.com (line unicom)" in output
+        assert "server-unicom → server-mobile for gtm.example.com (line unicom)" in output
         assert "2 names will have no available address: a.example.com" in output
         plan = json.loads(run("drain", "server-unicom", "--dry-run", "--json").stdout)
         assert (plan["revision"], plan["servers"]["127.1.1.1"]) == (revision, "server-mobile")
@@ -59,7 +59,7 @@ class TestWithNode:
     ) -> None:
         gtm.put(domain("only.example.com", ["Unicom"]))  # so that server-unicom stays in an answer
         drained = run("drain", *BOTH, "--reason", "racks", *options)
-        assert "→ server-mobile, " in drained.stdout
+        assert "→ server-mobile for " in drained.stdout
         revision = gtm.documents().revision
         way_back = command_after("to ", drained.stdout)
         assert "would end" in run(*way_back, "--dry-run").stdout
@@ -71,7 +71,7 @@ class TestWithNode:
         run("drain", *BOTH, "--reason", "racks", "--at", "3h", "--for", "1h")
         gtm.put(override("server-telecom", "down"))
         output = run("undrain", *BOTH).stdout
-        assert "server-mobile → server-telecom, " in output
+        assert "server-mobile → server-telecom for " in output
         assert "server-unicom will be drained from" in output
         gtm.put(override("server-telecom", "drain"))
         run("undrain", "--planned", "server-telecom")

@@ -108,10 +108,13 @@ def test_a_drain_can_wait_until_the_ttl_has_passed(
     started = time.monotonic()
     ended = run("drain", "server-telecom", "--reason", "new disks", "--wait", *options)
     took = time.monotonic() - started  # the clock of the node is real
-    *_, output, way_back = ended.stdout.splitlines()
+    output = ended.stdout.splitlines()[-1]
     routers = "some routers keep answers for 10 minutes or more"
     assert output == f"server-telecom is no longer in any answer; the TTL has passed{ending}; {routers}"
-    assert "trunkline undrain server-telecom" in way_back
+    assert ended.output.count("trunkline undrain server-telecom") == 1
+    countdown = re.findall(r"in (\d+) s, including (\d+) s", ended.stderr)
+    assert bool(countdown) == bool(ending)
+    assert all(int(total) >= int(part) for total, part in countdown)
     assert sum(slept) == pytest.approx(seconds, abs=2 + took)
 
 

@@ -214,3 +214,17 @@ def test_a_probe_has_one_row_for_each_reason(do, run, gtm):
     for name in (NAMES[0], "unknown.example.org"):
         rows = run("probe", name, COLUMNS="300").stdout.splitlines()[1:]
         assert len(rows) == len({row.because for row in gtm.probe(name)}) <= 5
+
+
+def test_a_move_says_how_long_the_old_machine_is_needed(do):
+    assert "the TTL plus 60 s" not in do(f"server set mobile-1 {MOBILE}")
+    assert "the TTL plus 60 s" not in do("server remove unicom-1 --dry-run")
+    assert do(f"server set mobile-1 {NEW} --wait").count("the TTL plus 60 s") == 1
+
+
+@pytest.mark.slow
+def test_the_dry_run_of_undrain_names_a_dead_server_once(do, gtm):
+    do("drain mobile-1 unicom-1 --reason disks")
+    do(f"server set mobile-1 {DEAD}")
+    output = eventually(lambda: do("undrain mobile-1 unicom-1 --dry-run"), lambda text: "mobile-1 is failing" in text)
+    assert output.count("failing health checks") == 1

@@ -65,7 +65,7 @@ def test_the_drain_of_a_site_takes_six_requests_and_a_few_lines(do, gtm, request
     lines = do("drain --site eu-central-1 --reason power").splitlines()
     assert len(requests) == 6
     assert len(lines) <= 15
-    assert lines[0].startswith(f"Frankfurt, Germany → Virginia, United States, {count:,} names")
+    assert lines[0].startswith(f"Frankfurt, Germany → Virginia, United States for {count:,} names")
     assert lines[-1] == "to end the drain: trunkline undrain --site eu-central-1"
     assert drained(gtm) == {f"n{number} frankfurt" for number in range(count)}
     (shortened,) = [row for row in gtm.problems().problems if row.kind == "drain"]
@@ -181,7 +181,7 @@ def test_a_retired_site_leaves_its_standby_to_other_names(do, gtm):
 def test_the_simulation_of_a_large_site_has_counts_and_examples(do, gtm):
     install(gtm, 20, monitors=["web"])
     output = do("simulate --site frankfurt")
-    assert "Frankfurt, Germany → Virginia, United States, 20 names" in output
+    assert "Frankfurt, Germany → Virginia, United States for 20 names" in output
     assert len(output.splitlines()) <= 15
     assert len(do("simulate --site frankfurt --site virginia --site singapore").splitlines()) <= 15
     assert "n19.video" in do("simulate --site frankfurt --all")

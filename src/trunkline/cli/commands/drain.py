@@ -215,19 +215,16 @@ def _print_drains(
 ) -> None:
     """Prints when the addresses expire from caches, and how to put them back. With `wait`, first awaits the expiry."""
     names = selection.names
-    if wait:  # printed before the wait too, because the wait may fail or be interrupted
+    if wait:  # printed first, because the wait may fail or be interrupted
         print_error(_way_back(selection, result, tag, _overrides(session.client, names)))
     drains = _confirmed_drains(session.client, names, MAX_CONFIRM_TIMEOUT if wait else CONFIRM_TIMEOUT)
     clock_offset = session.client.node_time() - time.time()
-    included = f", including {browser_seconds:g} s for browsers (--browser-cache)" if browser_seconds else ""
     while wait:
         remaining = _drained_at(drains) + browser_seconds + CACHE_MARGIN - time.time() - clock_offset
         if remaining <= 0:
             break
         if remaining > CACHE_MARGIN:
-            print_error(
-                f"{selection.title(names)}: expires from caches in {math.ceil(remaining - CACHE_MARGIN)} s{included}"
-            )
+            print_error(f"{selection.title(names)}: {_countdown(math.ceil(remaining - CACHE_MARGIN), browser_seconds)}")
         time.sleep(min(remaining, COUNTDOWN_INTERVAL))
         drains = _confirmed_drains(session.client, names, MAX_CONFIRM_TIMEOUT)
     bodies = [{"address": name, **session.client.json_of(override)} for name, override in drains.items()]
@@ -237,9 +234,18 @@ def _print_drains(
     others = ((name, drain) for name, override in drains.items() for drain in _all_of(override) if drain.tag != tag)
     described = selection.grouped((name, describe_other_drain(drain)) for name, drain in others)
     lines += selection.first_lines(f"{title} {selection.verb(title)} {description}" for title, description in described)
-    session.print(bodies[0] if is_single_address else bodies, [*lines, _way_back(selection, result, tag, drains)])
+    if not wait:
+        lines.append(_way_back(selection, result, tag, drains))
+    session.print(bodies[0] if is_single_address else bodies, lines)
     if wait and any(gap.kind == "uncertain" for override in drains.values() for gap in override.gaps):
         raise typer.Exit(DRAIN_UNCERTAIN)
+
+
+def _countdown(seconds: int, browser_seconds: float) -> str:
+    if seconds <= browser_seconds:
+        return f"expires from the caches of browsers in {seconds} s (--browser-cache)"
+    included = f", including {browser_seconds:g} s for browsers (--browser-cache)" if browser_seconds else ""
+    return f"expires from caches in {seconds} s{included}"
 
 
 def _way_back(selection: Selection, result: ApplyResult, tag: str | None, drains: Mapping[str, OverrideStatus]) -> str:

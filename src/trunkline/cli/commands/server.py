@@ -194,6 +194,8 @@ def _render_sites(plan: Plan) -> Output:
 
 def _render_result(result: ApplyResult) -> Output:
     yield f"revision {result.revision}: {effect_of(result) if result.documents else 'no changes'}"
+    if any(change.kind == "address" and "endpoint" in change.fields for change in result.documents):
+        yield "once all nodes have the change, keep the old IP addresses working for the TTL plus 60 s for browsers"
 
 
 def _read_ips(texts: Iterable[str]) -> list[str]:

@@ -104,7 +104,8 @@ def undrain(
     if dry_run:
         print_harm(plan.harm)
         lines = [f"would end: {subject}" for subject in _subjects(plan.documents, selection)]
-        session.print(plan, [*_render_preview(plan, selection), *lines, "dry run: nothing was changed"])
+        failing = _render_failing(client, selection)
+        session.print(plan, [*_render_preview(plan, selection), *lines, *failing, "dry run: nothing was changed"])
         return
 
     def render(result: ApplyResult) -> Output:
@@ -160,6 +161,17 @@ def _subject(change: DocumentChange) -> str:
     if change.what == ChangeKind.DELETED:
         return "the planned maintenance"
     return "the next occurrence of the maintenance"
+
+
+def _render_failing(client: Client, selection: Selection) -> Output:
+    """The addresses with a failing check. The status of a drained address gives only the drain as its cause."""
+    causes: dict[str, str] = {}  # the first check of a server speaks for the others
+    facts = []
+    for status in statuses_of(client, selection.names).values():
+        if failed := next((task for task in status.tasks if task.state == "alert"), None):
+            facts.append((status.name, causes.setdefault(status.endpoint, failed.detail)))
+    lines = (f"{title} {selection.verb(title)} failing health checks: {why}" for title, why in selection.grouped(facts))
+    yield from (Text(line, "yellow") for line in selection.first_lines(lines))
 
 
 def _render_remaining(client: Client, selection: Selection, *, is_in_effect: bool) -> Output:
