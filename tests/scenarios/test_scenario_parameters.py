@@ -30,6 +30,7 @@ REFUSED: list[tuple[str, Any, str]] = [
         {"nameservers": ["a.example.com", "b.example.com"], "nameserver_addresses": ["192.0.2.1"]},
         "there are 1 addresses for 2 name servers inside the zone: give one for each",
     ),
+    ("custom", {"nameservers": ["ns.example.net"], "nameserver_addresses": ["192.0.2.1"]}, "or leave them out"),
     ("active_standby", {"ttl": "60"}, "ttl: should be a whole number, not '60'"),
     ("multi_isp", WWW, "there are no addresses: with a name, give mobile, telecom or unicom"),
     ("multi_isp", WWW | {"mobile": [], "unicom": []}, "there are no addresses"),

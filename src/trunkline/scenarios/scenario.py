@@ -148,6 +148,11 @@ class Scenario(Part):
     def _check_nameserver_addresses(self) -> Self:
         if any(endpoint_type(address) == "domain" for address in self.nameserver_addresses):
             raise ValueError("nameserver_addresses are IP addresses, not names")
+        if self.nameserver_addresses and not self._own_nameservers:
+            raise ValueError(
+                "nameserver_addresses are for name servers inside a new zone: "
+                "give zone, with nameservers inside it, or leave them out"
+            )
         if self.nameserver_addresses and len(self._own_nameservers) not in (1, len(self.nameserver_addresses)):
             numbers = f"{len(self.nameserver_addresses)} addresses for {len(self._own_nameservers)} name servers"
             raise ValueError(f"there are {numbers} inside the zone: give one for each")
