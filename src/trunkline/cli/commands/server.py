@@ -68,7 +68,7 @@ def add(
     With --site, the names with the policy proximity get it at that site. If they have different servers, --beside says
     whose names are meant. A server that is at that site already can get its missing IP version.
 
-    The node tries its checks first. Unless they pass, a terminal asks, and --refuse-harm changes nothing.
+    In a terminal, the node tries new addresses first, and asks if they fail. A script needs --refuse-harm to stop then.
 
     For example: trunkline server add mobile-2 203.0.113.4 2001:db8::4 --beside mobile-1 --share 10
     """
@@ -101,8 +101,7 @@ def change(
 ) -> None:
     """Change the IP addresses or the share of a server.
 
-    The node tries the checks of new addresses first. Unless they pass, a terminal asks, and --refuse-harm changes
-    nothing.
+    In a terminal, the node tries new addresses first, and asks if they fail. A script needs --refuse-harm to stop then.
 
     For example: trunkline server set mobile-2 203.0.113.5 2001:db8::5
     """
