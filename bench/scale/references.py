@@ -29,9 +29,11 @@ Sections = dict[str, list[dict[str, Any]]]
 NAME = "n0.bench.example"
 CLIENT = "192.0.2.1"
 """On no line but `default`."""
-QUIET_SECONDS = 0.5
-QUIET_CPU_SECONDS = 0.025
-"""A node has finished its work when it uses less CPU time than this within QUIET_SECONDS."""
+QUIET_SECONDS = 10.0
+QUIET_CPU_SECONDS = 2.5
+"""A node has finished its work when it uses less CPU time than this within QUIET_SECONDS. A shorter pause may be the
+one before the further alerts of a large failure. The figures of changes include what an idle node uses meanwhile."""
+MAX_WORK_SECONDS = 600.0
 
 
 def _endpoint(number: int) -> str:
@@ -125,7 +127,6 @@ def _measure(sections: Sections) -> Mapping[str, float]:
         node = Node(Path(folder) / "state")
         try:
             node.start()
-            _await_quiet(node)
             apply = partial(_apply, node, Path(folder) / "gtm.json", sections, port)
             figures = {"apply and first checks, CPU s": _cpu_seconds(node, partial(apply, "/"))}
             worked = node.worked()
@@ -145,7 +146,7 @@ def _measure(sections: Sections) -> Mapping[str, float]:
 
 
 def _apply(node: Node, file: Path, sections: Sections, port: int, path: str) -> None:
-    """Applies the sections. With a new `path`, all servers are checked at once."""
+    """Applies the sections, and awaits the work that follows. With a new `path`, all servers are checked at once."""
     check = {"protocol": "http", "port": port, "path": path, "evaluation_count": 1}
     shared = {
         "zones": [{"name": "bench.example", "records": [{"name": "@", "type": "NS", "data": "ns.example.net."}]}],
@@ -156,6 +157,7 @@ def _apply(node: Node, file: Path, sections: Sections, port: int, path: str) -> 
     }
     file.write_text(json.dumps(shared | sections))
     node.run("apply", str(file))
+    _await_quiet(node)
 
 
 def _fail_first(node: Node, web: subprocess.Popen[str]) -> float:
@@ -169,10 +171,9 @@ def _fail_first(node: Node, web: subprocess.Popen[str]) -> float:
 
 
 def _cpu_seconds(node: Node, action: Callable[[], object]) -> float:
-    """The CPU time that the node uses for an action, and for all work that follows from it."""
+    """The CPU time that the node uses during an action."""
     worked = node.worked()
     action()
-    _await_quiet(node)
     return node.worked() - worked
 
 
@@ -182,7 +183,7 @@ def _await_quiet(node: Node) -> None:
         time.sleep(QUIET_SECONDS)
         return node.worked() - worked < QUIET_CPU_SECONDS
 
-    wait_for(is_quiet, "the end of the node's work")
+    wait_for(is_quiet, "end of the node's work", timeout=MAX_WORK_SECONDS)
 
 
 if __name__ == "__main__":

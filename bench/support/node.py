@@ -149,12 +149,12 @@ def web_server() -> Iterator[tuple[subprocess.Popen[str], int]]:
             web.kill()
 
 
-def wait_for(condition: Callable[[], bool], awaited: str, pause: float = 0.2) -> None:
+def wait_for(condition: Callable[[], bool], awaited: str, pause: float = 0.2, timeout: float = WAIT_TIMEOUT) -> None:
     """Polls until the condition is true."""
-    deadline = time.monotonic() + WAIT_TIMEOUT
+    deadline = time.monotonic() + timeout
     while not condition():
         if time.monotonic() > deadline:
-            raise SystemExit(f"no {awaited} within {WAIT_TIMEOUT:g} s")
+            raise SystemExit(f"no {awaited} within {timeout:g} s")
         time.sleep(pause)
 
 
