@@ -142,7 +142,7 @@ DEBIAN_ROOT := build/debian
 $(DEBIAN_ROOT):
 	rm -rf $@.new
 	mmdebstrap --quiet --variant=apt --dpkgopt=force-unsafe-io \
-		--include=systemd,systemd-sysv,dbus,python3,passwd,procps,bind9-dnsutils,sudo bookworm $@.new
+		--include=systemd,systemd-sysv,dbus,python3,passwd,procps,bind9-dnsutils,sudo,ca-certificates bookworm $@.new
 	mv $@.new $@
 
 test-systemd: $(if $(BUILT),,test-wheel) $(OLD)/.built | $(DEBIAN_ROOT)
