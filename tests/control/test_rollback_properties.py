@@ -10,8 +10,8 @@ from tempfile import TemporaryDirectory
 from typing import Any, cast
 
 import pytest
+from hypothesis import example, settings
 from hypothesis import given as for_all
-from hypothesis import settings
 from hypothesis import strategies as st
 
 from tests.support import given
@@ -110,18 +110,19 @@ def test_every_revision_can_be_read_again(story: list[Step]) -> None:
 
 
 @settings(max_examples=runs(60))
-@for_all(story=st.lists(steps, min_size=2, max_size=10), data=st.data())
-def test_a_rollback_restores_declared_documents_and_keeps_the_others(story: list[Step], data: st.DataObject) -> None:
+@for_all(story=st.lists(steps, min_size=2, max_size=10), position=st.integers(0, 10))
+@example(story=[("put", given.address("a", "192.0.2.1")), ("put", given.override("a", "up"))], position=0)
+def test_a_rollback_restores_declared_documents_and_keeps_the_others(story: list[Step], position: int) -> None:
     async def look() -> None:
         async with some_past(story) as (node, seen):
-            revision = data.draw(st.sampled_from(sorted(seen)))
+            revision = sorted(seen)[position % len(seen)]
             before = node.stored
-            try:
-                done = await rollback(node, revision, **ACCOUNT)
-            except TrunklineError:
-                assert node.stored is before  # an override stays that the address of then was not there for
-                return
-            assert split(node.stored) == (split(seen[revision])[0], split(before)[1])
+            done = await rollback(node, revision, **ACCOUNT)
+            declared, _ = split(seen[revision])
+            _, others = split(before)
+            for name in before.addresses.keys() - seen[revision].addresses.keys():
+                others.pop(("override", name), None)  # it goes with its address
+            assert split(node.stored) == (declared, others)
             assert node.stored == await config_at(node.storage.documents, done.revision)
             assert done.revision <= before.revision + 1
 
