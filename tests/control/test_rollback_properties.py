@@ -51,6 +51,13 @@ steps: st.SearchStrategy[Step] = st.one_of(
     st.tuples(st.just("rollback"), st.integers(0, 6)),
 )
 
+RENAMED_AND_DRAINED = [
+    ("put", given.address("a", "192.0.2.1")),
+    ("put", given.address("b", "192.0.2.1")),
+    ("delete", given.address("a", "192.0.2.1")),
+    ("put", given.override("b", "down")),
+]
+
 
 async def take(node: Node, step: Step, token: IdempotencyKey | None = None) -> ApplyResult | None:
     """One step; None if it was refused, which leaves all as it was."""
@@ -112,15 +119,23 @@ def test_every_revision_can_be_read_again(story: list[Step]) -> None:
 @settings(max_examples=runs(60))
 @for_all(story=st.lists(steps, min_size=2, max_size=10), position=st.integers(0, 10))
 @example(story=[("put", given.address("a", "192.0.2.1")), ("put", given.override("a", "up"))], position=0)
+@example(story=RENAMED_AND_DRAINED, position=1)
 def test_a_rollback_restores_declared_documents_and_keeps_the_others(story: list[Step], position: int) -> None:
     async def look() -> None:
         async with some_past(story) as (node, seen):
             revision = sorted(seen)[position % len(seen)]
             before = node.stored
-            done = await rollback(node, revision, **ACCOUNT)
+            deleted = before.addresses.keys() - seen[revision].addresses.keys()
+            try:
+                done = await rollback(node, revision, **ACCOUNT)
+            except TrunklineError:  # a new name for the same server would end its override
+                overridden = {before.addresses[name].endpoint for name in deleted & before.overrides.keys()}
+                assert any(address.endpoint in overridden for address in seen[revision].addresses.values())
+                assert node.stored is before
+                return
             declared, _ = split(seen[revision])
             _, others = split(before)
-            for name in before.addresses.keys() - seen[revision].addresses.keys():
+            for name in deleted:
                 others.pop(("override", name), None)  # it goes with its address
             assert split(node.stored) == (declared, others)
             assert node.stored == await config_at(node.storage.documents, done.revision)
