@@ -127,6 +127,7 @@ def _measure(sections: Sections) -> Mapping[str, float]:
         node = Node(Path(folder) / "state")
         try:
             node.start()
+            _await_quiet(node)
             apply = partial(_apply, node, Path(folder) / "gtm.json", sections, port)
             figures = {"apply and first checks, CPU s": _cpu_seconds(node, partial(apply, "/"))}
             worked = node.worked()
