@@ -12,16 +12,24 @@ Answer = Callable[[bytes, asyncio.StreamWriter], Awaitable[None]]
 @asynccontextmanager
 async def serve(answer: Answer, host: str = "127.0.0.1", tls: ssl.SSLContext | None = None) -> AsyncIterator[int]:
     """A server during the block; returns its port."""
+    # asyncio forgets a task when its client has gone. The garbage collector would then destroy one that still waits.
+    answering: set[asyncio.Task] = set()
 
     async def accept(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+        task = asyncio.current_task()
+        answering.add(task)
+        task.add_done_callback(answering.discard)
         with suppress(ConnectionError, asyncio.IncompleteReadError, asyncio.CancelledError):
             await answer(await reader.readuntil(b"\r\n\r\n"), writer)
             await writer.drain()
         writer.close()
 
-    server = await asyncio.start_server(accept, host, 0, ssl=tls)
-    async with server:
-        yield server.sockets[0].getsockname()[1]
+    try:
+        async with await asyncio.start_server(accept, host, 0, ssl=tls) as server:
+            yield server.sockets[0].getsockname()[1]
+    finally:
+        for task in answering:
+            task.cancel()
 
 
 def responding(status: str, body: bytes = b"", *headers: str) -> Answer:
