@@ -7,6 +7,7 @@ from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import ExitStack
 from dataclasses import dataclass, field, replace
+from functools import partial
 from math import inf
 from pathlib import Path
 from time import monotonic, sleep
@@ -131,7 +132,7 @@ class Bed:
         address = (site.node.host, site.node.dns)
         queried = tuple(questions(ENDPOINTS))
         queries = QueryLoad(address, queried, names_of(ENDPOINTS), self.timeline, f"answer of {name}", QUERY_PAUSE)
-        writes = WriteLoad(lambda: api, self.timeline, lambda: self._presence.is_silent(number), number)
+        writes = WriteLoad(lambda: api, self.timeline, partial(self._presence.was_silent_since, number), number)
         watch = RevisionWatch(site.node, lambda: self._presence.is_silent(number), self._report_fault)
         self._queries[number] = queries
         self._writes.append(writes)

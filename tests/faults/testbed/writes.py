@@ -40,15 +40,15 @@ class Acknowledged:
 class WriteLoad:
     """Writes a new address each time, in a thread of its own. `api` returns the API to use, which may change.
 
-    While `expects_silence` answers True a write may remain without a reply. `number` distinguishes loads that write
-    at the same time.
+    A write may remain without a reply if the node `was_silent_since` it was sent. `number` distinguishes loads that
+    write at the same time.
     """
 
     def __init__(
         self,
         api: Callable[[], HttpApi],
         timeline: Timeline,
-        expects_silence: Callable[[], bool],
+        was_silent_since: Callable[[float], bool],
         number: int = 0,
     ) -> None:
         self.acknowledged: dict[str, str] = {}
@@ -62,7 +62,7 @@ class WriteLoad:
         """Locked during each write; whoever else locks it prevents writes."""
         self._api = api
         self._timeline = timeline
-        self._expects_silence = expects_silence
+        self._was_silent_since = was_silent_since
         self._number = number
         self._over = threading.Event()
         self._thread = threading.Thread(target=self._run, name="writes", daemon=True)
@@ -98,7 +98,6 @@ class WriteLoad:
                     self._write(f"written-{self._number}-{number:05}", endpoint)
 
     def _write(self, name: str, endpoint: str) -> None:
-        silent = self._expects_silence()
         sent = monotonic()
         reply = self._api().request(
             "PUT", f"/v1/addresses/{name}", {"name": name, "endpoint": endpoint}, within=TIMEOUT
@@ -112,19 +111,19 @@ class WriteLoad:
             self.faulty.append(f"a write without a revision was refused because of others: {_message(reply)}")
         elif reply.status not in (0, INTERNAL_ERROR) and _message(reply):
             self._count("rejected", f"{reply.status} {_message(reply)}")
-        elif silent or self._expects_silence():
+        elif self._was_silent_since(sent):
             self._count("unanswered", reply.text)
         else:
             self._count("unclear", f"{reply.status} {reply.text[:200]}")
             self.faulty.append(f"a write got no clear reply: {reply.status} {reply.text[:200]}")
 
     def _write_nonsense(self, number: int) -> None:
-        silent = self._expects_silence()
+        sent = monotonic()
         name = f"invalid-{self._number}-{number}"
         reply = self._api().request("PUT", f"/v1/addresses/{name}", {"name": name, "endpoint": "a b"}, within=TIMEOUT)
         if 200 <= reply.status < 300:
             self.faulty.append(f"an invalid document was taken: {name}")
-        elif not _message(reply) and not (silent or self._expects_silence()):
+        elif not _message(reply) and not self._was_silent_since(sent):
             self.faulty.append(f"an invalid write got no clear reply: {reply.status} {reply.text[:200]}")
 
     def _count(self, what: str, why: str) -> None:
