@@ -61,7 +61,9 @@ def test_members_with_and_without_certificate_files_work_together_and_follow_a_r
         former = TrustedAuthority(tmp_path / "away")
         former.certificate = client.authority().certificate
         assert replica.run("authority", "replace").stdout.startswith("replaced; revision")
-        assert json.loads(replica.run("authority", "replace", "--json").stdout)["revision"]
+        replaced = replica.run("authority", "replace", "--json")
+        assert replaced.returncode == 0, replaced.stderr + "\n".join(replica.log_lines(""))
+        assert json.loads(replaced.stdout)["revision"]
         present = replica.run("authority").stdout
         assert present != former.certificate
         assert json.loads(replica.run("authority", "--json").stdout)["certificate"] == present
