@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from random import Random
 from typing import Literal
 
@@ -111,7 +111,14 @@ def rounds(seed: int, sites: Sequence[int]) -> Iterator[tuple[Event, ...]]:
             if not (needed := _uses(event)) & used:
                 used |= needed
                 events.append(event)
-        yield tuple(sorted(events, key=lambda one: one.begins))
+        yield tuple(sorted(_with_quota_last(events), key=lambda one: one.begins))
+
+
+def _with_quota_last(events: Sequence[Event]) -> list[Event]:
+    """A full etcd outlasts the other failures, because every node must report it at its end. A stopped node reports
+    nothing, and one whose own disk is full names that cause first."""
+    after_all = max(event.ends for event in events) + 0.1
+    return [replace(event, ends=after_all) if event.kind == "use etcd's quota" else event for event in events]
 
 
 def _draw(random: Random, sites: Sequence[int]) -> Event:
