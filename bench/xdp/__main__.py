@@ -55,7 +55,7 @@ def main() -> None:
     with tempfile.TemporaryDirectory() as folder, ExitStack() as stack:
         running = dict(_start(kinds, workload, Path(folder), stack))
         missed = [*_check_answers(running)]
-        missed += _compare(_rounds(running, workload, Path(folder), options), options.any_speed)
+        missed += _compare(_rounds(running, workload, Path(folder), options))
         if len(running) < len(kinds):
             missed.append("less CPU time than Knot DNS with AF_XDP is not shown, because that did not start")
         for server, pair in running.items():
@@ -72,7 +72,6 @@ def _options() -> argparse.Namespace:
     parser.add_argument("--seconds", type=float, default=2, help="duration of each measurement")
     parser.add_argument("--flood-seconds", type=float, default=10)
     parser.add_argument("--alone", action="store_true", help="only trunkline and the echo")
-    parser.add_argument("--any-speed", action="store_true", help="report the ratio to the echo without a target")
     return parser.parse_args()
 
 
@@ -118,7 +117,7 @@ def _rounds(running: Mapping[Server, Pair], workload: Workload, folder: Path, op
     return windows
 
 
-def _compare(rounds: Rounds, allows_any_speed: bool) -> Iterator[str]:
+def _compare(rounds: Rounds) -> Iterator[str]:
     """Ratios are those within a round."""
     costs = {name: [window.cpu / window.answered * 1e6 for window in windows] for name, windows in rounds.items()}
 
@@ -137,7 +136,7 @@ def _compare(rounds: Rounds, allows_any_speed: bool) -> Iterator[str]:
         record(name, cpu=median(costs[name]))
         print(f"| {name} | {rate:,.0f} | {' | '.join(spreads)} | {lost:,} | {wrong:,}/{checked:,} |")
     print()
-    if not allows_any_speed and median(ratios(XdpTrunkline.name, XdpEcho.name)) > MAX_RATIO_TO_ECHO:
+    if median(ratios(XdpTrunkline.name, XdpEcho.name)) > MAX_RATIO_TO_ECHO:
         yield f"at most {MAX_RATIO_TO_ECHO} times the CPU time of the AF_XDP echo"
     if XdpKnot.name in rounds and median(ratios(XdpTrunkline.name, XdpKnot.name)) >= 1:
         yield "less CPU time than Knot DNS with AF_XDP"
