@@ -46,9 +46,9 @@ def run(tmp_path: Path) -> Run:
         (tmp_path / name).write_text(f"#!/bin/sh\n{commands}\n")
         (tmp_path / name).chmod(0o755)
 
-    def run_stages(*stages: str, failing: str = "", osv: str = "http://127.0.0.1:9") -> Result:
+    def run_stages(*stages: str, failing: str = "", osv: str = "http://127.0.0.1:9", script: Path = SCRIPT) -> Result:
         environment = {"PATH": f"{tmp_path}:{os.environ['PATH']}", "FAILING": failing, "OSV": osv}
-        done = subprocess.run([SCRIPT, *stages], env=environment, capture_output=True, text=True)
+        done = subprocess.run([script, *stages], env=environment, capture_output=True, text=True)
         log, _, summary = done.stdout.partition("==== times")
         results = dict(re.findall(r"^(\S+) +\d+:\d\d +\d+:\d\d  (\w+)$", summary, re.MULTILINE))
         targets = " ".join(re.findall(r"^make (.*)", log, re.MULTILINE)).split()
@@ -88,6 +88,20 @@ def test_a_failed_stage_fails_the_run_and_the_others_still_run(run: Run, target:
 def test_the_last_lines_of_a_failed_stage_are_repeated_at_the_end(run: Run) -> None:
     assert run(failing="demo").repeated == "demo\nmake demo\nbroken\n"
     assert run().repeated == ""
+
+
+@pytest.mark.parametrize("was_installed", [False, True])
+def test_only_an_engine_that_the_run_has_built_is_built_again_later(run, tmp_path, was_installed):
+    script = tmp_path / ".ci" / "run"
+    script.parent.mkdir()
+    script.symlink_to(SCRIPT)
+    stamp = tmp_path / ".venv" / ".installed"
+    stamp.parent.mkdir()
+    if was_installed:
+        stamp.touch()
+    (tmp_path / "make").write_text("#!/bin/sh\ntest -e .venv/.installed || touch .venv/.installed\n")
+    assert run("demo", script=script).exit_code == 0
+    assert stamp.exists() == was_installed
 
 
 def test_no_stage_runs_after_a_failed_installation(run: Run) -> None:
