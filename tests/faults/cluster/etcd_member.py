@@ -117,6 +117,7 @@ class EtcdMember:
         while monotonic() < until:
             if not self._ask("/v3/kv/put", large) and self.status().get("errors"):
                 return
+        raise TimeoutError(f"{self.name} has no alarm after {FILL_TIMEOUT:g} s of large writes")
 
     def end_alarms(self) -> None:
         """Of all members, which must have space again."""

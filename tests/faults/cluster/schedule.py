@@ -111,14 +111,21 @@ def rounds(seed: int, sites: Sequence[int]) -> Iterator[tuple[Event, ...]]:
             if not (needed := _uses(event)) & used:
                 used |= needed
                 events.append(event)
-        yield tuple(sorted(_with_quota_last(events), key=lambda one: one.begins))
+        yield tuple(sorted(_with_quota_throughout(events), key=lambda one: one.begins))
 
 
-def _with_quota_last(events: Sequence[Event]) -> list[Event]:
-    """A full etcd outlasts the other failures, because every node must report it at its end. A stopped node reports
-    nothing, and one whose own disk is full names that cause first."""
+def _with_quota_throughout(events: Sequence[Event]) -> list[Event]:
+    """A full etcd begins before the other failures, because a member that is cut off cannot fill it.
+
+    It also outlasts them, because every node must report it at its end. A stopped node reports nothing, and one whose
+    own disk is full names that cause first.
+    """
+    before_all = min(event.begins for event in events) - 0.1
     after_all = max(event.ends for event in events) + 0.1
-    return [replace(event, ends=after_all) if event.kind == "use etcd's quota" else event for event in events]
+    return [
+        replace(event, begins=before_all, ends=after_all) if event.kind == "use etcd's quota" else event
+        for event in events
+    ]
 
 
 def _draw(random: Random, sites: Sequence[int]) -> Event:

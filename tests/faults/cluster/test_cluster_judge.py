@@ -80,6 +80,16 @@ def test_seed_repeats_a_run_and_all_kinds_of_failures_occur() -> None:
     assert {event.kind for events in first for event in events} == WEIGHTS.keys()
 
 
+def test_etcd_is_filled_and_freed_while_nothing_else_fails():
+    kinds_beside = set()
+    for first, *others in itertools.islice(rounds(7, (1, 2, 3)), 1000):
+        assert all(event.kind != "use etcd's quota" for event in others)
+        if first.kind == "use etcd's quota":
+            assert all(first.begins < event.begins and event.ends < first.ends for event in others)
+            kinds_beside |= {event.kind for event in others}
+    assert {"part network", "kill node", "fill node's disk"} <= kinds_beside
+
+
 class Documents:
     """The API of a node that has these addresses."""
 
