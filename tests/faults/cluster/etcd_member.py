@@ -100,6 +100,10 @@ class EtcdMember:
         status = self.status()
         return bool(status) and status.get("leader") == status["header"]["member_id"]
 
+    def is_full(self) -> bool:
+        """Whether it has that alarm. Its status also lists other errors, such as a missing leader."""
+        return any("NOSPACE" in error for error in self.status().get("errors", ()))
+
     def status(self) -> Mapping[str, Any]:
         """Nothing if it does not answer."""
         return self._ask("/v3/maintenance/status", {})
@@ -115,7 +119,7 @@ class EtcdMember:
         large = {"key": encoded(FILLING), "value": encoded("x" * 1_000_000)}
         until = monotonic() + FILL_TIMEOUT
         while monotonic() < until:
-            if not self._ask("/v3/kv/put", large) and self.status().get("errors"):
+            if not self._ask("/v3/kv/put", large) and self.is_full():
                 return
         raise TimeoutError(f"{self.name} has no alarm after {FILL_TIMEOUT:g} s of large writes")
 

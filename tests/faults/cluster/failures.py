@@ -179,7 +179,7 @@ class Failures:
             site.etcd.compact()
         for site in self._of(event):
             site.etcd.end_alarms()
-            if site.etcd.status().get("errors"):
+            if site.etcd.is_full():
                 self._report(monotonic(), "etcd is still full, so the rest of the run tests no writes")
 
     def _write_often(self, event: Event) -> None:
