@@ -7,7 +7,6 @@ from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import ExitStack
 from dataclasses import dataclass, field, replace
-from functools import partial
 from math import inf
 from pathlib import Path
 from time import monotonic, sleep
@@ -43,6 +42,9 @@ START_TIMEOUT = 60.0
 
 CATCH_UP = 30.0
 """Seconds after which all nodes must be alike once nothing fails any more."""
+
+WRITE_TIMEOUT = 42.0
+"""Seconds within which a write has its reply: the manual's 40 while etcd does not respond, and a bit for its way."""
 
 MAX_EXCUSED = 0.75
 """The part of a moment that does not count if the node waited for a processor in it: on a machine that is busy all the
@@ -132,7 +134,7 @@ class Bed:
         address = (site.node.host, site.node.dns)
         queried = tuple(questions(ENDPOINTS))
         queries = QueryLoad(address, queried, names_of(ENDPOINTS), self.timeline, f"answer of {name}", QUERY_PAUSE)
-        writes = WriteLoad(lambda: api, self.timeline, partial(self._presence.was_silent_since, number), number)
+        writes = WriteLoad(lambda: api, self.timeline, lambda: self._presence.is_silent(number), number, WRITE_TIMEOUT)
         watch = RevisionWatch(site.node, lambda: self._presence.is_silent(number), self._report_fault)
         self._queries[number] = queries
         self._writes.append(writes)

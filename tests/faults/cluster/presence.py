@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Sequence
-from math import inf
 from time import monotonic
 
 from tests.faults.cluster.unheard import Silence
@@ -23,13 +22,11 @@ class Presence:
         """Sites that do not reach each other."""
         self._open: dict[tuple[int, int], float] = {}
         self._past: dict[int, list[Silence]] = {one: [] for one in sites}
-        self._silent_until = dict.fromkeys(sites, 0.0)
 
     def update(self) -> None:
         """To be called after each change."""
         now = monotonic()
         for at in self._sites:
-            self._silent_until[at] = inf if self.is_silent(at) else min(self._silent_until[at], now)
             for other in self._sites:
                 if at == other:
                     continue
@@ -41,10 +38,6 @@ class Presence:
     def is_silent(self, site: int) -> bool:
         """Whether its node cannot answer now."""
         return site in self.down or site in self.paused
-
-    def was_silent_since(self, site: int, moment: float) -> bool:
-        """Whether its node could not answer at some time between that moment and now."""
-        return self.is_silent(site) or self._silent_until[site] >= moment
 
     def silences(self, at: int) -> Collection[Silence]:
         """All that there were at that site, the present ones until now."""

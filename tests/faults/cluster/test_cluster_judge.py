@@ -5,7 +5,6 @@ from __future__ import annotations
 import itertools
 import json
 from pathlib import Path
-from time import monotonic
 
 import pytest
 
@@ -101,26 +100,12 @@ class Documents:
         return Reply(200, json.dumps({"addresses": rows}))
 
 
-def test_pause_within_a_write_excuses_only_that_write_at_that_node():
-    presence = Presence([1, 2])
-    sent_before = monotonic()
-    presence.paused.add(2)
-    presence.update()
-    presence.paused.clear()
-    presence.update()
-    sent_after = monotonic()
-    presence.update()
-    assert presence.was_silent_since(2, sent_before)
-    assert not presence.was_silent_since(2, sent_after)
-    assert not presence.was_silent_since(1, sent_before)
-
-
 def test_node_that_lacks_a_change_or_an_acknowledged_write_is_found() -> None:
     complete = Documents(a="127.0.0.1", b="127.0.0.2")
     lacking = Documents(a="127.0.0.1", b="127.0.0.9")
     assert different_documents({"ns1": complete, "ns2": complete}) == ""
     assert different_documents({"ns1": complete, "ns2": lacking}) == "ns2 and ns1 have different documents"
-    load = WriteLoad(lambda: complete, Timeline(), lambda _: False)
+    load = WriteLoad(lambda: complete, Timeline(), lambda: False)
     load.acknowledged = {"a": "127.0.0.1", "b": "127.0.0.2"}
     assert load.missing(complete) == []
     assert load.missing(lacking) == ["b"]

@@ -81,7 +81,6 @@ class Testbed:
         self._watches: list[tuple[Node, StatusWatch]] = []
         self._without_failover: list[Interruption] = []
         self._silent = 0
-        self._silent_until = 0.0
         self._rotation = 0
         self._alerted: dict[str, str] = {}
 
@@ -114,7 +113,7 @@ class Testbed:
             self._questions = tuple(question for question in self._questions if question.client == CLIENTS[line])
         self._names = names_of(endpoints)
         self.queries = self.ask(self.node)
-        self.writes = WriteLoad(lambda: self.node.api, self.timeline, self._was_silent_since)
+        self.writes = WriteLoad(lambda: self.node.api, self.timeline, lambda: self._silent > 0)
         self.writes.start()
         self.settle()
         self.hold(1.5)
@@ -249,11 +248,7 @@ class Testbed:
         try:
             yield
         finally:
-            self._silent_until = monotonic()
             self._silent -= 1
-
-    def _was_silent_since(self, moment: float) -> bool:
-        return self._silent > 0 or self._silent_until >= moment
 
     def hand_over(self, node: Node) -> None:
         """The node of the writes ends, and another one replaces it."""

@@ -40,16 +40,17 @@ class Acknowledged:
 class WriteLoad:
     """Writes a new address each time, in a thread of its own. `api` returns the API to use, which may change.
 
-    A write may remain without a reply if the node `was_silent_since` it was sent. `number` distinguishes loads that
-    write at the same time.
+    While `expects_silence` answers True a write may remain without a reply. `number` distinguishes loads that write
+    at the same time. A longer `timeout` is for nodes that wait for etcd; writes that need it are counted.
     """
 
     def __init__(
         self,
         api: Callable[[], HttpApi],
         timeline: Timeline,
-        was_silent_since: Callable[[float], bool],
+        expects_silence: Callable[[], bool],
         number: int = 0,
+        timeout: float = TIMEOUT,
     ) -> None:
         self.acknowledged: dict[str, str] = {}
         """Endpoints by name."""
@@ -62,8 +63,9 @@ class WriteLoad:
         """Locked during each write; whoever else locks it prevents writes."""
         self._api = api
         self._timeline = timeline
-        self._was_silent_since = was_silent_since
+        self._expects_silence = expects_silence
         self._number = number
+        self._timeout = timeout
         self._over = threading.Event()
         self._thread = threading.Thread(target=self._run, name="writes", daemon=True)
         self._last = ""
@@ -75,7 +77,7 @@ class WriteLoad:
     def stop(self) -> None:
         """Stops writing, and returns when the last write has its response."""
         self._over.set()
-        self._thread.join(2 * TIMEOUT)
+        self._thread.join(2 * self._timeout)
 
     def missing(self, api: HttpApi) -> list[str]:
         """The acknowledged writes that a node does not have; all of them if it cannot respond."""
@@ -98,10 +100,11 @@ class WriteLoad:
                     self._write(f"written-{self._number}-{number:05}", endpoint)
 
     def _write(self, name: str, endpoint: str) -> None:
+        silent = self._expects_silence()
         sent = monotonic()
-        reply = self._api().request(
-            "PUT", f"/v1/addresses/{name}", {"name": name, "endpoint": endpoint}, within=TIMEOUT
-        )
+        reply = self._put(name, endpoint)
+        if monotonic() - sent > TIMEOUT:
+            self.counts[f"slower than {TIMEOUT:g} s"] += 1
         if 200 <= reply.status < 300:
             self.acknowledged[name] = endpoint
             self.sequence.append(Acknowledged(name, sent, monotonic(), reply.body["revision"]))
@@ -111,20 +114,24 @@ class WriteLoad:
             self.faulty.append(f"a write without a revision was refused because of others: {_message(reply)}")
         elif reply.status not in (0, INTERNAL_ERROR) and _message(reply):
             self._count("rejected", f"{reply.status} {_message(reply)}")
-        elif self._was_silent_since(sent):
+        elif silent or self._expects_silence():
             self._count("unanswered", reply.text)
         else:
             self._count("unclear", f"{reply.status} {reply.text[:200]}")
             self.faulty.append(f"a write got no clear reply: {reply.status} {reply.text[:200]}")
 
     def _write_nonsense(self, number: int) -> None:
-        sent = monotonic()
+        silent = self._expects_silence()
         name = f"invalid-{self._number}-{number}"
-        reply = self._api().request("PUT", f"/v1/addresses/{name}", {"name": name, "endpoint": "a b"}, within=TIMEOUT)
+        reply = self._put(name, "a b")
         if 200 <= reply.status < 300:
             self.faulty.append(f"an invalid document was taken: {name}")
-        elif not _message(reply) and not self._was_silent_since(sent):
+        elif not _message(reply) and not (silent or self._expects_silence()):
             self.faulty.append(f"an invalid write got no clear reply: {reply.status} {reply.text[:200]}")
+
+    def _put(self, name: str, endpoint: str) -> Reply:
+        address = {"name": name, "endpoint": endpoint}
+        return self._api().request("PUT", f"/v1/addresses/{name}", address, within=self._timeout)
 
     def _count(self, what: str, why: str) -> None:
         self.counts[what] += 1
