@@ -7,7 +7,6 @@ import sys
 import time
 
 from benchmarks import ROOT
-from support.figures import MISSED
 
 from performance.outages import adopt_new_runs
 from performance.pages import pages
@@ -17,7 +16,7 @@ NO_PART = "none"
 
 
 def main() -> None:
-    """Measures the parts, and writes the pages from all saved figures. Then fails if a part was too slow."""
+    """Measures the parts, and writes the pages from all saved figures."""
     parser = argparse.ArgumentParser(prog="performance", description=__doc__)
     parser.add_argument("--only", nargs="+", choices=[*PARTS, NO_PART], help="keep the saved figures of other parts")
     options = parser.parse_args()
@@ -45,9 +44,6 @@ def main() -> None:
     adopt_new_runs()
     for path, text in pages(runs).items():
         path.write_text(text, encoding="utf-8")
-    for name in names:
-        if missed := runs[name].figures.get(MISSED):
-            sys.exit(f"the pages are written, but the part {name} has missed its target: {missed['target']}")
 
 
 if __name__ == "__main__":

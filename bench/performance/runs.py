@@ -14,7 +14,7 @@ from pathlib import Path
 from benchmarks import ROOT, run_benchmark
 from compare.servers.debian import version_of
 from pydantic import TypeAdapter
-from support.figures import FILE_VARIABLE, MISSED, Figures, recorded
+from support.figures import FILE_VARIABLE, Figures, recorded
 
 from trunkline import __version__
 
@@ -91,14 +91,10 @@ def save_runs(runs: Mapping[str, Run], path: Path = RUNS_FILE) -> None:
 
 
 def measure(part: Part) -> Run:
-    """Runs a benchmark. Raises SystemExit if it fails without valid figures."""
+    """Runs a benchmark. Raises SystemExit if it fails."""
     with tempfile.TemporaryDirectory() as folder:
         file = Path(folder) / "figures.json"
-        try:
-            run_benchmark(part.benchmark, part.options.split(), {FILE_VARIABLE: str(file)})
-        except SystemExit:
-            if MISSED not in recorded(file):
-                raise
+        run_benchmark(part.benchmark, part.options.split(), {FILE_VARIABLE: str(file)})
         figures = recorded(file)
     return run_of(part.command, figures)
 

@@ -9,9 +9,6 @@ from pathlib import Path
 FILE_VARIABLE = "BENCH_FIGURES"
 """The environment variable that names the file for the figures. Without it, a benchmark only prints them."""
 
-MISSED = "missed"
-"""The subject with the `target` of speed that a benchmark has missed. It fails, but its figures are valid."""
-
 Figures = dict[str, dict[str, int | float | str]]
 """Values by their subject, such as a server, and by their name."""
 

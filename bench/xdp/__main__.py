@@ -27,7 +27,7 @@ from compare.servers.server import NotServing, Server
 from compare.servers.trunkline import Trunkline
 from compare.workload import ZONE, Workload, domain_of, plain_question, write_questions
 from support import veth
-from support.figures import MISSED, record
+from support.figures import record
 from support.veth import CLIENT, CLIENTS_PREFIX, SERVER, Pair, veth_pair
 
 from xdp.servers import SocketEcho, SocketKnot, SocketTrunkline, XdpEcho, XdpKnot, XdpTrunkline
@@ -37,7 +37,6 @@ KINDS = (XdpEcho, XdpTrunkline, XdpKnot, SocketEcho, SocketTrunkline, SocketKnot
 ADDRESSES = ("--hardware", CLIENT.hardware, "--server-hardware", SERVER.hardware)
 THROUGH_XDP = ("--any-address", "--xdp", CLIENT.interface, *ADDRESSES)
 MAX_RATIO_TO_ECHO = 1.15
-SPEED_TARGET = f"at most {MAX_RATIO_TO_ECHO} times the CPU time of the AF_XDP echo"
 MIN_ANSWERED_SHARE = 0.95
 OLDER_KNOT = "This kernel lacks a function that Knot DNS needs since 3.2.2: put the knotd of 3.2.1 first in PATH.\n"
 
@@ -62,8 +61,6 @@ def main() -> None:
         for server, pair in running.items():
             if isinstance(server, Trunkline):
                 missed += _flood(server, pair, options.flood_seconds)
-    if missed == [SPEED_TARGET]:
-        record(MISSED, target=SPEED_TARGET)
     if missed:
         sys.exit("\n".join(f"MISSED: {target}" for target in missed))
 
@@ -140,7 +137,7 @@ def _compare(rounds: Rounds) -> Iterator[str]:
         print(f"| {name} | {rate:,.0f} | {' | '.join(spreads)} | {lost:,} | {wrong:,}/{checked:,} |")
     print()
     if median(ratios(XdpTrunkline.name, XdpEcho.name)) > MAX_RATIO_TO_ECHO:
-        yield SPEED_TARGET
+        yield f"at most {MAX_RATIO_TO_ECHO} times the CPU time of the AF_XDP echo"
     if XdpKnot.name in rounds and median(ratios(XdpTrunkline.name, XdpKnot.name)) >= 1:
         yield "less CPU time than Knot DNS with AF_XDP"
     if any(window.wrong for window in rounds[XdpTrunkline.name]):

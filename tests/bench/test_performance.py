@@ -7,11 +7,9 @@ from pathlib import Path
 
 import jinja2
 import pytest
-from performance import __main__ as performance
 from performance.outages import SERVERS, Outages, adopt_new_runs, save_new_run
 from performance.pages import SECTIONS, digits, pages
 from performance.runs import OUTAGES_FILE, PARTS, Run, load_runs
-from support.figures import FILE_VARIABLE, MISSED, record
 
 
 def test_the_pages_show_the_saved_figures() -> None:
@@ -31,26 +29,6 @@ def test_a_missing_figure_is_an_error_and_not_an_empty_cell() -> None:
     runs["history"] = replace(runs["history"], figures={"store": {}})
     with pytest.raises(jinja2.UndefinedError, match="bytes_per_update"):
         pages(runs)
-
-
-@pytest.mark.parametrize(("subject", "error"), [(MISSED, "has missed its target: fast"), ("echo", "xdp failed")])
-def test_a_slow_part_is_published_and_a_broken_one_is_not_but_both_fail(subject, error, tmp_path, monkeypatch):
-    def fail(_name, _options, variables):
-        monkeypatch.setenv(FILE_VARIABLE, variables[FILE_VARIABLE])
-        record(subject, target="fast")
-        raise SystemExit(1)
-
-    page = tmp_path / "page.md"
-    monkeypatch.setattr("sys.argv", ["performance", "--only", "xdp"])
-    monkeypatch.setattr("performance.runs.run_benchmark", fail)
-    monkeypatch.setattr("performance.runs._versions", dict)
-    monkeypatch.setattr(performance, "machine", lambda: load_runs()["xdp"].machine)
-    monkeypatch.setattr(performance, "save_runs", lambda _: None)
-    monkeypatch.setattr(performance, "adopt_new_runs", lambda: None)
-    monkeypatch.setattr(performance, "pages", lambda _: {page: "figures"})
-    with pytest.raises(SystemExit, match=error):
-        performance.main()
-    assert page.exists() == (subject == MISSED)
 
 
 def test_name_servers_are_compared_only_in_the_seeds_that_all_have() -> None:
