@@ -143,6 +143,7 @@ def _measure(node: Node, stand_ins: StandIns, count: int) -> dict[str, float]:
         wait_for(lambda: _load(client) > 0, "load of the node")
         gaps = [gap for gap in client.doctor(full=False).gaps if gap.id.startswith(RULES_OF_LOAD)]
         load = _load(client)
+        _require_passed_checks(client)
     if _moved(node, "mobile", range(count)):
         sys.exit("a server is out before the failure")
 
@@ -161,6 +162,13 @@ def _measure(node: Node, stand_ins: StandIns, count: int) -> dict[str, float]:
         "failover_seconds": failover,
         "return_seconds": _seconds_until_all(node, count, are_moved=False),
     }
+
+
+def _require_passed_checks(client: Client) -> None:
+    """The stand-ins outvote the node, so the answers do not show if its own checks fail."""
+    for task in client.checks([f"{carrier}-0" for carrier in CARRIERS]):
+        if all(check.failed for check in task.checks):
+            sys.exit(f"before the failure, no check of {task.address} has passed at the location {task.place}")
 
 
 def _load(client: Client) -> float:
