@@ -56,7 +56,7 @@ PARTS = {
     "limit_https": Part("site-outage", "--members 4 --protocol https --names 350 500 670", has_own_machine=True),
     "sizing": Part("sizing"),
     "compare": Part("compare", f"--no-count {MANY_ROUNDS}"),
-    "xdp": Part("xdp", "--alone"),
+    "xdp": Part("xdp", f"--alone {MANY_ROUNDS}"),
     "signatures": Part("signatures"),
     "references": Part("references"),
     "zone": Part("zone"),
