@@ -14,12 +14,11 @@ from trunkline.errors import CannotProbe
 from trunkline.health.observation import Observation
 from trunkline.health.web.response import EMPTY_PAGE, Response
 from trunkline.health.web.shared_names import NameCheck
+from trunkline.reasons.check_results import CLOSED
 from trunkline.reasons.reason import Reason
 
 TIMEOUT = 10.0
 """Seconds for a response. A home page may be much slower than the page of a monitor."""
-
-_CLOSED = "hung_up", "connection_reset", "connection_closed", "connection_lost"
 
 
 class NameReply(NamedTuple):
@@ -43,7 +42,7 @@ async def ask_for_name(
         return response, observation.cost or _cost_of_failure(observation)
 
     first, first_cost = await ask("GET" if needs_get else "HEAD")
-    may_be_ban = first.grade and (not first.failure or first.failure.code in _CLOSED)
+    may_be_ban = first.grade and (not first.failure or first.failure.code in CLOSED)
     if needs_get or not may_be_ban:
         return NameReply(first, first_cost, needs_get)
     second, second_cost = await ask("GET")

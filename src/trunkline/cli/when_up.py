@@ -12,6 +12,7 @@ from trunkline.cli.addresses import Selection, statuses_of
 from trunkline.cli.errors import TEST_FAILED, print_error
 from trunkline.client import Client
 from trunkline.errors import Conflict
+from trunkline.reasons.check_results import CANNOT_CHECK
 from trunkline.reasons.reason import Reason
 
 if TYPE_CHECKING:
@@ -28,8 +29,6 @@ TRIAL_INTERVAL = 5.0
 
 NOTICE_INTERVAL = 10.0
 ADDRESSES_PER_REQUEST = 100
-
-_CANNOT_CHECK = ("cannot_check", "cannot_check_error")
 
 _CheckId = tuple[str, str, int | None, str]
 """Address, monitor, port and location."""
@@ -110,7 +109,7 @@ def why_not_up(status: AddressStatus, renewed: Set[_CheckId]) -> str | None:
 
 def _why_not_passed(address: str, task: TaskStatus, renewed: Set[_CheckId]) -> str | None:
     """A location that finds the server down may be outvoted. One whose checks have only begun to fail has not voted."""
-    reports = [report for report in task.places if report.counts and report.reason.code not in _CANNOT_CHECK]
+    reports = [report for report in task.places if report.counts and report.reason.code not in CANNOT_CHECK]
     for report in reports:
         if report.unsteady or (report.last_failed and report.state != "alert"):
             return f"{report.result} (from {report.place})"

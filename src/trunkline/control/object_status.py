@@ -25,7 +25,6 @@ from trunkline.documents.sites import find_site
 from trunkline.health.address_status import Verdicts, checked_endpoints, tasks_of
 from trunkline.health.observation import Report, Task
 from trunkline.health.status import Health, Status
-from trunkline.health.tally import CANNOT_CHECK
 from trunkline.health.utilisation import figure_of
 from trunkline.health.verdict import UNKNOWN
 from trunkline.health.web.unexpected_status import find_unexpected, warning_of
@@ -33,6 +32,7 @@ from trunkline.health.web.visits import reports_of_up
 from trunkline.impact.analyses import dead_ends_of, domain_statuses_of, once_per_state
 from trunkline.impact.typed_names import typed_names
 from trunkline.node.node import Node
+from trunkline.reasons.check_results import CANNOT_CHECK
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
 from trunkline.results.status import (

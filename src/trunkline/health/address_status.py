@@ -15,8 +15,8 @@ from trunkline.health.host_status import flattened_health
 from trunkline.health.observation import Task
 from trunkline.health.resolution import NOTHING_RESOLVED, Resolutions
 from trunkline.health.status import DISABLED, SIDELINED_RANKS, Health, Status, split_status
-from trunkline.health.tally import CANNOT_CHECK
 from trunkline.health.verdict import UNKNOWN, Verdict
+from trunkline.reasons.check_results import CANNOT_CHECK
 from trunkline.reasons.reason import Reason, several
 from trunkline.results.checks import TaskState
 

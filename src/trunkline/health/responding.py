@@ -10,18 +10,15 @@ import re
 from collections.abc import Collection
 from dataclasses import replace
 
-from trunkline.documents.monitors.http import RESPONSES
 from trunkline.health.observation import Report
 from trunkline.health.verdict import Verdict
 from trunkline.health.voting import Voting
+from trunkline.reasons.check_results import DEPENDS_ON_LOCATION, REFUSED_CERTIFICATE, RESPONSES
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
 
 _RESPONSE_AS_TEXT = re.compile(r"HTTP [0-9]{3}\b")
 """Early releases report only sentences."""
-
-_DEPENDS_ON_LOCATION = {"certificate_of_unknown_authority", "certificate_expired", "certificate_not_yet_valid"}
-"""Missing root certificates or a wrong clock cause these refusals of a good certificate."""
 
 
 def verdict_with_responses(voting: Voting, reports: Collection[Report], now: float) -> Verdict:
@@ -37,7 +34,7 @@ def verdict_with_responses(voting: Voting, reports: Collection[Report], now: flo
 
 
 def _may_misjudge_certificate(report: Report) -> bool:
-    return report.reason.code == "certificate_untrusted" and not report.reason.codes.isdisjoint(_DEPENDS_ON_LOCATION)
+    return report.reason.code in REFUSED_CERTIFICATE and not report.reason.codes.isdisjoint(DEPENDS_ON_LOCATION)
 
 
 def _accepts_certificate(report: Report) -> bool:
@@ -62,4 +59,4 @@ def is_response(result: Reason) -> bool:
     """Whether this result of a check has an HTTP status, or a certificate that the check has refused."""
     if result.code == "text":
         return _RESPONSE_AS_TEXT.match(str(result)) is not None
-    return "certificate_untrusted" in result.codes or not result.codes.isdisjoint(RESPONSES)
+    return not result.codes.isdisjoint(RESPONSES | REFUSED_CERTIFICATE)

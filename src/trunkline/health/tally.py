@@ -16,9 +16,6 @@ from trunkline.results.checks import TaskState
 
 NOT_CHECKED = Reason("not_checked")
 
-CANNOT_CHECK = ("cannot_check", "cannot_check_error")
-"""The reason codes with which a location reports that it is unable to run a check."""
-
 RECOVERING = ("recovering", "recovering_until")
 """The reason codes of a task that is still down, although its last check has passed."""
 

@@ -11,7 +11,6 @@ from dataclasses import dataclass, replace
 from enum import Enum, auto
 from typing import Literal
 
-from trunkline.documents.monitors.http import TURNED_AWAY
 from trunkline.health.by_line import ByLine
 from trunkline.health.counting import Deadlines, counting_reports
 from trunkline.health.observation import Report
@@ -20,6 +19,7 @@ from trunkline.health.steadiness import CALM_CHECKS, Grade
 from trunkline.health.tally import NOT_CHECKED, RECOVERING
 from trunkline.health.verdict import UNKNOWN, Verdict
 from trunkline.lines.catalogue import ancestors
+from trunkline.reasons.check_results import TURNED_AWAY
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
 

@@ -13,12 +13,13 @@ from trunkline.health.web.name_faults import FAULT_TYPES, NameFault, NameFaults
 from trunkline.health.web.response import Cause
 from trunkline.health.web.shared_names import NO_WEB_SITE
 from trunkline.health.web.site_survey import failing_everywhere
-from trunkline.health.web.symptoms import FLAWS, GATE_STATUSES, Symptom
+from trunkline.health.web.symptoms import GATE_STATUSES, Symptom
 from trunkline.health.web.unexpected_status import MAX_NAMED, find_unexpected, named_servers, warning_of
 from trunkline.health.web.visits import Visit
 from trunkline.impact.problems.lost_pages import LostPage, with_other_server
 from trunkline.impact.problems.server_problems import first_names
 from trunkline.node.problems import Finding
+from trunkline.reasons.check_results import FLAWS
 from trunkline.reasons.reason import Reason, several
 from trunkline.reasons.shell import shell_arguments
 from trunkline.results.problem_types import (

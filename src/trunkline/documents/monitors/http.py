@@ -42,27 +42,6 @@ DECODED = ("", "identity", "gzip", "x-gzip", "deflate")
 REFRESH_TIME = 60
 """Seconds that a cache may need to replace an expired copy, after the next check has asked for it."""
 
-TURNED_AWAY = frozenset({"http_rate_limited", "http_challenged"})
-"""The reason codes of checks that say nothing, because a rate limit or a firewall has responded."""
-
-RESPONSES = TURNED_AWAY | {
-    "http_ok",
-    "http_status",
-    "http_status_unlisted",
-    "http_retry_later",
-    "http_without_text",
-    "http_with_text",
-    "http_text_late",
-    "http_without_pattern",
-    "http_with_pattern",
-    "http_encoded",
-    "http_body_late",
-    "http_no_body",
-    "redirects",
-    "redirect_invalid",
-}
-"""The reason codes of checks that have got an HTTP status."""
-
 REFUSALS = (HTTPStatus.FORBIDDEN, HTTPStatus.TOO_MANY_REQUESTS)
 """The statuses with which firewalls and rate limits refuse a client."""
 

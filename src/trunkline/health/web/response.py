@@ -13,14 +13,12 @@ from typing import NamedTuple
 from trunkline.documents.monitors.http import HttpsMonitor, WebMonitor
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.monitors.tls import TlsMonitor
-from trunkline.health.web.symptoms import FLAWS, Symptom
+from trunkline.health.web.symptoms import Symptom
+from trunkline.reasons.check_results import FLAWS, PASSES, REFUSED_CERTIFICATE
 from trunkline.reasons.reason import Reason, reasons_among
 
 Cause = int | Reason
 """What shows a symptom: an HTTP status, an error, or the flaw of a certificate."""
-
-_PASSES = ("http_ok", "connected", "answered", "grpc_ok")
-"""The reason codes of passed checks that can have seen a status or a certificate."""
 
 _SUCCESSES = frozenset(range(200, 300))
 
@@ -64,7 +62,7 @@ class Response(NamedTuple):
     def of_pass(cls, monitor: Monitor, reason: Reason) -> Response | None:
         """The response in the result of a check; None unless it passes this monitor, as only a pass has all flaws."""
         result, *notes = _parts_of(reason)
-        if result.code in _PASSES:
+        if result.code in PASSES:
             values = dict(result.parameters)
             status = values.get("status")
             has_tls = "transport" in values or isinstance(monitor, HttpsMonitor)
@@ -172,7 +170,7 @@ class Response(NamedTuple):
     @property
     def fails_verification(self) -> bool:
         """Whether a check with `verify` has refused the certificate."""
-        return self.failure is not None and "certificate_untrusted" in self.failure.codes
+        return self.failure is not None and not self.failure.codes.isdisjoint(REFUSED_CERTIFICATE)
 
 
 def as_reason(cause: Cause) -> Reason:

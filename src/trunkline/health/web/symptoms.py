@@ -10,6 +10,7 @@ from collections.abc import Iterable, Mapping
 from enum import StrEnum
 
 from trunkline.health.web.visits import Site, Visit
+from trunkline.reasons.check_results import OF_OTHER_NAME
 from trunkline.reasons.reason import Reason
 from trunkline.results.problem_types import (
     SERVER_CERTIFICATE_EXPIRED,
@@ -23,13 +24,8 @@ from trunkline.results.problem_types import (
 FAILS_EVERYWHERE = "fails_everywhere"
 """The rule of `trunkline doctor` with whose gaps operators accept a symptom."""
 
-FLAWS = ("certificate_expired", "certificate_expires_today", "certificate_expires", "browsers_refuse")
-"""The reason codes with which a check reports a certificate, the worst first."""
-
 GATE_STATUSES = (401, 403, 429)
 """A sign-in gateway, a firewall or a rate limit may give these statuses only to checks."""
-
-_OF_OTHER_NAME = ("certificate_of_other_name", "certificate_for_another_name")
 
 
 class Symptom(StrEnum):
@@ -49,7 +45,7 @@ class Symptom(StrEnum):
     def of_flaw(cls, flaw: Reason) -> Symptom:
         """The symptom for a flaw of a certificate."""
         if flaw.code == "browsers_refuse":
-            return cls.UNTRUSTED if flaw.codes.isdisjoint(_OF_OTHER_NAME) else cls.WRONG_NAME
+            return cls.UNTRUSTED if flaw.codes.isdisjoint(OF_OTHER_NAME) else cls.WRONG_NAME
         return cls.EXPIRED if flaw.code == "certificate_expired" else cls.EXPIRES
 
     @property

@@ -30,6 +30,7 @@ from trunkline.impact.trial.checks import Checks
 from trunkline.impact.trial.findings import Findings
 from trunkline.impact.trial.moves import Move, find_moves, other_version
 from trunkline.impact.trial.responses import UNCHECKED, Request, Result, verdict_of
+from trunkline.reasons.check_results import UNSUITABLE_LOCATION
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
 from trunkline.snapshot.advance import advance, settle
@@ -41,8 +42,6 @@ MAX_ORIGINS = 3
 
 MAX_PAGES = 1000
 """Far more than a trial sends. Beyond it, one page stands for each further name, so that it is counted as left out."""
-
-_UNSUITABLE_LOCATION = ("no_route", "destination_denied")
 
 Watched = Callable[[NameCheck], Response | None]
 """Returns the last result of the watch of shared names."""
@@ -410,7 +409,7 @@ class Comparison:
         in_service = (name for name in addresses if _is_in_service(name, self._settled))
         requests = [request for name in in_service for request in self._new.of(name) if request.task.monitor == monitor]
         obstacles = (result for result in map(self._results.get, requests) if isinstance(result, Reason))
-        if any(obstacle.code not in _UNSUITABLE_LOCATION for obstacle in obstacles):
+        if any(obstacle.code not in UNSUITABLE_LOCATION for obstacle in obstacles):
             return True
         responses = (self._tried.get(request) or self._running_response(request) for request in requests)
         return any(response and not response.grade and least_bad.is_worse_than(response) for response in responses)

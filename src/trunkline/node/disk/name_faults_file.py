@@ -12,9 +12,10 @@ from trunkline.health.observation import Task
 from trunkline.health.web.name_faults import CERTIFICATE_TYPES, NameFault, NameFaults
 from trunkline.health.web.response import Cause, Grade, Response
 from trunkline.health.web.shared_names import NameCheck
-from trunkline.health.web.symptoms import FLAWS, SeenWithout, Symptom
+from trunkline.health.web.symptoms import SeenWithout, Symptom
 from trunkline.health.web.visits import Visit
 from trunkline.node.disk.journal import write_whole
+from trunkline.reasons.check_results import FLAWS
 from trunkline.reasons.reason import Reason, read_reason
 from trunkline.runtime.logs import log
 

@@ -10,7 +10,8 @@ from trunkline.documents.config import Config
 from trunkline.health.dead_endpoints import DeadEndpoints
 from trunkline.health.events import StatusRecord, SubjectKey
 from trunkline.health.status import Health, Status
-from trunkline.health.tally import CANNOT_CHECK, NOT_CHECKED
+from trunkline.health.tally import NOT_CHECKED
+from trunkline.reasons.check_results import CANNOT_CHECK
 
 _NO_RESULT = frozenset({NOT_CHECKED.code, *CANNOT_CHECK})
 

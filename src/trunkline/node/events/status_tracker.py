@@ -21,10 +21,10 @@ from trunkline.health.availability import Availability
 from trunkline.health.dead_endpoints import DeadEndpoints
 from trunkline.health.events import StatusChange, StatusRecord, Subject, SubjectKey, alert_event, in_maintenance
 from trunkline.health.status import Status
-from trunkline.health.tally import CANNOT_CHECK
 from trunkline.health.verdict import UNKNOWN
 from trunkline.node.engine_update import EngineUpdate
 from trunkline.node.events.edits import Edits
+from trunkline.reasons.check_results import CANNOT_CHECK
 from trunkline.results.answers import AnswerChange
 from trunkline.runtime.logs import log
 

@@ -7,7 +7,6 @@ from collections.abc import Callable, Collection, Hashable, Mapping, Sequence
 
 from trunkline.documents.config import Config
 from trunkline.documents.failover_time import detection_time
-from trunkline.documents.monitors.http import TURNED_AWAY
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.pool import Address
 from trunkline.health.blind_spots import BlindSpots, Unchecked, find_blind_spots
@@ -19,6 +18,7 @@ from trunkline.lines.catalogue import DEFAULT
 from trunkline.node.loops.check_problems import CLEAR_DELAY
 from trunkline.node.loops.loop import WATCH_CPU_SHARE, Loop, Now, Outcome, watch_slowdown
 from trunkline.node.problems import Finding
+from trunkline.reasons.check_results import TURNED_AWAY
 from trunkline.reasons.reason import Reason
 from trunkline.reasons.shell import shell_arguments
 from trunkline.results.checks import TaskState
