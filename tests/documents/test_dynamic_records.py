@@ -12,7 +12,7 @@ from tests.support import given
 from trunkline.control.documents.differences import changed_fields
 from trunkline.documents.editing.differences import field_changes
 from trunkline.documents.reading.read import read_data
-from trunkline.documents.reading.secret_values import HIDDEN
+from trunkline.documents.reading.secrecy import HIDDEN
 from trunkline.documents.secrets import body_without_secrets, with_stored_secrets, without_secrets
 from trunkline.documents.zones.secondary_zone import unused_records, with_dynamic_sets, with_stored_records
 from trunkline.documents.zones.zone import Zone

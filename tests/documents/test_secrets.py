@@ -11,7 +11,7 @@ from tests.support.given import monitor
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import ContactGroup
 from trunkline.documents.document import Document
-from trunkline.documents.reading.secret_values import HIDDEN
+from trunkline.documents.reading.secrecy import HIDDEN
 from trunkline.documents.secrets import body_without_secrets, with_stored_secrets, without_secrets
 from trunkline.documents.settings import Settings
 from trunkline.errors import DocumentError

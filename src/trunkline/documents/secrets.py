@@ -21,7 +21,7 @@ from trunkline.documents.document import Document
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.monitors.payload import is_secret_payload
 from trunkline.documents.monitors.tls import TlsMonitor
-from trunkline.documents.reading.secret_values import CREDENTIAL_WORDS, HIDDEN
+from trunkline.documents.reading.secrecy import CREDENTIAL_WORDS, HIDDEN
 from trunkline.documents.settings import Settings
 from trunkline.documents.zones.primaries import TsigKey
 from trunkline.documents.zones.zone import Zone

@@ -12,7 +12,8 @@ from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Any, Final, TypeVar, overload
 
-from trunkline.documents.reading.secret_values import CREDENTIAL_WORDS, HIDDEN, is_secret, without_credentials
+from trunkline.documents.reading.secrecy import CREDENTIAL_WORDS, HIDDEN
+from trunkline.documents.reading.secret_values import is_secret, without_credentials
 
 T = TypeVar("T")
 

@@ -10,7 +10,7 @@ from tests.support import given
 from trunkline.control.transfers.follow import MAX_REFRESH, MIN_REFRESH, next_check
 from trunkline.documents.editing.differences import field_changes
 from trunkline.documents.reading.read import read_data
-from trunkline.documents.reading.secret_values import HIDDEN
+from trunkline.documents.reading.secrecy import HIDDEN
 from trunkline.documents.secrets import body_without_secrets, with_stored_secrets, without_secrets
 from trunkline.documents.zones.serial import is_newer
 from trunkline.documents.zones.zone import Zone

@@ -15,7 +15,7 @@ from trunkline.console.parts.formatting import policy_name
 from trunkline.console.parts.state import BY_CODE
 from trunkline.documents.editing.differences import change_text, with_date
 from trunkline.documents.field_change import FieldChange
-from trunkline.documents.reading.secret_values import HIDDEN
+from trunkline.documents.reading.secrecy import HIDDEN
 
 FIELDS_WITH_FREE_KEYS = ("headers", "header_env")
 """Fields whose keys the user chooses."""

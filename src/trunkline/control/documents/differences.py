@@ -20,7 +20,7 @@ from trunkline.documents.field_change import FieldChange
 from trunkline.documents.kind_names import SECTION_OF
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.pool import Pool
-from trunkline.documents.reading.secret_values import HIDDEN
+from trunkline.documents.reading.secrecy import HIDDEN
 from trunkline.documents.role import Role
 from trunkline.documents.sites import how_understood
 from trunkline.documents.values.dns_name import to_text

@@ -17,7 +17,7 @@ from urllib.parse import quote_plus
 
 import httpx
 
-from trunkline.documents.reading.secret_values import HIDDEN
+from trunkline.documents.reading.secrecy import HIDDEN
 from trunkline.documents.sign_in import SignIn, is_provider_url
 from trunkline.errors import NotReady, Unauthorized, Unreachable
 from trunkline.reasons.reason import Reason, reason_of

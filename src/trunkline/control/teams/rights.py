@@ -17,7 +17,7 @@ from trunkline.documents.document import Document
 from trunkline.documents.kind_names import KINDS_WITH_TEAM, OPERATIONS, SECTION_OF
 from trunkline.documents.node_documents import ActiveMember, LastGood, Ranking
 from trunkline.documents.pool import Address
-from trunkline.documents.reading.secret_values import HIDDEN
+from trunkline.documents.reading.secrecy import HIDDEN
 from trunkline.documents.secrets import without_secrets
 from trunkline.documents.team import NameOwners
 from trunkline.documents.values.dns_name import to_text

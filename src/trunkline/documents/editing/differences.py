@@ -16,7 +16,7 @@ from pydantic_core import to_jsonable_python
 from trunkline.documents.document import Document, Part
 from trunkline.documents.field_change import FieldChange
 from trunkline.documents.kinds import KINDS
-from trunkline.documents.reading.secret_values import HIDDEN
+from trunkline.documents.reading.secrecy import HIDDEN
 from trunkline.documents.reference import Share
 from trunkline.documents.secrets import SECRET_FIELDS, is_secret_header, redact_field
 from trunkline.documents.zones.zone import RECORD_FIELDS, RecordSet, Zone, changed_records

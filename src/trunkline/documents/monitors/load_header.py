@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 
 from trunkline.documents.monitors.requests import HttpReply
-from trunkline.documents.reading.secret_values import CREDENTIAL_WORDS, HIDDEN
+from trunkline.documents.reading.secrecy import CREDENTIAL_WORDS, HIDDEN
 from trunkline.reasons.reason import Reason
 
 MAX_UTILISATION = 5.0

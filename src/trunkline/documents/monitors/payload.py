@@ -7,7 +7,7 @@ from typing import Annotated
 
 from pydantic import AfterValidator, StringConstraints
 
-from trunkline.documents.reading.secret_values import CREDENTIAL_WORDS, HIDDEN
+from trunkline.documents.reading.secrecy import CREDENTIAL_WORDS, HIDDEN
 from trunkline.reasons.reason import Reason
 
 MAX_QUOTED_LENGTH = 80

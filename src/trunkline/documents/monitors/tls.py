@@ -10,7 +10,7 @@ from trunkline.documents.field_problem import FieldProblem, FieldProblems
 from trunkline.documents.monitors.host import server_name
 from trunkline.documents.monitors.monitor import PortMonitor
 from trunkline.documents.monitors.requests import TlsOptions
-from trunkline.documents.reading.secret_values import HIDDEN
+from trunkline.documents.reading.secrecy import HIDDEN
 from trunkline.reasons.reason import Reason
 
 TLS_FIELDS = ("tls_name", "ca_certificate", "client_certificate", "client_key")

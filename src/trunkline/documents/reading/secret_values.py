@@ -7,11 +7,8 @@ import reprlib
 from collections.abc import Sequence
 from typing import Any
 
+from trunkline.documents.reading.secrecy import HIDDEN
 from trunkline.reasons.reason import Reason
-
-HIDDEN = "(hidden)"
-"""What is shown instead of a secret."""
-
 
 _SECRET_FIELDS = frozenset(
     {"url", "url_env", "secret", "headers", "header_env", "request_body", "tsig", "key", "token", "password"}
@@ -43,9 +40,6 @@ _LINES_BEFORE = 20
 
 _QUOTING_PARAMETERS = ("word", "found", "given", "tag", "name")
 """The parameters of syntax errors that quote the text."""
-
-CREDENTIAL_WORDS = re.compile("auth|cookie|token|secret|pass|key|session|credential|signature", re.IGNORECASE)
-"""Matches words that suggest credentials. It is searched for in header names and in requests."""
 
 
 def is_secret(path: Sequence[str | int]) -> bool:

@@ -10,7 +10,7 @@ from typing import Annotated, Literal
 from pydantic import AfterValidator, Field
 
 from trunkline.documents.document import Part
-from trunkline.documents.reading.secret_values import HIDDEN
+from trunkline.documents.reading.secrecy import HIDDEN
 from trunkline.documents.reading.text_length import SHORT_TEXT
 from trunkline.documents.values.dns_name import DomainName
 from trunkline.documents.values.endpoint import normalize_endpoint
