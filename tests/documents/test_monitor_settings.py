@@ -86,7 +86,7 @@ def test_placeholders_stand_for_the_stored_key_and_payload() -> None:
     assert with_stored_secrets([shown], given.config(monitor)) == [monitor]
     with pytest.raises(DocumentError) as refused:
         with_stored_secrets([shown], given.config())
-    assert [problem.field for problem in refused.value.problems] == ["send", "client_key"]
+    assert [problem.field for problem in refused.value.problems] == ["client_key", "send"]
     assert without_secrets(given.monitor(send="PING\r\n")) == given.monitor(send="PING\r\n")
 
 

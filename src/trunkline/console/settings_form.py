@@ -24,7 +24,7 @@ from trunkline.console.parts.fields import Fields, Schema, input_text, read_line
 from trunkline.console.parts.widgets import Text, panel
 from trunkline.console.unsaved_input import leave_page
 from trunkline.documents.contact_group import ContactGroup
-from trunkline.documents.secrets import SECRET_FIELDS
+from trunkline.documents.secrets import is_secret_field
 from trunkline.documents.settings import Settings
 from trunkline.errors import NotFound, TrunklineError
 
@@ -140,7 +140,7 @@ class _Form:
         text_input = draw(path, label, value=text, hint=hint)
         text_input.props("stack-label")
         text_input.props["placeholder"] = default
-        if field_name in SECRET_FIELDS:
+        if is_secret_field(field_name):
             text_input.props("type=password autocomplete=new-password")
         self._readers[path] = lambda: parse_value(schema, text_input.value or "")
         return text_input

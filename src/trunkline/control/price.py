@@ -84,17 +84,15 @@ async def _fetch_costs(node: Node, config: Config, tasks: Iterable[Task]) -> Cos
     fetches = (
         fetch(task, assignment)
         for task, assignment in assignments
-        if assignment and is_plain_request(assignment.monitor) and _is_real_ip(assignment.endpoint)
+        if assignment and _is_plain_request(assignment.monitor) and _is_real_ip(assignment.endpoint)
     )
     await asyncio.gather(*islice(fetches, MAX_FETCHES))
     return costs
 
 
-def is_plain_request(monitor: Monitor) -> bool:
+def _is_plain_request(monitor: Monitor) -> bool:
     """A server that was only typed into a preview gets no credentials, and no request that changes something."""
-    if not isinstance(monitor, WebMonitor) or monitor.method not in ("GET", "HEAD"):
-        return False
-    return not (monitor.headers or monitor.header_env or "?" in monitor.path or getattr(monitor, "client_key", None))
+    return isinstance(monitor, WebMonitor) and monitor.suits_any_server
 
 
 def _is_real_ip(endpoint: str) -> bool:

@@ -3,9 +3,8 @@
 These are secrets:
 
 - the URLs of alert channels
-- the values of headers whose names suggest credentials
-- request bodies, queries in paths, and payloads that contain a word that suggests credentials
-- TSIG keys, the keys of client certificates, and the client secret for sign-in
+- TSIG keys, and the client secret for sign-in
+- what the fields of monitors declare with their `Secrecy`
 
 A document that is written with a placeholder keeps the stored secret.
 """
@@ -18,10 +17,16 @@ from typing import Any, TypeVar, cast
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import Channel, ContactGroup
 from trunkline.documents.document import Document
-from trunkline.documents.monitors.monitor import Monitor
-from trunkline.documents.monitors.payload import is_secret_payload
+from trunkline.documents.monitors.monitor import GUARDED_FIELDS, Monitor
 from trunkline.documents.monitors.tls import TlsMonitor
-from trunkline.documents.reading.secrecy import CREDENTIAL_WORDS, HIDDEN
+from trunkline.documents.reading.secrecy import (
+    HIDDEN,
+    HIDDEN_QUERY,
+    SECRET,
+    SECRET_BY_HEADER,
+    SECRET_BY_QUERY,
+    is_secret_header,
+)
 from trunkline.documents.settings import Settings
 from trunkline.documents.zones.primaries import TsigKey
 from trunkline.documents.zones.zone import Zone
@@ -30,15 +35,6 @@ from trunkline.reasons.reason import Reason
 
 D = TypeVar("D", bound=Document)
 
-SECRET_FIELDS = ("url", "secret", "client_key", "client_secret")
-"""Fields whose values are always secrets."""
-
-_MONITOR_TEXTS = ("request_body", "send", "client_key")
-"""The fields of monitors that are hidden completely if they contain a secret."""
-
-_HIDDEN_QUERY = f"?{HIDDEN}"
-"""The end of a path whose query is secret. The rest stays, so that the path is still valid."""
-
 _KINDS_TO_REDACT = (Monitor.kind, Zone.kind, Settings.kind)
 """The kinds whose secrets `body_without_secrets` replaces."""
 _KINDS_WITH_PLACEHOLDERS = (*_KINDS_TO_REDACT, ContactGroup.kind)
@@ -46,24 +42,17 @@ _RECORD_FIELDS = ("records", "dynamic_records")
 """Fields of zones that are not searched for secrets: they have none, and can be very long."""
 
 
-def is_secret_header(name: str) -> bool:
-    """Whether the value of a header is a secret, as for Authorization, Cookie or X-Api-Key."""
-    return CREDENTIAL_WORDS.search(name) is not None
+def is_secret_field(name: str) -> bool:
+    """Whether every value of the field is a secret."""
+    return name in ("url", "secret", "client_secret") or GUARDED_FIELDS.get(name) is SECRET
 
 
 def redact_field(name: str, value: Any) -> Any:
     """The value of a field of any document or part, with placeholders for the secrets in it."""
-    if name in SECRET_FIELDS:
-        return HIDDEN if value else value
-    if name == "headers" and isinstance(value, Mapping):
-        return {header: HIDDEN if is_secret_header(header) else text for header, text in value.items()}
-    if name == "request_body" and isinstance(value, str):
-        return HIDDEN if CREDENTIAL_WORDS.search(value) else value
-    if name == "path" and isinstance(value, str):
-        path, _, query = value.partition("?")
-        return f"{path}{_HIDDEN_QUERY}" if CREDENTIAL_WORDS.search(query) else value
-    if name == "send" and isinstance(value, str):
-        return HIDDEN if is_secret_payload(value) else value
+    if is_secret_field(name):
+        return SECRET.redact(value)
+    if name in GUARDED_FIELDS:
+        return GUARDED_FIELDS[name].redact(value)
     if isinstance(value, Mapping):
         return {key: redact_field(key, member) for key, member in value.items()}
     if name in _RECORD_FIELDS or not isinstance(value, list | tuple):
@@ -75,8 +64,7 @@ def redact_field(name: str, value: Any) -> Any:
 def without_secrets(document: D) -> D:
     """The document with a placeholder for each secret."""
     if isinstance(document, Monitor):
-        names = type(document).model_fields.keys() & {"headers", "path", *_MONITOR_TEXTS}
-        redacted_fields = {name: redact_field(name, getattr(document, name)) for name in names}
+        redacted_fields = {name: redact_field(name, getattr(document, name)) for name in document.guarded_fields}
         return document.model_copy(update=redacted_fields)
     if isinstance(document, ContactGroup):
         channels = (
@@ -170,24 +158,22 @@ def _restored(document: Document, stored: Document | None) -> tuple[Document, li
 
 
 def _with_stored_credentials(monitor: Monitor, stored: Document | None) -> tuple[Monitor, list[str]]:
-    """Restores secret headers, the query, the request body, the payload and the key of the client certificate."""
+    """Restores the guarded fields of a monitor."""
     restored: dict[str, Any] = {}
     missing_fields: list[str] = []
-    headers = getattr(monitor, "headers", {})
-    if HIDDEN in headers.values():
-        restored["headers"], missing_fields = _with_stored_headers(headers, getattr(stored, "headers", {}))
-    path = getattr(monitor, "path", "")
-    if path.endswith(_HIDDEN_QUERY):
-        _, _, stored_query = getattr(stored, "path", "").partition("?")
-        if stored_query:
-            restored["path"] = path.removesuffix(HIDDEN) + stored_query
-        else:
-            missing_fields.append("path")
-    for name in _MONITOR_TEXTS:
-        if getattr(monitor, name, None) != HIDDEN:
+    for name, mark in monitor.guarded_fields.items():
+        value = getattr(monitor, name)
+        secret = getattr(stored, name, None)
+        if mark is SECRET_BY_HEADER and HIDDEN in value.values():
+            restored[name], missing_headers = _with_stored_headers(value, secret or {})
+            missing_fields += [f"{name}.{header}" for header in missing_headers]
             continue
-        if secret := getattr(stored, name, None):
-            restored[name] = secret
+        if mark is SECRET_BY_QUERY and value.endswith(HIDDEN_QUERY):
+            _, _, secret = (secret or "").partition("?")
+        elif value != HIDDEN:
+            continue
+        if secret:
+            restored[name] = value.removesuffix(HIDDEN) + secret
         else:
             missing_fields.append(name)
     restored_monitor = monitor.model_copy(update=restored) if restored else monitor
@@ -198,14 +184,14 @@ def _with_stored_headers(headers: Mapping[str, str], stored: Mapping[str, str]) 
     """Restores the values of secret headers. Header names are compared without regard to case."""
     stored_values = {name.lower(): value for name, value in stored.items()}
     restored = dict(headers)
-    missing_fields = []
+    missing_headers = []
     for name, value in headers.items():
         if value == HIDDEN and is_secret_header(name):
             if name.lower() in stored_values:
                 restored[name] = stored_values[name.lower()]
             else:
-                missing_fields.append(f"headers.{name}")
-    return restored, missing_fields
+                missing_headers.append(name)
+    return restored, missing_headers
 
 
 def _with_stored_urls(group: ContactGroup, stored: Sequence[Channel]) -> tuple[ContactGroup, list[str]]:

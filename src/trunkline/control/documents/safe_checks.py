@@ -7,7 +7,6 @@ from __future__ import annotations
 
 from urllib.parse import urlsplit
 
-from trunkline.control.price import is_plain_request
 from trunkline.documents.monitors.dns import DnsMonitor
 from trunkline.documents.monitors.grpc import GrpcMonitor
 from trunkline.documents.monitors.http import HttpsMonitor, WebMonitor
@@ -16,6 +15,7 @@ from trunkline.documents.monitors.ping import PingMonitor
 from trunkline.documents.monitors.requests import UdpRequest
 from trunkline.documents.monitors.tcp import TcpMonitor
 from trunkline.documents.monitors.udp import UdpMonitor
+from trunkline.documents.reading.secrecy import SECRET
 from trunkline.errors import CannotProbe
 from trunkline.impact.trial.responses import Request
 from trunkline.reasons.reason import Reason
@@ -48,10 +48,8 @@ def only_connecting(monitor: Monitor) -> Monitor:
 
 
 def _suits_any_endpoint(monitor: Monitor) -> bool:
-    match monitor:
-        case TcpMonitor(send="", quit="", client_key=None) | GrpcMonitor(client_key=None):
-            return True
-    return isinstance(monitor, PingMonitor | DnsMonitor) or is_plain_request(monitor)
+    is_known_protocol = isinstance(monitor, PingMonitor | DnsMonitor | TcpMonitor | GrpcMonitor | WebMonitor)
+    return is_known_protocol and monitor.suits_any_server
 
 
 def _may_follow(request: Request, running: Request) -> bool:
@@ -59,14 +57,17 @@ def _may_follow(request: Request, running: Request) -> bool:
     new = request.monitor
     old = running.monitor
     has_same_port = request.task.port == running.task.port
+    guarded = new.guarded_fields | old.guarded_fields
     if isinstance(new, WebMonitor) and isinstance(old, WebMonitor):
         loses_tls = (old.protocol, new.protocol) == ("https", "http")
         if loses_tls or new.method not in ("GET", "HEAD") or new.header_env not in ({}, old.header_env):
             return False
-        return (has_same_port and new.name == old.name) or _agree(new, old, "headers", "path", "client_key")
+        credentials = guarded.keys() - {"header_env", "request_body"}  # the rules above cover these two
+        return (has_same_port and new.name == old.name) or _agree(new, old, *credentials)
     is_known_protocol = isinstance(new, TcpMonitor | UdpMonitor | GrpcMonitor)
-    has_own_key = new.name == old.name or _agree(new, old, "client_key")
-    return is_known_protocol and has_same_port and has_own_key and _agree(new, old, "protocol", "tls", "send", "quit")
+    # A monitor may renew its own secret, but must not change what it says to the server.
+    fixed = [name for name, mark in guarded.items() if mark is not SECRET or new.name != old.name]
+    return is_known_protocol and has_same_port and _agree(new, old, "protocol", "tls", *fixed)
 
 
 def _agree(new: Monitor, old: Monitor, *fields: str) -> bool:

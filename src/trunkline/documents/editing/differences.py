@@ -16,9 +16,9 @@ from pydantic_core import to_jsonable_python
 from trunkline.documents.document import Document, Part
 from trunkline.documents.field_change import FieldChange
 from trunkline.documents.kinds import KINDS
-from trunkline.documents.reading.secrecy import HIDDEN
+from trunkline.documents.reading.secrecy import HIDDEN, is_secret_header
 from trunkline.documents.reference import Share
-from trunkline.documents.secrets import SECRET_FIELDS, is_secret_header, redact_field
+from trunkline.documents.secrets import is_secret_field, redact_field
 from trunkline.documents.zones.zone import RECORD_FIELDS, RecordSet, Zone, changed_records
 from trunkline.reasons.times import date_of
 
@@ -141,7 +141,7 @@ def _part_changes(prefix: str, before: Part, after: Part) -> Iterator[FieldChang
             continue
         if name in RECORD_FIELDS and isinstance(before, Zone) and isinstance(after, Zone):
             yield from _record_changes(before, after, name)
-        elif name in SECRET_FIELDS:
+        elif is_secret_field(name):
             yield FieldChange(f"{prefix}{name}", HIDDEN if old else None, HIDDEN if new else None)
         else:
             yield from _value_changes(f"{prefix}{name}", old, new)

@@ -17,6 +17,7 @@ from pydantic import AfterValidator, Field, model_validator
 
 from trunkline.documents.monitors.monitor import PortMonitor
 from trunkline.documents.monitors.requests import CheckResult, UdpReply, UdpRequest, round_milliseconds
+from trunkline.documents.reading.secrecy import HARMLESS
 from trunkline.documents.reading.text_length import CONTENT
 from trunkline.documents.zones import record_data
 from trunkline.reasons.reason import Reason, text
@@ -55,10 +56,16 @@ class DnsMonitor(PortMonitor):
     default_port: ClassVar[int | None] = 53
 
     protocol: Literal["dns"] = Field(description="how to check")
-    query_name: Annotated[str, AfterValidator(_normalize_name)] = Field(description="domain name of the query")
-    query_type: Annotated[str, AfterValidator(_normalize_type)] = Field("A", description="record type of the query")
-    rcode: Annotated[str, AfterValidator(_normalize_rcode)] = Field("NOERROR", description="expected response code")
-    answer: Annotated[str | None, CONTENT] = Field(
+    query_name: Annotated[str, AfterValidator(_normalize_name), HARMLESS] = Field(
+        description="domain name of the query"
+    )
+    query_type: Annotated[str, AfterValidator(_normalize_type), HARMLESS] = Field(
+        "A", description="record type of the query"
+    )
+    rcode: Annotated[str, AfterValidator(_normalize_rcode), HARMLESS] = Field(
+        "NOERROR", description="expected response code"
+    )
+    answer: Annotated[str | None, CONTENT, HARMLESS] = Field(
         None,
         min_length=1,
         description="a record, in zone file format, that the answer must contain; at most 65,536 characters",

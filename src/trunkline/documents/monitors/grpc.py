@@ -12,6 +12,7 @@ from trunkline.documents.monitors.certificate_notes import transport_of, with_no
 from trunkline.documents.monitors.host import Host, host_problems
 from trunkline.documents.monitors.requests import CheckResult, HttpReply, HttpRequest, round_milliseconds
 from trunkline.documents.monitors.tls import TlsMonitor
+from trunkline.documents.reading.secrecy import HARMLESS
 from trunkline.documents.reading.text_length import SHORT_TEXT
 from trunkline.reasons.reason import Reason
 
@@ -39,8 +40,10 @@ class GrpcMonitor(TlsMonitor):
     default_port: ClassVar[int | None] = 50051
 
     protocol: Literal["grpc"] = Field(description="how to check")
-    service: str = Field("", max_length=1024, description="the service to check; empty: the server as a whole")
-    host: Annotated[Host | None, SHORT_TEXT] = Field(
+    service: Annotated[str, HARMLESS] = Field(
+        "", max_length=1024, description="the service to check; empty: the server as a whole"
+    )
+    host: Annotated[Host | None, SHORT_TEXT, HARMLESS] = Field(
         None,
         description="the :authority header and the TLS server name; default: the endpoint; at most 500 characters",
     )

@@ -22,6 +22,13 @@ from trunkline.documents.monitors.payload import quoted
 from trunkline.documents.monitors.requests import CheckResult, HttpReply, HttpRequest, TlsOptions, round_milliseconds
 from trunkline.documents.monitors.status_codes import StatusCodes, is_listed
 from trunkline.documents.monitors.tls import TlsMonitor
+from trunkline.documents.reading.secrecy import (
+    HARMLESS,
+    NAMES_SECRET,
+    SECRET_BY_HEADER,
+    SECRET_BY_QUERY,
+    SECRET_BY_WORDS,
+)
 from trunkline.documents.reading.text_length import ADDRESS, CONTENT, SHORT_TEXT
 from trunkline.reasons.reason import Reason, several
 
@@ -89,26 +96,28 @@ HeaderVariable = Annotated[str, SHORT_TEXT, AfterValidator(_header_variable)]
 class WebMonitor(PatternMonitor):
     """The common part of http and https: one request, evaluated by its status code, texts and patterns."""
 
-    host: Annotated[Host | None, SHORT_TEXT] = Field(
+    host: Annotated[Host | None, SHORT_TEXT, HARMLESS] = Field(
         None, description="the Host header; default: the address's endpoint; at most 500 characters"
     )
-    path: Annotated[str, ADDRESS] = Field(
+    path: Annotated[str, ADDRESS, SECRET_BY_QUERY] = Field(
         "/", pattern=PATH, description="path of the request; at most 16,000 characters"
     )
     method: Literal["GET", "HEAD", "POST", "PUT", "OPTIONS"] = Field("GET", description="HTTP method")
-    headers: Mapping[HeaderName, HeaderValue] = Field(
+    headers: Annotated[Mapping[HeaderName, HeaderValue], SECRET_BY_HEADER] = Field(
         {}, description="additional request headers; viewers do not see the values of those that contain credentials"
     )
-    header_env: Mapping[HeaderName, HeaderVariable] = Field(
+    header_env: Annotated[Mapping[HeaderName, HeaderVariable], NAMES_SECRET] = Field(
         {},
         description="headers whose values are in environment variables of the node and agents, by header name; the "
         f"names of the variables begin with {HEADER_VARIABLES}",
     )
-    request_body: str = Field("", max_length=BODY_LIMIT, description="body of the request, in UTF-8")
+    request_body: Annotated[str, SECRET_BY_WORDS] = Field(
+        "", max_length=BODY_LIMIT, description="body of the request, in UTF-8"
+    )
     status_threshold: Literal[400, 500] = Field(
         DEFAULT_THRESHOLD, description="lowest status code that fails the check"
     )
-    status_codes: StatusCodes = Field(
+    status_codes: Annotated[StatusCodes, HARMLESS] = Field(
         (),
         max_length=100,
         description="the only status codes that pass, such as [200, 300-399], in place of status_threshold",
@@ -117,13 +126,13 @@ class WebMonitor(PatternMonitor):
     same_host_only: bool = Field(
         False, description="with follow_redirects: follow only redirects to the same host, at the checked server"
     )
-    body_text: Annotated[str | None, CONTENT] = Field(
+    body_text: Annotated[str | None, CONTENT, HARMLESS] = Field(
         None, min_length=1, description="text that the first 64 KiB of the body must contain; at most 65,536 characters"
     )
-    absent_text: str | None = Field(
+    absent_text: Annotated[str | None, HARMLESS] = Field(
         None, min_length=1, max_length=1000, description="text that the first 64 KiB of the body must not contain"
     )
-    load_header: ResponseHeaderName | None = Field(
+    load_header: Annotated[ResponseHeaderName | None, HARMLESS] = Field(
         None, description="response header in which the server states its utilisation, as 0.83 or 83%"
     )
 
@@ -131,6 +140,11 @@ class WebMonitor(PatternMonitor):
     def utilisation_header(self) -> str | None:
         """See Monitor.utilisation_header."""
         return self.load_header
+
+    @property
+    def suits_any_server(self) -> bool:
+        """See Monitor.suits_any_server."""
+        return self.method in ("GET", "HEAD") and super().suits_any_server
 
     def request(self, token: int) -> HttpRequest:
         """The HTTP request. The body is kept only if a text or a pattern has to be searched in it."""

@@ -21,6 +21,7 @@ from pydantic_core.core_schema import tagged_union_schema
 from trunkline.documents.document import Document, LineReference, Name
 from trunkline.documents.field_problem import FieldProblems
 from trunkline.documents.monitors.requests import Request
+from trunkline.documents.reading.secrecy import HARMLESS, Secrecy
 from trunkline.documents.reading.text_length import SHORT_TEXT
 from trunkline.documents.team import TeamObject
 from trunkline.reasons.reason import Reason
@@ -29,6 +30,9 @@ Port = Annotated[int, Field(strict=True, ge=1, le=65535)]
 
 PROTOCOLS: dict[str, type[Monitor]] = {}
 """Protocol → monitor class. Subclasses register themselves."""
+
+GUARDED_FIELDS: dict[str, Secrecy] = {}
+"""The fields of all protocols that are not HARMLESS. They go by name, because so do stored bodies of other releases."""
 
 
 class Monitor(TeamObject):
@@ -87,6 +91,16 @@ class Monitor(TeamObject):
         return self.model_dump_json(exclude=_SCHEDULING_FIELDS, exclude_defaults=True)
 
     @property
+    def guarded_fields(self) -> dict[str, Secrecy]:
+        """The GUARDED_FIELDS of this protocol."""
+        return {name: mark for name, mark in GUARDED_FIELDS.items() if name in self.__dict__}
+
+    @property
+    def suits_any_server(self) -> bool:
+        """Whether the request has no credentials and changes nothing, so that an unknown server may get it."""
+        return not any(mark.is_withheld(getattr(self, name)) for name, mark in self.guarded_fields.items())
+
+    @property
     def utilisation_header(self) -> str | None:
         """The response header in which servers state their utilisation; None if the monitor reads none."""
         return None
@@ -110,6 +124,10 @@ class Monitor(TeamObject):
         protocol = cls.model_fields["protocol"].annotation
         if get_origin(protocol) is Literal:
             PROTOCOLS.update(dict.fromkeys(get_args(protocol), cls))
+        for name, field in cls.model_fields.items():
+            for mark in field.metadata:
+                if isinstance(mark, Secrecy) and mark is not HARMLESS:
+                    GUARDED_FIELDS[name] = mark
 
     @classmethod
     def model_for(cls, data: Mapping[str, Any]) -> type[Document]:

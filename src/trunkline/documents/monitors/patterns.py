@@ -14,6 +14,7 @@ from pydantic import Field, StringConstraints
 from trunkline.documents.field_problem import FieldProblem, FieldProblems
 from trunkline.documents.monitors.monitor import PortMonitor
 from trunkline.documents.monitors.payload import quoted
+from trunkline.documents.reading.secrecy import HARMLESS
 from trunkline.reasons.reason import Reason, reason_of
 
 SEARCHED_BYTES = 64 * 1024
@@ -34,12 +35,14 @@ class PatternMonitor(PortMonitor):
     is_binary: ClassVar[bool] = False
     """Whether `.` and `\\xff` in a pattern stand for a byte. Otherwise they stand for a character in UTF-8."""
 
-    pattern: Pattern | None = Field(
+    pattern: Annotated[Pattern | None, HARMLESS] = Field(
         None,
         description="a regular expression (RE2) that must match in the first 64 KiB of the reply; for HTTP, these "
         "include the status line and the headers",
     )
-    absent_pattern: Pattern | None = Field(None, description="like pattern, but the check fails if it matches")
+    absent_pattern: Annotated[Pattern | None, HARMLESS] = Field(
+        None, description="like pattern, but the check fails if it matches"
+    )
 
     @property
     def pattern_size(self) -> int:

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import re
-from typing import Annotated
+from typing import Annotated, Any
 
 from pydantic import AfterValidator, StringConstraints
 
-from trunkline.documents.reading.secrecy import CREDENTIAL_WORDS, HIDDEN
+from trunkline.documents.reading.secrecy import CREDENTIAL_WORDS, HIDDEN, Secrecy
 from trunkline.reasons.reason import Reason
 
 MAX_QUOTED_LENGTH = 80
@@ -49,6 +49,13 @@ def is_secret_payload(payload: str) -> bool:
     except ValueError:  # a body from the history is not validated
         text = payload
     return CREDENTIAL_WORDS.search(text) is not None or "login" in text.lower()
+
+
+def _redact_payload(value: Any) -> Any:
+    return HIDDEN if isinstance(value, str) and is_secret_payload(value) else value
+
+
+SECRET_BY_PAYLOAD = Secrecy(_redact_payload, is_quoted=True)
 
 
 def quoted(text: str) -> str:

@@ -6,15 +6,16 @@ the backlog is full.
 
 from __future__ import annotations
 
-from typing import ClassVar, Literal, Self
+from typing import Annotated, ClassVar, Literal, Self
 
 from pydantic import Field, model_validator
 
 from trunkline.documents.monitors.certificate_notes import transport_of, with_notes
 from trunkline.documents.monitors.patterns import SEARCHED_BYTES, PatternMonitor
-from trunkline.documents.monitors.payload import Payload, payload_bytes, quoted, quoted_reply
+from trunkline.documents.monitors.payload import SECRET_BY_PAYLOAD, Payload, payload_bytes, quoted, quoted_reply
 from trunkline.documents.monitors.requests import CheckResult, TcpReply, TcpRequest, round_milliseconds
 from trunkline.documents.monitors.tls import TlsMonitor
+from trunkline.documents.reading.secrecy import HARMLESS, WITHHELD
 from trunkline.reasons.reason import Reason
 
 
@@ -26,14 +27,16 @@ class TcpMonitor(TlsMonitor, PatternMonitor):
 
     protocol: Literal["tcp"] = Field(description="how to check")
     tls: bool = Field(False, description="use TLS from the start of the connection")
-    send: Payload = Field(
+    send: Annotated[Payload, SECRET_BY_PAYLOAD] = Field(
         "",
         max_length=2048,
         description="sent as soon as the connection is open: text, or `hex: 00 ff`; viewers do not see a text that "
         "contains credentials",
     )
-    expect: Payload = Field("", max_length=2048, description="how the reply or greeting must begin: text, or `hex:`")
-    quit: Payload = Field(
+    expect: Annotated[Payload, HARMLESS] = Field(
+        "", max_length=2048, description="how the reply or greeting must begin: text, or `hex:`"
+    )
+    quit: Annotated[Payload, WITHHELD] = Field(
         "", max_length=2048, description="sent after a good or bad reply, to end the conversation: text, or `hex:`"
     )
 

@@ -10,7 +10,7 @@ from trunkline.documents.field_problem import FieldProblem, FieldProblems
 from trunkline.documents.monitors.host import server_name
 from trunkline.documents.monitors.monitor import PortMonitor
 from trunkline.documents.monitors.requests import TlsOptions
-from trunkline.documents.reading.secrecy import HIDDEN
+from trunkline.documents.reading.secrecy import HARMLESS, HIDDEN, SECRET
 from trunkline.reasons.reason import Reason
 
 TLS_FIELDS = ("tls_name", "ca_certificate", "client_certificate", "client_key")
@@ -33,18 +33,18 @@ class TlsMonitor(PortMonitor):
     """A monitor that can use TLS."""
 
     verify: bool = Field(False, description="fail if the TLS certificate is not trusted or is for another name")
-    tls_name: ServerName | None = Field(
+    tls_name: Annotated[ServerName | None, HARMLESS] = Field(
         None,
         description="the name that is sent in the TLS handshake (SNI) and verified; default: the host, or else the "
         "endpoint",
     )
-    ca_certificate: Certificates | None = Field(
+    ca_certificate: Annotated[Certificates | None, HARMLESS] = Field(
         None, description="with verify: the certificates of the only trusted CAs, in PEM; default: the system's"
     )
-    client_certificate: Certificates | None = Field(
+    client_certificate: Annotated[Certificates | None, HARMLESS] = Field(
         None, description="the certificate that the check presents, followed by intermediate ones, in PEM"
     )
-    client_key: str | None = Field(
+    client_key: Annotated[str | None, SECRET] = Field(
         None,
         min_length=1,
         max_length=MAX_PEM_LENGTH,

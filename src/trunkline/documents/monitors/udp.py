@@ -5,13 +5,14 @@ If the monitor expects no reply, only a refused port counts as down, because man
 
 from __future__ import annotations
 
-from typing import Literal
+from typing import Annotated, Literal
 
 from pydantic import Field
 
 from trunkline.documents.monitors.monitor import PortMonitor
-from trunkline.documents.monitors.payload import Payload, payload_bytes
+from trunkline.documents.monitors.payload import SECRET_BY_PAYLOAD, Payload, payload_bytes
 from trunkline.documents.monitors.requests import CheckResult, UdpReply, UdpRequest, round_milliseconds
+from trunkline.documents.reading.secrecy import HARMLESS
 from trunkline.reasons.reason import Reason
 
 
@@ -19,8 +20,10 @@ class UdpMonitor(PortMonitor):
     """Sends one datagram, and compares the beginning of the reply."""
 
     protocol: Literal["udp"] = Field(description="how to check")
-    send: Payload = Field("", max_length=2048, description="content of the datagram: text, or `hex: 00 ff`")
-    expect: Payload = Field(
+    send: Annotated[Payload, SECRET_BY_PAYLOAD] = Field(
+        "", max_length=2048, description="content of the datagram: text, or `hex: 00 ff`"
+    )
+    expect: Annotated[Payload, HARMLESS] = Field(
         "",
         max_length=2048,
         description="how the reply must begin; empty: no reply is needed, only a refused port fails",

@@ -10,12 +10,6 @@ from typing import Any
 from trunkline.documents.reading.secrecy import HIDDEN
 from trunkline.reasons.reason import Reason
 
-_SECRET_FIELDS = frozenset(
-    {"url", "url_env", "secret", "headers", "header_env", "request_body", "tsig", "key", "token", "password"}
-    | {"client_key", "client_secret"}
-)
-"""Fields whose values are never shown. This includes everything that is nested in them."""
-
 _FIELDS_CONTAINING_SECRETS = frozenset({"channels", "updates", "contact_groups", "sign_in"})
 """Fields that have secret fields inside. The value of such a field is never shown as a whole, but an inner field that
 is not secret may be shown."""
@@ -31,15 +25,24 @@ _QUERY = re.compile(r"\A([^?]*\?)[^'\"]*=[^'\"]*")
 """_LOGIN and _QUERY match the login and the query of a URL. They need no scheme, because users also write these parts
 in fields that are meant for only the host or the path."""
 
-_FIELD_NAME_PATTERN = "|".join(sorted(_SECRET_FIELDS | _FIELDS_CONTAINING_SECRETS))
-_NEAR_SECRET = re.compile(
-    rf"\b({_FIELD_NAME_PATTERN})\b|auth|cookie|token|secret|passw|api.?key|credential|://", re.IGNORECASE
-)
 _LINES_BEFORE = 20
 """The number of lines that `is_near_secret` searches regardless of their indentation."""
 
 _QUOTING_PARAMETERS = ("word", "found", "given", "tag", "name")
 """The parameters of syntax errors that quote the text."""
+
+
+def _secret_fields() -> set[str]:
+    """The fields whose values are never shown. This includes everything that is nested in them."""
+    from trunkline.documents.monitors.monitor import GUARDED_FIELDS  # slow, and most commands need no models
+
+    of_monitors = {name for name, mark in GUARDED_FIELDS.items() if not mark.is_quoted}
+    return of_monitors | {"url", "url_env", "secret", "tsig", "key", "token", "password", "client_secret"}
+
+
+def _near_secret() -> re.Pattern[str]:
+    fields = "|".join(sorted(_secret_fields() | _FIELDS_CONTAINING_SECRETS))
+    return re.compile(rf"\b({fields})\b|auth|cookie|token|secret|passw|api.?key|credential|://", re.IGNORECASE)
 
 
 def is_secret(path: Sequence[str | int]) -> bool:
@@ -51,7 +54,7 @@ def is_secret(path: Sequence[str | int]) -> bool:
     # unless a whole header with its value was written there.
     if names[-1] == "[key]":
         return _PLAIN_NAME.fullmatch(names[-2]) is None
-    is_in_secret_field = any(name in _SECRET_FIELDS for name in names)
+    is_in_secret_field = any(name in _secret_fields() for name in names)
     return is_in_secret_field or names[-1] in _FIELDS_CONTAINING_SECRETS
 
 
@@ -66,7 +69,7 @@ def shown_path(path: Sequence[str | int]) -> str:
             steps.append(HIDDEN)
         else:
             steps.append(f"{_first_word(step)[:40]}…")
-        if step in _SECRET_FIELDS or step in _FIELDS_CONTAINING_SECRETS:
+        if step in _secret_fields() or step in _FIELDS_CONTAINING_SECRETS:
             is_inside_secret = True
     return ".".join(steps)
 
@@ -83,7 +86,7 @@ def shown_value(data: Any, text: str) -> str:
         public = without_credentials(data)
         return text if public == data else reprlib.repr(public)
     is_simple = data is None or isinstance(data, int | float)
-    return text if is_simple or not _NEAR_SECRET.search(repr(data)) else HIDDEN
+    return text if is_simple or not _near_secret().search(repr(data)) else HIDDEN
 
 
 def without_credentials(text: str) -> str:
@@ -121,11 +124,12 @@ def is_near_secret(text: str, line: int) -> bool:
     """
     lines = text.split("\n")[:line]
     indent = len(lines[-1]) - len(lines[-1].lstrip()) if lines else 0
+    near_secret = _near_secret()
     for distance, content in enumerate(reversed(lines)):
         content_indent = len(content) - len(content.lstrip())
         is_close = distance < _LINES_BEFORE
         is_enclosing = content_indent < indent
-        if (is_close or is_enclosing) and _NEAR_SECRET.search(content):
+        if (is_close or is_enclosing) and near_secret.search(content):
             return True
         if content.strip():
             indent = min(indent, content_indent)
