@@ -170,7 +170,7 @@ def _certificate_of(connection: Connection, hop: _Hop) -> SeenCertificate | None
         return None
     is_judged = tls.sni and not tls.verify and bool(tls.name or hop.request.host)
     name = (tls.name or hop.name) if is_judged else ""
-    return server_certificate(connection.transport.get_extra_info("ssl_object"), name)
+    return server_certificate(connection.transport.get_extra_info("ssl_object"), name, tls.ca_certificate)
 
 
 def _with_certificate(reply: HttpReply, certificate: SeenCertificate | None) -> HttpReply:

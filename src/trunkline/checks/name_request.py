@@ -73,7 +73,8 @@ def _monitor_for(name: str, shared: Monitor, method: str) -> Monitor:
     fields = shared.model_dump(include={"protocol", "ip_version", "certificate_days"})
     fields |= {"name": "shared names", "host": host_for(name), "method": method, "status_codes": ["200-599"]}
     fields |= {"follow_redirects": True, "same_host_only": True, "interval": TIMEOUT, "timeout": TIMEOUT}
-    return Monitor.model_validate(fields)
+    # A stored monitor needs `verify` beside its CA. This one lets the handshake pass, and judges the chain afterwards.
+    return Monitor.model_validate(fields).model_copy(update=shared.model_dump(include={"ca_certificate"}))
 
 
 def _cost_of_failure(observation: Observation) -> CheckCost:

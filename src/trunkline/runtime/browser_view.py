@@ -35,13 +35,16 @@ class _Examined(NamedTuple):
     """The bytes of all certificates that the server has sent."""
 
 
-def server_certificate(tls: Any, name: str) -> SeenCertificate | None:
-    """The certificate of an `ssl.SSLObject`; None if it cannot be read. It is judged only if `name` is a host name."""
+def server_certificate(tls: Any, name: str, own_roots: str | None = None) -> SeenCertificate | None:
+    """The certificate of an `ssl.SSLObject`; None if it cannot be read. It is judged only if `name` is a host name.
+
+    `own_roots` has the certificates of further trusted CAs, in PEM.
+    """
     chain = tls._sslobj.get_unverified_chain() if tls else None  # Python has a public method only since 3.13
     if not chain:
         return None
     now = time.time()
-    examined = _examine(tuple(member.public_bytes() for member in chain), name, int(now // DAY))
+    examined = _examine(tuple(member.public_bytes() for member in chain), name, own_roots, int(now // DAY))
     if examined is None:
         return None
     expires, lifetime, refusal, chain_size = examined
@@ -49,27 +52,34 @@ def server_certificate(tls: Any, name: str) -> SeenCertificate | None:
 
 
 @lru_cache(MAX_CACHED)
-def _examine(chain: tuple[str, ...], name: str, day: int) -> _Examined | None:
+def _examine(chain: tuple[str, ...], name: str, own_roots: str | None, day: int) -> _Examined | None:
     """Each `day` has its own result, because an intermediate certificate may expire."""
     leaf = _read(chain[0])
     if leaf is None:
         return None
     expires = leaf.not_valid_after_utc
     intermediates = list(filter(None, map(_read, chain[1:])))
-    refusal = _refusal(leaf, intermediates, name.lower().rstrip(".")) if _is_host_name(name) else None
+    refusal = _refusal(leaf, intermediates, name.lower().rstrip("."), own_roots) if _is_host_name(name) else None
     chain_size = sum(len(ssl.PEM_cert_to_DER_cert(member)) for member in chain)
     return _Examined(expires, (expires - leaf.not_valid_before_utc).total_seconds(), refusal, chain_size)
 
 
-def _refusal(leaf: x509.Certificate, intermediates: list[x509.Certificate], name: str) -> Reason | None:
+def _refusal(
+    leaf: x509.Certificate, intermediates: list[x509.Certificate], name: str, own_roots: str | None
+) -> Reason | None:
+    from cryptography import x509
+
     if uncovered([name], names_of(leaf)):
         return Reason("certificate_of_other_name", name=name)
-    if _leads_to_authority(leaf, intermediates):
+    own_authorities = x509.load_pem_x509_certificates(own_roots.encode()) if own_roots else []
+    if _leads_to_authority(leaf, intermediates, [*own_authorities, *_authorities()]):
         return None
     return Reason("certificate_self_signed" if _has_issued(leaf, leaf) else "certificate_of_unknown_authority")
 
 
-def _leads_to_authority(leaf: x509.Certificate, intermediates: list[x509.Certificate]) -> bool:
+def _leads_to_authority(
+    leaf: x509.Certificate, intermediates: list[x509.Certificate], authorities: list[x509.Certificate]
+) -> bool:
     """Follows only signatures and expiries, because the result is a warning and protects nothing. The verifier of
     cryptography also refuses extensions that browsers accept."""
     now = datetime.now(UTC)
@@ -77,7 +87,7 @@ def _leads_to_authority(leaf: x509.Certificate, intermediates: list[x509.Certifi
     reached = [leaf]
     while reached:
         certificate = reached.pop()
-        if any(certificate == authority or _has_issued(authority, certificate) for authority in _authorities()):
+        if any(certificate == authority or _has_issued(authority, certificate) for authority in authorities):
             return True
         issuers = [member for member in unused if _has_issued(member, certificate)]
         unused = [member for member in unused if member not in issuers]

@@ -256,6 +256,17 @@ async def test_certificates_are_judged_like_those_of_monitors(
     assert list(await company.after(3)) == codes
 
 
+@pytest.mark.slow_cases
+@pytest.mark.parametrize("is_public", [False, True])
+async def test_names_are_judged_with_the_authority_of_the_monitor(company: Company, is_public: bool) -> None:
+    private = trustme.CA()
+    company.configure([PAY], verify=True, ca_certificate=private.cert_pem.bytes().decode())
+    company.certificates["primary", PAY] = certified(PAY, AUTHORITY if is_public else private)
+    company.certificates["standby", PAY] = UNTRUSTED
+    (message,) = (await company.after(3)).values()
+    assert f"get no page: standby-1, for {PAY}: browsers refuse" in message
+
+
 async def test_a_short_failure_is_not_reported(company: Company) -> None:
     company.statuses["standby", PAY] = 502
     await company.after(1.5)

@@ -72,7 +72,8 @@ class Response(NamedTuple):
         else:
             return None
         flaws = tuple(note for note in notes if note.code in FLAWS)
-        has_own_authority = isinstance(monitor, TlsMonitor) and monitor.ca_certificate  # browsers may not trust it
+        # Browsers may not trust the CA with which a check has verified.
+        has_own_authority = isinstance(monitor, TlsMonitor) and monitor.verify and monitor.ca_certificate
         has_certificate = (has_tls and not has_own_authority) or bool(flaws)
         if not isinstance(monitor, WebMonitor):
             return cls(Grade.WORKS, None, None, has_certificate, flaws)
