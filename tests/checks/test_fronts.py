@@ -78,12 +78,13 @@ async def test_a_rate_limit_or_a_challenge_says_nothing_unless_the_monitor_has_a
 def report_after(responses: str) -> Report:
     """Each letter is one check: it has passed (p), failed (f), or got 429 (l) or 503 with Retry-After (r)."""
     state = CheckState(Task("a", "web", 80), "192.0.2.1")
+    rules = Rules(evaluation_count=3, recovery_count=2)
     for second, letter in enumerate(responses, 1):
         if letter == "l":
-            state.note_unable(Reason("cannot_check", cause=Reason("http_rate_limited")))
+            state.note_unable(Reason("cannot_check", cause=Reason("http_rate_limited")), rules)
         else:
             reason = Reason({"p": "connected", "f": "refused", "r": "http_retry_later"}[letter])
-            state.count_own(Observation(letter == "p", reason), Rules(evaluation_count=3, recovery_count=2), second)
+            state.count_own(Observation(letter == "p", reason), rules, second)
     return state.report("here", given.monitor(), len(responses), late=0)
 
 

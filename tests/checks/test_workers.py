@@ -18,6 +18,7 @@ from trunkline.documents.monitors.http import HttpMonitor
 from trunkline.documents.monitors.requests import CheckCost
 from trunkline.errors import CannotProbe
 from trunkline.health.observation import Observation
+from trunkline.health.outlook import Outlook
 from trunkline.reasons.reason import Reason
 
 pytestmark = pytest.mark.anyio
@@ -70,7 +71,15 @@ async def stage(monkeypatch: pytest.MonkeyPatch) -> AsyncIterator[Stage]:
 
 
 def test_packing_keeps_all_fields_of_an_outcome() -> None:
-    seen = Observation(True, Reason("no_answer", seconds=1), 0.1, "5", cost=CheckCost(1, 2, 3, True), is_empty=True)
+    seen = Observation(
+        True,
+        Reason("no_answer", seconds=1),
+        0.1,
+        "5",
+        cost=CheckCost(1, 2, 3, True),
+        is_empty=True,
+        seen_outlook=Outlook.LATE,
+    )
     unset = [field.name for field in fields(seen) if getattr(seen, field.name) == field.default]
     assert unset == ["has_references"], "which the parent adds"
     outcome = Outcome(seen, True, 1.0, 2.0)

@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from trunkline.documents import monitors
-from trunkline.health.responding import is_response
+from trunkline.health.outlook import is_response
 from trunkline.reasons.catalogue import TOPICS
 from trunkline.reasons.check_results import CANNOT_CHECK, CLOSED, KINDS, PASSES, TURNED_AWAY, Kind
 from trunkline.reasons.reason import Reason, read_reason

@@ -1,6 +1,8 @@
 """`all_down: responding`, from the reports of locations to the published answers."""
 
 import random
+from dataclasses import replace
+from itertools import product
 
 import pytest
 
@@ -9,14 +11,20 @@ from tests.support.three_carriers import CARRIERS
 from trunkline.documents.host import Host
 from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.monitors.requests import HttpReply
+from trunkline.documents.node_documents import ClusterNode, NodeSchema
 from trunkline.documents.settings import Settings
-from trunkline.health.assignment import expected_of
+from trunkline.health.assignment import expected_of, is_judged_otherwise
 from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Report
+from trunkline.health.outlook import Outlook
 from trunkline.health.resolution import NOTHING_RESOLVED, HostResult, Resolution, Resolutions
+from trunkline.health.web.response import Grade, Response
+from trunkline.impact.trial.responses import verdict_of
 from trunkline.lines.catalogue import chain
+from trunkline.node.disk.saved_state import read_status, status_json
 from trunkline.reasons.causes import doubted_refusal
 from trunkline.reasons.reason import Reason, text
+from trunkline.replication.schema import FEATURES
 from trunkline.results.checks import TaskState
 from trunkline.snapshot.advance import advance, advance_health
 from trunkline.snapshot.state import EngineState
@@ -28,6 +36,7 @@ KEY = "gtm.example.com/A"
 MONITOR = given.monitor(protocol="http", status_threshold=400, places=list(CARRIERS))
 BY_LINE = Settings(by_line=True)
 OWN_POOLS = [{"pool": line, "lines": [line]} for line in (*CARRIERS, "default")]
+UNKNOWN_CA = Reason("certificate_of_unknown_authority")
 RESULTS = {
     **{str(status): MONITOR.judge(HttpReply(status, 0.003)).reason for status in (200, 403, 404, 429, 502)},
     "off": Reason("no_answer", seconds=2),
@@ -38,7 +47,12 @@ RESULTS = {
     "no-tls": Reason("port_without_tls"),
     "later": Reason("http_retry_later"),
     "sentence": text("HTTP 502 (expected below 400)"),
+    "late": Reason("no_answer", seconds=2, handshake="TLS"),
+    "chain": Reason("certificate_untrusted", error=UNKNOWN_CA, passes_with=200),
+    "chain+502": Reason("certificate_untrusted", error=UNKNOWN_CA, fails_with=502),
 }
+SEEN = {"late": Outlook.LATE, **dict.fromkeys(["403", "429", "chain"], Outlook.PROBABLY_WORKS)}
+"""`tests/checks/test_outlooks.py` gets these from servers."""
 
 
 class Site:
@@ -71,7 +85,8 @@ class Site:
             for location in CARRIERS:
                 result = by_location.get(location, usual).split()[position]
                 state = TaskState.OK if result == "200" else TaskState.ALERT
-                reports.append(Report(task, location, state, RESULTS[result], 0, self.now + 100, checked=self.now))
+                report = Report(task, location, state, RESULTS[result], 0, self.now + 100, checked=self.now)
+                reports.append(replace(report, outlook=SEEN.get(result)))
         changed = self.health.add_reports(reports, self.now)
         self.state = advance_health(self.state, self.health.verdicts, changed, now=self.now, monotonic=self.now).state
         return " ".join(map(self._servers_for, CARRIERS))
@@ -96,7 +111,18 @@ def one_pool(*members, **fields):
     [
         ((), "502 502 off", "1 2 1"),
         ((), "502 refused off", "1 1 1"),
-        ((), "403 429 404", "1 2 3"),
+        ((), "403 429 404", "1 2 1"),
+        ((), "late late 502", "1 2 3"),
+        ((), "late late late", "1 2 3"),
+        ((), "403 late 502", "1 2 1"),
+        ((), "403 403 off", "1 2 1"),
+        ((), "chain+502 chain chain", "2 2 3"),
+        ((), "chain chain 502", "1 2 1"),
+        ((), "late 200 502", "2 2 2"),
+        ((), "off late 502", "2 2 3"),
+        ([given.override("1", "drain")], "403 late 502", "2 2 3"),
+        (one_pool(judgement="all_ok"), "200 502 late", "13 13 13"),
+        (one_pool(policy="sequence", sequence_mode="non_preemptive"), "502 403 403", "1 1 1"),
         ((), "off later sentence", "2 2 3"),
         ((), "off refused off", "123 123 123"),
         ((), "404 200 502", "2 2 2"),
@@ -123,6 +149,10 @@ def test_users_are_steered_among_the_servers_that_respond(more, results, answers
         ([BY_LINE], {"telecom": "off 502 502", "unicom": "off 502 502"}, "1 2 3"),
         ([BY_LINE], {"unicom": "off off off"}, "1 2 3"),
         ([BY_LINE, *one_pool()], {"unicom": "502 off 502"}, "123 123 13"),
+        ((), {"mobile": "502 403 502"}, "1 2 3"),
+        ((), {"telecom": "502 403 502", "unicom": "502 403 502"}, "2 2 2"),
+        ([BY_LINE], {"mobile": "502 403 502"}, "2 2 3"),
+        ([BY_LINE], {"mobile": "502 off 502", "telecom": "502 403 502", "unicom": "502 403 502"}, "1 2 2"),
     ],
 )
 def test_the_locations_that_decide_who_is_down_also_decide_who_responds(more, by_location, answers):
@@ -184,6 +214,7 @@ def test_a_flattened_host_gives_only_its_ip_addresses_that_respond():
     site = Site(BY_LINE, cdn, *one_pool("cdn"), resolutions=resolutions)
     assert site.check("502 off 502") == "13 13 13"
     assert site.check("502 off 502", unicom="off off 502") == "13 13 3"
+    assert site.check("502 late 502", unicom="403 late 502") == "123 123 12"
     assert site.check("untrusted off untrusted") == "13 13 13"
     assert site.check("200 200 200", mobile=UNTRUSTED) == "123 123 123"
     assert site.check("502 200 200", mobile=UNTRUSTED) == "23 23 23"
@@ -204,5 +235,52 @@ def test_answers_follow_from_the_last_reports_whatever_came_before(more):
     site = Site(*more)
     results = dict.fromkeys(CARRIERS, "502 502 502")
     for _ in range(40):
-        results[chance.choice(CARRIERS)] = " ".join(chance.choices(["200", "502", "off"], [1, 6, 6], k=3))
+        results[chance.choice(CARRIERS)] = " ".join(
+            chance.choices(["200", "502", "off", "403", "late"], [1, 6, 6, 2, 3], k=3)
+        )
         assert site.check("", **results) == Site(*more).check("", **results), results
+
+
+def test_servers_that_alternate_between_late_and_502_change_no_answer():
+    site = Site()
+    assert {site.check(" ".join(results)) for results in product(["late", "502"], repeat=3)} == {"1 2 3"}
+
+
+def test_a_server_in_a_disabled_pool_takes_no_users():
+    pools = given.pool("spare", "1", enabled=False), given.pool("all", "23")
+    site = Site(*pools, given.domain(pools=["spare", "all"], all_down="responding"))
+    assert site.check("403 late 502") == "23 23 23"
+
+
+def test_leaving_an_error_is_explained_and_follows_from_the_log_too():
+    site = Site()
+    site.check("403 late 502")
+    assert "while another server probably works" in str(site.choice("unicom").reason)
+    for status in site.state.availability.addresses.values():
+        assert read_status(status_json(status)) == status
+
+
+def cluster(*features_of_second):
+    features = {"mobile": FEATURES, "telecom": features_of_second}
+    schemas = [NodeSchema(name=name, digest="", rules={}, features=features[name]) for name in features]
+    return [*schemas, *(ClusterNode(name=name, joined=0) for name in features)]
+
+
+@pytest.mark.parametrize(
+    ("results", "mixed", "upgraded"), [("late late 502", "3 3 3", "1 2 3"), ("403 403 502", "1 2 3", "1 2 1")]
+)
+def test_outlooks_count_only_when_all_nodes_know_them(results, mixed, upgraded):
+    before = Site(*cluster())
+    after = Site(*cluster(*FEATURES))
+    assert (before.check(results), after.check(results)) == (mixed, upgraded)
+    assert is_judged_otherwise(before.config, after.config)
+
+
+@pytest.mark.parametrize("more", [(), cluster()])
+@pytest.mark.parametrize("result", ["403", "late", "502", "off"])
+def test_a_trial_expects_the_votes_of_the_locations(more, result):
+    site = Site(*more)
+    site.check(f"{result} {result} {result}")
+    voted = next(iter(site.health.verdicts.values()))
+    tried = verdict_of(Response(Grade.FAILS, failure=RESULTS[result], outlook=SEEN.get(result)), site.config)
+    assert all(tried.passing(outlook).state is voted.passing(outlook).state for outlook in Outlook)

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import secrets
 from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import replace
 from ipaddress import IPv4Address, IPv6Address
 from itertools import count
 from typing import Annotated, Any, Literal, Self
@@ -23,6 +24,7 @@ from trunkline.documents.values.dns_name import DomainName
 from trunkline.health.assignment import Assignment
 from trunkline.health.lookup import MAX_IPS, Lookup
 from trunkline.health.observation import Report, Task
+from trunkline.health.outlook import Outlook
 from trunkline.health.steadiness import KEPT_RESULTS, MAX_STRIKES, Grade, Steadiness
 from trunkline.health.tally import Tally
 from trunkline.lines.catalogue import DEFAULT
@@ -40,6 +42,9 @@ MAX_SECONDS = 10_000_000_000
 
 MAX_FIRST_SEQUENCE = 2**52
 """Each process begins its numbers at random, below this limit. JSON has exact integers up to twice the limit."""
+
+_OUTLOOKS: Mapping[int | None, Outlook] = {outlook.value: outlook for outlook in Outlook}
+"""A number that only a later release knows counts as none."""
 
 Seconds = Annotated[float, Field(ge=0, le=MAX_SECONDS, allow_inf_nan=False)]
 
@@ -133,6 +138,7 @@ class CheckReport(AssignedCheck):
         1, ge=1, lt=2 << KEPT_RESULTS, description="after a leading 1, a bit for each recent check: set if it failed"
     )
     strikes: Strikes | None = None
+    outlook: int | None = Field(None, description="if down: 1 probably works, 2 late, 3 error, 4 silent")
 
     @property
     def is_troubled(self) -> bool:
@@ -169,6 +175,7 @@ class CheckReport(AssignedCheck):
             sequence=report.sequence,
             results=steadiness.results,
             strikes=Strikes.of(steadiness, now) if steadiness.first_failed or steadiness.calm_since else None,
+            outlook=report.outlook,
         )
 
     def steadiness(self, now: float) -> Steadiness:
@@ -206,6 +213,7 @@ class CheckReport(AssignedCheck):
             load=self.load,
             sequence=self.sequence,
             steadiness=self.steadiness(now),
+            outlook=_OUTLOOKS.get(self.outlook),
         )
 
 
@@ -352,7 +360,7 @@ def previous_tallies(message: Mapping[str, Any], now: float) -> dict[tuple[Task,
         report = CheckReport.model_validate(fields)
         since = now - report.ago
         tally = Tally(TaskState(report.state), 0, since, text(report.detail), steadiness=report.steadiness(now))
-        tallies[report.task, report.endpoint] = tally
+        tallies[report.task, report.endpoint] = replace(tally, outlook=_OUTLOOKS.get(report.outlook))
     return tallies
 
 

@@ -32,6 +32,10 @@ class Unfinished(Exception):
     """The time limit expired during a response. The argument is the part that has arrived, an HttpReply."""
 
 
+class Late(Exception):
+    """The time limit expired between the TLS handshake and the response of a web server."""
+
+
 class NoAnswer(Exception):
     """There was no response in time. The argument is the Reason."""
 
@@ -92,13 +96,13 @@ _HANDSHAKE_ERRORS = {
 }
 """The reason code for each of OpenSSL's error names. The first four errors mean that the response is not TLS."""
 
+_UNKNOWN_AUTHORITY = (19, 20, 21)
+
 _CERTIFICATE_ERRORS: Mapping[int, str] = {
     9: "certificate_not_yet_valid",
     10: "certificate_expired",
     18: "certificate_self_signed",
-    19: "certificate_of_unknown_authority",
-    20: "certificate_of_unknown_authority",
-    21: "certificate_of_unknown_authority",
+    **dict.fromkeys(_UNKNOWN_AUTHORITY, "certificate_of_unknown_authority"),
     62: "certificate_of_other_name",
     64: "certificate_of_other_name",
 }
@@ -151,6 +155,12 @@ def is_unreachable(error: BaseException) -> bool:
         if isinstance(cause, NoAnswer | TimeoutError) or _system_errno(cause) in _UNREACHABLE:
             return True
     return False
+
+
+def has_unknown_authority(error: BaseException) -> bool:
+    """Whether a certificate was refused because its chain leads to no trusted CA."""
+    refusals = (cause for cause in _causes(error) if isinstance(cause, ssl.SSLCertVerificationError))
+    return any(refusal.verify_code in _UNKNOWN_AUTHORITY for refusal in refusals)
 
 
 def has_no_source(error: BaseException) -> bool:

@@ -18,7 +18,7 @@ from urllib.parse import SplitResult, quote, unquote, urljoin, urlsplit
 from trunkline.checks import http1
 from trunkline.checks.connection import Connection, connect
 from trunkline.checks.cookies import Cookies
-from trunkline.checks.errors import BadReply, Unfinished, Unprocessed, find_cause
+from trunkline.checks.errors import BadReply, Late, Unfinished, Unprocessed, find_cause
 from trunkline.checks.http1 import only_decoded
 from trunkline.checks.target import Target, try_in_turn
 from trunkline.documents.document import HEADER_VALUE
@@ -158,6 +158,8 @@ async def _send(
     except asyncio.CancelledError as cancelled:
         if unfinished := find_cause(cancelled, Unfinished):
             raise cancelled from Unfinished(_with_certificate(unfinished.args[0], certificate))
+        if request.tls and not request.http2:  # a frozen server's kernel accepts connections, but makes no handshake
+            raise cancelled from Late()
         raise
     finally:
         connection.close()

@@ -13,6 +13,7 @@ from trunkline.documents.reference import MonitorReference
 from trunkline.documents.silence import Silence
 from trunkline.health.host_status import flattened_health
 from trunkline.health.observation import Task
+from trunkline.health.outlook import BETTER_THAN_ERROR, Outlook
 from trunkline.health.resolution import NOTHING_RESOLVED, Resolutions
 from trunkline.health.status import DISABLED, SIDELINED_RANKS, Health, Status, split_status
 from trunkline.health.verdict import UNKNOWN, Verdict
@@ -101,9 +102,14 @@ def address_status(
     if status.is_available_everywhere:
         return status
     by_task = {task: verdicts.get(task, UNKNOWN) for task in tasks_of(address, config, resolutions)}
+
+    def passing(outlook: Outlook) -> Status | None:
+        lenient = {task: verdict.passing(outlook) for task, verdict in by_task.items()}
+        return None if lenient == by_task else _health_of(address, config, lenient, resolutions)
+
     if any(verdict.responding for verdict in by_task.values()):
-        lenient = {task: verdict.responding or verdict for task, verdict in by_task.items()}
-        status = replace(status, responding=_health_of(address, config, lenient, resolutions))
+        outlooks = BETTER_THAN_ERROR if any(verdict.by_outlook for verdict in by_task.values()) else ()
+        status = replace(status, responding=passing(Outlook.ERROR), by_outlook=tuple(map(passing, outlooks)))
     if not any(verdict.is_sidelined_somewhere for verdict in by_task.values()):
         return status
     tolerant = ({task: verdict.tolerating(rank) for task, verdict in by_task.items()} for rank in SIDELINED_RANKS)

@@ -57,12 +57,15 @@ class StatusRecord:
     lines: ByLine[Status] = field(default=(), compare=False)
     """The status for each line, as in `Status`. Comparisons ignore this field too."""
     responding: Status | None = field(default=None, compare=False)
-    """As in `Status`."""
+    by_outlook: tuple[Status | None, ...] = field(default=(), compare=False)
+    """Both as in `Status`."""
 
     @property
     def status(self) -> Status:
         """The record as a status, without the fields that only the log has."""
-        return Status(self.health, self.available, self.reason, self.lines, responding=self.responding)
+        return Status(
+            self.health, self.available, self.reason, self.lines, responding=self.responding, by_outlook=self.by_outlook
+        )
 
     @property
     def down_lines(self) -> tuple[str, ...]:

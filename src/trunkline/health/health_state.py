@@ -378,7 +378,7 @@ def _outline(verdict: Verdict) -> tuple[object, ...]:
     else:
         kind = verdict.reason.code == "failing_at"  # a minority of the locations sees a failure
     of_lines = ((line, _outline(on_line)) for line, on_line in verdict.lines)
-    responding = _outline(verdict.responding) if verdict.responding else None
+    responding = [vote and _outline(vote) for vote in (verdict.responding, *verdict.by_outlook)]
     return verdict.state, verdict.rank, verdict.rank_as_replacement, kind, responding, *of_lines
 
 
@@ -388,7 +388,8 @@ def _kind_of(reason: Reason) -> tuple[object, ...]:
     parameters = dict(reason.parameters)
     cause = parameters.get("cause")
     cause_kind = _kind_of(cause) if isinstance(cause, Reason) else ()
-    return reason.code, parameters.get("status"), parameters.get("failing"), *cause_kind
+    status = parameters.get("status") or parameters.get("fails_with")
+    return reason.code, status, parameters.get("failing"), *cause_kind
 
 
 def _inability(report: Report | None) -> str:

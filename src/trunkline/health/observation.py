@@ -7,6 +7,7 @@ from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 
 from trunkline.documents.monitors.requests import CheckCost
+from trunkline.health.outlook import Outlook
 from trunkline.health.steadiness import UNMEASURED, Steadiness
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
@@ -67,6 +68,13 @@ class Observation:
     """None without a response over HTTP/1.1."""
     is_empty: bool = field(default=False, compare=False)
     """Whether an HTTP response has the Content-Length 0."""
+    seen_outlook: Outlook | None = field(default=None, compare=False)
+    """For a failure of which the check knows more than the kind of its reason."""
+
+    @property
+    def outlook(self) -> Outlook:
+        """What users can expect, if the check has failed."""
+        return self.seen_outlook or Outlook.of_kind(self.reason)
 
     @property
     def detail(self) -> str:
@@ -109,6 +117,8 @@ class Report:
     since_pass: float | None = field(default=None, compare=False)
     """If the task is down: the seconds from the start of its last good check until `since`. Only the process that has
     run the checks knows them."""
+    outlook: Outlook | None = None
+    """As in Tally. Older releases report none."""
 
     @property
     def detail(self) -> str:

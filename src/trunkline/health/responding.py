@@ -1,36 +1,50 @@
-"""Tells a server whose page fails from one that is silent, for `all_down: responding`.
+"""Tells how much is left of a server that is down, for `all_down: responding`.
 
-The locations vote a second time, with any HTTP response as a pass. That never changes who is down. A refused
-certificate is a response too: otherwise one expired certificate would scatter the users of all names on these servers.
+The locations vote again for each `Outlook`, with the failures up to it as passes. That never changes who is down. A
+refused certificate is a response too: otherwise one expired certificate would scatter the users of all names.
 """
 
 from __future__ import annotations
 
-import re
-from collections.abc import Collection
+from collections.abc import Callable, Collection
 from dataclasses import replace
 
 from trunkline.health.observation import Report
+from trunkline.health.outlook import BETTER_THAN_ERROR, Outlook
 from trunkline.health.verdict import Verdict
 from trunkline.health.voting import Voting
 from trunkline.reasons.check_results import DEPENDS_ON_LOCATION, REFUSED_CERTIFICATE, RESPONSES
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
 
-_RESPONSE_AS_TEXT = re.compile(r"HTTP [0-9]{3}\b")
-"""Early releases report only sentences."""
-
 
 def verdict_with_responses(voting: Voting, reports: Collection[Report], now: float) -> Verdict:
-    """The verdict on these reports, which includes the second vote if a location has failed with a response."""
+    """The verdict on these reports, which includes the further votes if a location has failed with a response."""
     if any(map(_may_misjudge_certificate, reports)) and any(map(_accepts_certificate, voting.counting(reports, now))):
         reports = [_with_doubt(report) if _may_misjudge_certificate(report) else report for report in reports]
     verdict = voting.verdict(reports, now)
     is_down_somewhere = verdict.state is TaskState.ALERT or verdict.lines
-    if not (is_down_somewhere and any(map(_fails_with_response, reports))):
+    if not is_down_somewhere:
         return verdict
-    lenient = [replace(report, state=TaskState.OK) if _fails_with_response(report) else report for report in reports]
-    return replace(verdict, responding=replace(voting, avoids_unsteady=False).verdict(lenient, now))
+    outlooks = [_outlook_of(report, voting) for report in reports]
+
+    def vote(worst: Outlook) -> Verdict | None:
+        if all(outlook > worst for outlook in outlooks):
+            return None
+        pairs = zip(reports, outlooks, strict=True)
+        lenient = [replace(report, state=TaskState.OK) if outlook <= worst else report for report, outlook in pairs]
+        return replace(voting, avoids_unsteady=False).verdict(lenient, now)
+
+    return with_votes(verdict, vote, uses_outlooks=voting.uses_outlooks)
+
+
+def with_votes(verdict: Verdict, vote: Callable[[Outlook], Verdict | None], *, uses_outlooks: bool) -> Verdict:
+    """Adds the further votes to a verdict. `vote` returns None if no failure has that outlook or a better one."""
+    responding = vote(Outlook.ERROR)
+    if responding is None:
+        return verdict
+    by_outlook = tuple(map(vote, BETTER_THAN_ERROR)) if uses_outlooks else ()
+    return replace(verdict, responding=responding, by_outlook=by_outlook)
 
 
 def _may_misjudge_certificate(report: Report) -> bool:
@@ -47,16 +61,11 @@ def _with_doubt(report: Report) -> Report:
     return replace(report, reason=Reason(report.reason.code, **parameters))
 
 
-def _fails_with_response(report: Report) -> bool:
-    """A location that cannot check now keeps the result of its last check."""
+def _outlook_of(report: Report, voting: Voting) -> Outlook:
+    """The outlook that a report states, or else that of its last result. Only a report of "down" has any."""
     if report.state is not TaskState.ALERT:
-        return False
+        return Outlook.SILENT
+    if report.outlook and voting.uses_outlooks:
+        return report.outlook
     last_failure = report.steadiness.cause if report.unable else None
-    return is_response(report.reason) or (last_failure is not None and is_response(last_failure))
-
-
-def is_response(result: Reason) -> bool:
-    """Whether this result of a check has an HTTP status, or a certificate that the check has refused."""
-    if result.code == "text":
-        return _RESPONSE_AS_TEXT.match(str(result)) is not None
-    return not result.codes.isdisjoint(RESPONSES | REFUSED_CERTIFICATE)
+    return min(map(Outlook.of_kind, filter(None, (report.reason, last_failure))))

@@ -8,6 +8,7 @@ from enum import IntEnum, StrEnum
 
 from trunkline.documents.line_names import lines_in
 from trunkline.health.by_line import ByLine, for_all_clients, for_client, main_lines
+from trunkline.health.outlook import BETTER_THAN_ERROR, Outlook
 from trunkline.lines.catalogue import DEFAULT
 from trunkline.reasons.causes import fails_somewhere
 from trunkline.reasons.reason import Reason, several
@@ -64,12 +65,20 @@ class Status:
     """If a server is sidelined: for each of SIDELINED_RANKS, the status if servers up to that rank count as up."""
     responding: Status | None = None
     """For an address whose checks fail with an HTTP response: its status if those checks passed."""
+    by_outlook: tuple[Status | None, ...] = ()
+    """Like `responding`, for each of BETTER_THAN_ERROR. Empty while outlooks are not used."""
     awaits_result: bool = field(default=False, compare=False)
     """Whether an address is not down, and one of its monitors has had no result yet."""
 
     def tolerating(self, rank: Rank) -> Status:
         """The status if servers of this rank or a better one count as up."""
         return self.tolerated[rank - 1] if rank and self.tolerated else self
+
+    def passing(self, outlook: Outlook) -> Status:
+        """The status if the checks with this outlook or a better one passed."""
+        if self.by_outlook and outlook in BETTER_THAN_ERROR:
+            return self.by_outlook[outlook - 1] or self
+        return self.responding or self
 
     def of_type(self, record_type: str) -> Status:
         """The status in answers of this record type."""
@@ -148,7 +157,7 @@ def lines_of_statuses(statuses: Iterable[Status | None]) -> set[str]:
     for status in filter(None, statuses):
         if status.lines or status.down_ips or status.types or status.tolerated or status.responding:
             parts = [part for _, part in (*status.lines, *status.down_ips, *status.types)]
-            lines |= lines_of_statuses([*parts, *status.tolerated, status.responding])
+            lines |= lines_of_statuses([*parts, *status.tolerated, status.responding, *status.by_outlook])
             lines.update(line for code, _ in status.lines for line in lines_in(code))
     return lines
 

@@ -8,8 +8,10 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field, replace
 from math import ceil, inf
+from statistics import median_low
 
 from trunkline.health.observation import Observation
+from trunkline.health.outlook import Outlook
 from trunkline.health.steadiness import UNMEASURED, Steadiness
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
@@ -52,6 +54,10 @@ class Tally:
     steadiness: Steadiness = field(default=UNMEASURED, compare=False)
     has_references: bool = field(default=False, compare=False)
     """As in the Observation of the last check. It decides ties, so it must outlast a restart."""
+    outlook: Outlook | None = field(default=None, compare=False)
+    """For a task that is down: what its failures have shown."""
+    last_outlooks: tuple[Outlook, ...] = field(default=(), compare=False)
+    """Those of the last `evaluation_count` checks since one has passed."""
 
     def add(self, observation: Observation, rules: Rules, at: float) -> Tally:
         """The tally after one more check.
@@ -66,7 +72,22 @@ class Tally:
         since = self.since if state is self.state else at
         steadiness = self.steadiness.after_pass(at)
         reason = delay or observation.reason
-        return Tally(state, 0, since, reason, successes, good_since, at, steadiness, observation.has_references)
+        outlook = self.outlook if delay else None
+        return Tally(
+            state, 0, since, reason, successes, good_since, at, steadiness, observation.has_references, outlook
+        )
+
+    def with_outlook(self, seen: Outlook, rules: Rules) -> Tally:
+        """Counts the outlook of one check. That of the task moves as far as `evaluation_count` checks in a row agree.
+
+        So one missed handshake changes nothing, but a silent server that is now late and fails in turn does respond.
+        """
+        last = (*self.last_outlooks, seen)[-rules.evaluation_count :]
+        outlook = self.outlook
+        if self.state is TaskState.ALERT and len(last) == rules.evaluation_count:
+            best = min(last)
+            outlook = median_low([best, outlook or best, max(last)])
+        return replace(self, outlook=outlook, last_outlooks=last)
 
     def interrupted(self, reason: Reason) -> Tally:
         """The tally after a check that says nothing. The state stays, and the counts begin again."""
@@ -84,7 +105,7 @@ class Tally:
         state = TaskState.ALERT if failures >= rules.evaluation_count else self.state
         since = self.since if state is self.state else at
         steadiness = self.steadiness.after_failure(observation.reason, at)
-        return Tally(
+        failed = Tally(
             state,
             failures,
             since,
@@ -92,7 +113,10 @@ class Tally:
             checked=at,
             steadiness=steadiness,
             has_references=observation.has_references,
+            outlook=self.outlook,
+            last_outlooks=self.last_outlooks,
         )
+        return failed.with_outlook(observation.outlook, rules)
 
     def _success_streak(self, rules: Rules, at: float) -> tuple[int, float]:
         """The number of successes in a row, including the new success, and the time of the first.

@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from dataclasses import KW_ONLY, dataclass, replace
 
 from trunkline.health.by_line import ByLine, for_client
+from trunkline.health.outlook import BETTER_THAN_ERROR, Outlook
 from trunkline.health.status import SIDELINED_RANKS, Rank
 from trunkline.health.tally import NOT_CHECKED
 from trunkline.reasons.reason import Reason
@@ -44,6 +45,8 @@ class Verdict:
     """The verdict of the locations on each line; empty if all lines have the same `rank`."""
     responding: Verdict | None = None
     """The verdict if any HTTP response passed; see `health.responding`. None if no check has failed with one."""
+    by_outlook: tuple[Verdict | None, ...] = ()
+    """Like `responding`, for each of BETTER_THAN_ERROR. Empty while outlooks are not used."""
 
     @property
     def rank(self) -> Rank:
@@ -52,6 +55,12 @@ class Verdict:
     @property
     def is_sidelined_somewhere(self) -> bool:
         return self.rank in SIDELINED_RANKS or any(of_line.rank in SIDELINED_RANKS for _, of_line in self.lines)
+
+    def passing(self, outlook: Outlook) -> Verdict:
+        """The verdict if the checks with this outlook or a better one passed."""
+        if self.by_outlook and outlook in BETTER_THAN_ERROR:
+            return self.by_outlook[outlook - 1] or self
+        return self.responding or self
 
     def tolerating(self, rank: Rank) -> Verdict:
         """The verdict if a task of this rank or a better one counts as up."""

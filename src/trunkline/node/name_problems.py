@@ -6,6 +6,7 @@ from collections.abc import Mapping, Sequence, Set
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
+from trunkline.documents.monitors.http import GATE_STATUSES
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.monitors.tls import TlsMonitor
 from trunkline.documents.pool import Address
@@ -13,7 +14,7 @@ from trunkline.health.web.name_faults import FAULT_TYPES, NameFault, NameFaults
 from trunkline.health.web.response import Cause
 from trunkline.health.web.shared_names import NO_WEB_SITE
 from trunkline.health.web.site_survey import failing_everywhere
-from trunkline.health.web.symptoms import GATE_STATUSES, Symptom
+from trunkline.health.web.symptoms import Symptom
 from trunkline.health.web.unexpected_status import MAX_NAMED, find_unexpected, named_servers, warning_of
 from trunkline.health.web.visits import Visit
 from trunkline.impact.problems.lost_pages import LostPage, with_other_server

@@ -24,6 +24,7 @@ from typing import Any
 
 from trunkline.documents.document import Document
 from trunkline.documents.kinds import KINDS
+from trunkline.health.outlook import OUTLOOKS
 
 Constraints = Mapping[str, Any]
 """Keywords of JSON Schema, such as {"type": "integer", "maximum": 100}."""
@@ -47,7 +48,7 @@ RELAYED_REPORTS = "relayed_reports"
 ACTIVE_MEMBERS = "active_members"
 """The feature of nodes that take active members among the changes that the store lacks."""
 
-FEATURES = (DIFFS, ALIAS_RECORDS, DEMAND, RELAYED_REPORTS, ACTIVE_MEMBERS)
+FEATURES = (DIFFS, ALIAS_RECORDS, DEMAND, RELAYED_REPORTS, ACTIVE_MEMBERS, OUTLOOKS)
 """The features of messages between nodes that this release understands and some earlier releases lack."""
 
 OLDEST_VERSION = "0.1.0"

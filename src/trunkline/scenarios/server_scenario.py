@@ -79,8 +79,8 @@ class ServerScenario(Scenario):
     judgement: Judgement = Field(Judgement.ANY_OK, description="how many addresses of a pool must be available")
     all_down: Literal["all_addresses", "responding", "last_good", "as_if_up", "servfail", "empty"] | None = Field(
         None,
-        description="what is answered when all servers are down. With responding, users are steered among those that "
-        "fail with an HTTP status or a refused certificate. AAAA beside A is always empty; default: all_addresses",
+        description="what is answered when all servers are down. With responding, users are steered among the best "
+        "that still respond. AAAA beside A is always empty; default: all_addresses",
     )
 
     prefix: Name | None = Field(

@@ -3,12 +3,15 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.documents.pool import Pool
 from trunkline.documents.reference import Judgement
 from trunkline.health.availability import Availability, is_non_preemptive, pool_status
+from trunkline.health.by_line import ByLine, for_all_clients, for_client
+from trunkline.health.outlook import Outlook
 from trunkline.health.status import Health, Status
 from trunkline.lines.catalogue import DEFAULT
 from trunkline.policies import find_policy
@@ -90,7 +93,7 @@ def all_up_availabilities(domain: AccessDomain, config: Config, real: Availabili
 
 
 def responding_statuses(domain: AccessDomain, config: Config, real: Availability) -> Mapping[str, Status]:
-    """The status of each address of an access domain if any HTTP response passed. Empty unless `all_down: responding`
+    """The status of each address of an access domain if the best failures passed. Empty unless `all_down: responding`
     applies. It never does in a non-preemptive list, which leaves its active member only for one that is up."""
     if domain.all_down != "responding" or any(real.pools[ref.pool].anywhere.available for ref in domain.pools):
         return {}
@@ -98,7 +101,43 @@ def responding_statuses(domain: AccessDomain, config: Config, real: Availability
     statuses = {name: real.addresses[name] for name in names}
     if has_non_preemptive_list(domain, config) or not any(status.responding for status in statuses.values()):
         return {}
-    return {name: (status.responding or status).of_type(domain.type) for name, status in statuses.items()}
+    working = _probably_working(domain, config, statuses)
+    return {name: _beside(working, status, domain.type) for name, status in statuses.items()}
+
+
+def _probably_working(domain: AccessDomain, config: Config, statuses: Mapping[str, Status]) -> ByLine[bool]:
+    """For which clients the access domain has a server that probably works."""
+    pools = (config.pools[ref.pool] for ref in domain.pools)
+    names = {member.address for pool in pools if pool.enabled for member in pool.addresses}
+    best = [statuses[name].passing(Outlook.PROBABLY_WORKS).of_type(domain.type) for name in names]
+
+    def has_one(lines: Sequence[str]) -> bool:
+        return any(status.on(lines).available for status in best)
+
+    return for_all_clients([status.lines for status in best], has_one, bool)
+
+
+def _beside(working: ByLine[bool], status: Status, record_type: str) -> Status:
+    """The status of a server that users leave if it is silent, or if it gives an error while another is `working`.
+
+    A late server alone takes no users from one with an error, because overloaded servers alternate between both.
+    """
+    responding = status.passing(Outlook.ERROR).of_type(record_type)
+    without_errors = status.passing(Outlook.LATE).of_type(record_type)
+    if without_errors is responding:
+        return responding
+
+    def status_on(lines: Sequence[str]) -> Status:
+        lenient = responding.on(lines)
+        strict = without_errors.on(lines)
+        if lenient.available and not strict.available and for_client(working, lines, False):
+            return replace(strict, reason=Reason("another_probably_works", cause=strict.reason))
+        return lenient
+
+    parts = working, responding.lines, without_errors.lines
+    by_line = for_all_clients(parts, status_on, lambda on_line: on_line.available)
+    _, default = by_line[-1]
+    return replace(default, lines=by_line if len(by_line) > 1 else ())
 
 
 def responding_availability(

@@ -14,6 +14,7 @@ from trunkline.documents.config import Config
 from trunkline.documents.host import TYPE_OF_POOL, Alias, Host
 from trunkline.documents.line_names import lines_in
 from trunkline.health.availability import Availability
+from trunkline.health.outlook import Outlook
 from trunkline.health.resolution import HostResult, Resolution
 from trunkline.health.status import SIDELINED_RANKS, Rank, Status
 from trunkline.lines.catalogue import DEFAULT
@@ -70,10 +71,9 @@ def lines_of_ips(hosts: Hosts, availability: Availability) -> frozenset[str]:
     for name, host in hosts.items():
         codes.update(line for line, _ in availability.resolutions.of(host).results)
         status = availability.addresses.get(name)
-        down_ips = status.down_ips if status else ()
-        silent_ips = status.responding.down_ips if status and status.responding else ()
-        for _, ip_status in (*down_ips, *silent_ips):
-            codes.update(code for code, _ in ip_status.lines)
+        variants = (status, status.responding, *status.by_outlook) if status else ()
+        for variant in filter(None, variants):
+            codes.update(code for _, ip_status in variant.down_ips for code, _ in ip_status.lines)
     return frozenset(line for code in codes for line in lines_in(code)) - {DEFAULT}
 
 
@@ -94,9 +94,10 @@ def flatten(choice: Choice, hosts: Hosts, client_lines: Sequence[str], availabil
                 continue
             resolution = availability.resolutions.of(hosts[address.name])
             result = resolution.on(client_lines)
+            status = _status(address, hosts[address.name].type, client_lines, choice, availability)
             if result is None:
                 is_unknown = True
-            elif ips := answered_ips(resolution, result, _status(address, choice, availability), client_lines):
+            elif ips := answered_ips(resolution, result, status, client_lines):
                 addresses.append(address._replace(records=ips))
                 ttls.append(result.ttl)
         if addresses:
@@ -108,13 +109,16 @@ def flatten(choice: Choice, hosts: Hosts, client_lines: Sequence[str], availabil
     return replace(choice, pools=tuple(pools), ttl=min(ttls, default=None))
 
 
-def _status(address: ChosenAddress, choice: Choice, availability: Availability) -> Status | None:
+def _status(
+    address: ChosenAddress, record_type: str, lines: Sequence[str], choice: Choice, availability: Availability
+) -> Status | None:
     """The status that decides about the IP addresses. An address that the brake holds keeps those that it had."""
     if choice.hold and address.name in choice.hold.servers:
         return choice.hold.status_of(address.name)
     status = availability.addresses.get(address.name)
     if status and choice.rule == Rule.RESPONDING:
-        return status.responding or status
+        best = status.passing(Outlook.PROBABLY_WORKS).of_type(record_type)
+        return status.passing(Outlook.LATE if best.on(lines).available else Outlook.ERROR)
     return status
 
 

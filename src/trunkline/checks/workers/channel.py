@@ -37,13 +37,25 @@ def packed(outcome: Outcome) -> tuple[Any, ...]:
     """Plain values, because the parent would spend most of its time on unpickling classes."""
     seen, *rest = outcome
     cost = seen.cost and tuple(seen.cost)
-    return seen.ok, seen.reason.code, seen.reason.parameters, seen.latency, seen.load, cost, seen.is_empty, *rest
+    reason = seen.reason
+    return (
+        seen.ok,
+        reason.code,
+        reason.parameters,
+        seen.latency,
+        seen.load,
+        cost,
+        seen.is_empty,
+        seen.seen_outlook,
+        *rest,
+    )
 
 
 def unpacked(values: tuple[Any, ...]) -> Outcome:
-    ok, code, parameters, latency, load, cost, is_empty, *rest = values
+    ok, code, parameters, latency, load, cost, is_empty, outlook, *rest = values
     reason = Reason(code, **dict(parameters))
-    return Outcome(Observation(ok, reason, latency, load, cost=cost and CheckCost(*cost), is_empty=is_empty), *rest)
+    cost = cost and CheckCost(*cost)
+    return Outcome(Observation(ok, reason, latency, load, cost=cost, is_empty=is_empty, seen_outlook=outlook), *rest)
 
 
 class Channel(asyncio.Protocol):

@@ -241,7 +241,7 @@ class Trial:
             raise CannotProbe(Reason("http_rate_limited"))
         if response.status in REDIRECTS and sent != monitor:
             raise CannotProbe(Reason("trial_redirected"))
-        return response
+        return response._replace(outlook=observation.seen_outlook)
 
 
 def _find_pages(comparisons: Sequence[Comparison]) -> list[Page]:

@@ -52,6 +52,9 @@ REFRESH_TIME = 60
 REFUSALS = (HTTPStatus.FORBIDDEN, HTTPStatus.TOO_MANY_REQUESTS)
 """The statuses with which firewalls and rate limits refuse a client."""
 
+GATE_STATUSES = (401, 403, 429)
+"""A sign-in gateway, a firewall or a rate limit may give these statuses only to checks."""
+
 HEADER_VARIABLES = "TRUNKLINE_HEADER_"
 """The prefix of the environment variables that headers may use. Any operator can write a monitor, so without this limit
 an operator could send a node's other variables, which may be secret, to any server."""

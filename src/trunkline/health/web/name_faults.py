@@ -14,9 +14,10 @@ from dataclasses import dataclass, replace
 from http import HTTPStatus
 from math import inf
 
+from trunkline.documents.monitors.http import GATE_STATUSES
 from trunkline.health.observation import Task
 from trunkline.health.web.response import Cause, Grade, Response
-from trunkline.health.web.symptoms import GATE_STATUSES, Baselines, Symptom
+from trunkline.health.web.symptoms import Baselines, Symptom
 from trunkline.health.web.visits import Site, Visit
 from trunkline.reasons.reason import Reason
 from trunkline.results.problem_types import (

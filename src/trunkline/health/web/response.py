@@ -13,6 +13,7 @@ from typing import NamedTuple
 from trunkline.documents.monitors.http import HttpsMonitor, WebMonitor
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.monitors.tls import TlsMonitor
+from trunkline.health.outlook import Outlook
 from trunkline.health.web.symptoms import Symptom
 from trunkline.reasons.check_results import FLAWS, PASSES, REFUSED_CERTIFICATE
 from trunkline.reasons.reason import Reason, reasons_among
@@ -57,6 +58,8 @@ class Response(NamedTuple):
     """What a trial has got in place of a home page: an empty one, or a redirect to another host."""
     has_lost_trust: bool = False
     """Whether a trial has got an untrusted chain for a name that is known to have no private CA."""
+    outlook: Outlook | None = None
+    """For a check that has failed in a trial: see `Observation.seen_outlook`."""
 
     @classmethod
     def of_pass(cls, monitor: Monitor, reason: Reason) -> Response | None:

@@ -24,9 +24,6 @@ from trunkline.results.problem_types import (
 FAILS_EVERYWHERE = "fails_everywhere"
 """The rule of `trunkline doctor` with whose gaps operators accept a symptom."""
 
-GATE_STATUSES = (401, 403, 429)
-"""A sign-in gateway, a firewall or a rate limit may give these statuses only to checks."""
-
 
 class Symptom(StrEnum):
     """The values are saved, and are part of the ids of gaps."""

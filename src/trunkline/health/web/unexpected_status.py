@@ -10,11 +10,11 @@ from http import HTTPStatus
 from typing import NamedTuple
 
 from trunkline.documents.config import Config
-from trunkline.documents.monitors.http import REDIRECTS, REFUSALS, WebMonitor
+from trunkline.documents.monitors.http import GATE_STATUSES, REDIRECTS, REFUSALS, WebMonitor
 from trunkline.documents.servers import Title
 from trunkline.health.observation import Task
 from trunkline.health.web.name_faults import NameFaults
-from trunkline.health.web.symptoms import GATE_STATUSES, Symptom
+from trunkline.health.web.symptoms import Symptom
 from trunkline.reasons.reason import Reason
 from trunkline.results.problem_types import UNEXPECTED_STATUS
 

@@ -7,7 +7,7 @@ from collections.abc import Collection, Iterable, Mapping
 from trunkline.documents.config import Config
 from trunkline.documents.monitors.host import host_for
 from trunkline.documents.monitors.http import WebMonitor
-from trunkline.health.responding import is_response
+from trunkline.health.outlook import is_response
 from trunkline.health.web.unexpected_status import named_servers
 from trunkline.impact.typed_names import typed_names
 from trunkline.reasons.reason import Reason

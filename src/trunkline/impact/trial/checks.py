@@ -6,11 +6,10 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from operator import attrgetter
 
-from trunkline.documents.monitors.http import WebMonitor
+from trunkline.documents.monitors.http import GATE_STATUSES, WebMonitor
 from trunkline.health.address_status import checked_endpoints
 from trunkline.health.observation import Report, Task
 from trunkline.health.web.response import Response
-from trunkline.health.web.symptoms import GATE_STATUSES
 from trunkline.impact.present import Present
 from trunkline.impact.trial.responses import UNCHECKED, Request
 from trunkline.reasons.reason import Reason

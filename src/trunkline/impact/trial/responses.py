@@ -4,9 +4,11 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 
+from trunkline.documents.config import Config
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.health.observation import Task
-from trunkline.health.responding import is_response
+from trunkline.health.outlook import OUTLOOKS, Outlook
+from trunkline.health.responding import with_votes
 from trunkline.health.verdict import Verdict
 from trunkline.health.web.response import Grade, Response
 from trunkline.health.web.shared_names import NameCheck
@@ -44,9 +46,12 @@ UNCHECKED = Response(Grade.WORKS)
 OVER_LIMIT = Reason("trial_over_limit")
 
 
-def verdict_of(response: Response) -> Verdict:
+def verdict_of(response: Response, config: Config) -> Verdict:
     """The verdict on a check if all locations keep getting this response."""
     passed = Verdict(TaskState.OK)
     if not response.failure:
         return passed
-    return Verdict(TaskState.ALERT, response.failure, responding=passed if is_response(response.failure) else None)
+    uses_outlooks = config.all_nodes_have(OUTLOOKS)
+    outlook = response.outlook if response.outlook and uses_outlooks else Outlook.of_kind(response.failure)
+    failed = Verdict(TaskState.ALERT, response.failure)
+    return with_votes(failed, lambda worst: passed if outlook <= worst else None, uses_outlooks=uses_outlooks)

@@ -20,6 +20,7 @@ from trunkline.documents.host import Host
 from trunkline.health.demand import Demand, by_lines
 from trunkline.health.lookup import HostNews, Lookup, SerialOffset
 from trunkline.health.observation import Report, Task
+from trunkline.health.outlook import Outlook
 from trunkline.health.status import Health, Status
 from trunkline.health.steadiness import Grade, Steadiness
 from trunkline.health.tally import Tally
@@ -194,6 +195,10 @@ def _fields_in(model: type[Tally] | type[Report], row: Mapping[str, Any]) -> dic
     if saved := row.get("steadiness"):
         cause = read_reason(saved["cause"], "") if saved["cause"] else None
         fields["steadiness"] = Steadiness(**{**saved, "grade": Grade(saved["grade"]), "cause": cause})
+    if fields.get("outlook"):
+        fields["outlook"] = Outlook(fields["outlook"])
+    if "last_outlooks" in fields:
+        fields["last_outlooks"] = tuple(map(Outlook, fields["last_outlooks"]))
     return {**fields, "state": TaskState(row["state"]), "reason": _reason(row)}
 
 
@@ -234,6 +239,8 @@ def status_json(status: Status) -> dict[str, Any]:
         body["types"] = {type_: status_json(of_type) for type_, of_type in status.types}
     if status.responding:
         body["responding"] = status_json(status.responding)
+    if status.by_outlook:
+        body["by_outlook"] = [assumed and status_json(assumed) for assumed in status.by_outlook]
     return body
 
 
@@ -244,9 +251,20 @@ def read_status(row: Mapping[str, Any]) -> Status:
     types = tuple((type_, read_status(of_type)) for type_, of_type in row.get("types", {}).items())
     is_unsteady = row.get("unsteady", False)
     responding = read_status(row["responding"]) if "responding" in row else None
+    by_outlook = tuple(assumed and read_status(assumed) for assumed in row.get("by_outlook", ()))
     health = Health(row["health"])
     is_available = bool(row["available"])
-    return Status(health, is_available, _reason(row), lines, down_ips, types, is_unsteady, responding=responding)
+    return Status(
+        health,
+        is_available,
+        _reason(row),
+        lines,
+        down_ips,
+        types,
+        is_unsteady,
+        responding=responding,
+        by_outlook=by_outlook,
+    )
 
 
 def _reason(row: Mapping[str, Any]) -> Reason:

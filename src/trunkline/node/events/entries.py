@@ -132,6 +132,7 @@ def _status(entry: LogEntry) -> StatusRecord:
         planned=body.get("planned", False),
         lines=status.lines,
         responding=status.responding,
+        by_outlook=status.by_outlook,
     )
 
 

@@ -20,6 +20,7 @@ from trunkline.documents.pool import Address, Pool
 from trunkline.health.availability import Availability
 from trunkline.health.dead_endpoints import DeadEndpoints
 from trunkline.health.events import StatusChange, StatusRecord, Subject, SubjectKey, alert_event, in_maintenance
+from trunkline.health.outlook import Outlook
 from trunkline.health.status import Status
 from trunkline.health.verdict import UNKNOWN
 from trunkline.node.engine_update import EngineUpdate
@@ -185,6 +186,7 @@ def changed_since(before: Availability, held: Collection[str], update: EngineUpd
                 planned=planned,
                 lines=status.lines,
                 responding=status.responding if may_steer else None,
+                by_outlook=status.by_outlook if may_steer else (),
             )
         return records[key]
 
@@ -213,21 +215,21 @@ def worth_logging(before: StatusRecord | None, now: StatusRecord) -> bool:
     """Whether to log a status. A new reason alone is not logged, because reasons change too often.
 
     But "not checked yet" must not stay the last entry, and the log must show when an address could not be checked, and
-    when an unsteady one has died. Past answers of `all_down: responding` depend on when a server fell silent.
+    when an unsteady one has died. Past answers of `all_down: responding` depend on when an outlook changed.
     """
     if before is None or replace(before, reason=now.reason) != now or before.down_lines != now.down_lines:
         return True
     if before.reason.codes.isdisjoint(CANNOT_CHECK) != now.reason.codes.isdisjoint(CANNOT_CHECK):
         return True
-    if (before.responding or now.responding) and not _if_responses_pass(before).steers_as(_if_responses_pass(now)):
+    if (before.responding or now.responding) and not _have_same_outlook(before.status, now.status):
         return True
     if "unsteady" in before.reason.codes and where_dead(before) < where_dead(now):
         return True
     return before.because == UNKNOWN.detail and now.because != UNKNOWN.detail
 
 
-def _if_responses_pass(record: StatusRecord) -> Status:
-    return record.responding or record.status
+def _have_same_outlook(before: Status, now: Status) -> bool:
+    return all(before.passing(outlook).steers_as(now.passing(outlook)) for outlook in Outlook)
 
 
 def not_logged(statuses: Statuses, logged: Mapping[SubjectKey, StatusRecord]) -> Statuses:

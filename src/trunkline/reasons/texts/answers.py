@@ -56,6 +56,7 @@ TEXTS = {
         "客户端所在线路和默认线路均不可用",
     ),
     "as_if_up": Text("as if all servers were up", "按全部服务器正常处理"),
+    "another_probably_works": Text("{cause}, while another server probably works", "{cause}，而另一台服务器很可能正常"),
     "among_responding": Text("among the servers that still respond", "在仍有响应的服务器中选择"),
     "given_records": Text("configured records", "指定的记录"),
     "servfail": Text("SERVFAIL", "SERVFAIL"),

@@ -18,7 +18,10 @@ TEXTS = {
         "恢复响应：{count} 次正常检查中已有 {good} 次",
     ),
     "recovering_until": Text("responding again, counts as up in {seconds} s", "恢复响应，{seconds} 秒后计入"),
-    "no_answer": Text("no answer within {seconds} s", "{seconds} 秒内无响应"),
+    "no_answer": Text(
+        "no answer within {seconds} s[, although the {handshake} handshake succeeded]",
+        "{seconds} 秒内无响应[，但 {handshake} 握手已完成]",
+    ),
     "no_answer_yet": Text("no answer yet", "尚无响应"),
     "at_addresses": Text("{addresses:, }: {cause}", "{addresses:、}：{cause}"),
     "not_refused": Text(
@@ -241,9 +244,12 @@ TEXTS = {
     "host_unreachable": Text("the host is unreachable", "主机不可达"),
     "router_forbids": Text("administratively prohibited by a router", "途中的路由器禁止访问"),
     "certificate_untrusted": Text(
-        "its certificate is not trusted: {error}[; if other locations still accept it, check the root certificates "
-        "and the clock of the location {location}]",
-        "其证书不受信任：{error}[；如果其他探测点仍接受该证书，请检查探测点 {location} 的根证书和时钟]",
+        "its certificate is not trusted: {error}[; without verification, the page works (HTTP {passes_with})]"
+        "[; without verification, the page fails too (HTTP {fails_with})]"
+        "[; if other locations still accept it, check the root certificates and the clock of the location {location}]",
+        "其证书不受信任：{error}[；不验证证书时页面正常（HTTP {passes_with}）]"
+        "[；不验证证书时页面也出错（HTTP {fails_with}）]"
+        "[；如果其他探测点仍接受该证书，请检查探测点 {location} 的根证书和时钟]",
     ),
     "certificate_not_yet_valid": Text("the certificate is not valid yet", "证书尚未生效"),
     "certificate_self_signed": Text("it is a self-signed certificate", "证书为自签名"),
