@@ -163,7 +163,7 @@ NOWHERE = {
     "ftp://www.example.com/": "it redirects to an invalid URL, or one that is not HTTP",
     "http://[": "it redirects to an invalid URL, or one that is not HTTP",
     "http://a:99999/": "it redirects to an invalid URL, or one that is not HTTP",
-    "https:///x": "it redirects to a URL without a host",
+    "https:///x": "it redirects to an invalid URL, or one that is not HTTP",
     "http://no%20such%20name/": "its name cannot be resolved: ",
 }
 

@@ -71,6 +71,24 @@ async def test_an_unverified_server_gets_no_secret_and_no_write(certified, field
     assert not requests
 
 
+@pytest.mark.parametrize(
+    ("sent", "outlook"),
+    [
+        (HEAD + b"half", ERROR),
+        (b"HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\nno size\r\n", ERROR),
+        (b"HTTP/1.1 301 Moved\r\nLocation: https:///x\r\n\r\n", ERROR),
+        (b"HTTP/1.", SILENT),
+        (b"", SILENT),
+    ],
+)
+async def test_a_server_that_has_sent_a_status_is_not_silent(sent, outlook):
+    async def answer(request, writer):
+        writer.write(sent)
+
+    async with serve(answer) as port:
+        assert (await check(port, "http", follow_redirects=True)).outlook is outlook
+
+
 @pytest.mark.slow
 async def test_a_server_is_late_only_after_a_handshake_or_a_status(certified):
     async with serve(stalling(), tls=certified(HOST)) as slow, serve(stalling(HEAD)) as begun:

@@ -22,7 +22,7 @@ CONCLUSIONS = {
     "hung_up connection_reset connection_closed connection_lost": {"closed"},
     "cannot_check cannot_check_error": {"cannot check"},
     "no_answer refused tls_closed not_http_start tcp_other_reply grpc_http dns_rcode no_route recovering": set(),
-    "redirect_without_host http_cut_short": set(),
+    "http_cut_short": set(),  # after a status, the check states its outlook
 }
 
 

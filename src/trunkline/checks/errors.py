@@ -32,6 +32,10 @@ class Unfinished(Exception):
     """The time limit expired during a response. The argument is the part that has arrived, an HttpReply."""
 
 
+class BrokenBody(Exception):
+    """A response has failed after its status and headers. The cause of this exception says how."""
+
+
 class Late(Exception):
     """The time limit expired between the TLS handshake and the response of a web server."""
 

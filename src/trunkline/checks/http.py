@@ -271,7 +271,7 @@ def _next_hop(hop: _Hop, first: _Hop, reply: HttpReply) -> _Hop:
     except (KeyError, ValueError):
         raise BadReply(Reason("redirect_invalid")) from None
     if not name:
-        raise BadReply(Reason("redirect_without_host"))
+        raise BadReply(Reason("redirect_invalid"))
     is_first_host = name == first.name
     has_original_headers = hop.request.headers is first.request.headers
     is_downgrade = hop.scheme == "https" and url.scheme == "http"

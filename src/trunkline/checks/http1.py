@@ -14,7 +14,7 @@ from time import monotonic
 import h11
 
 from trunkline.checks.connection import Connection
-from trunkline.checks.errors import BadReply, HungUp, Unfinished
+from trunkline.checks.errors import BadReply, BrokenBody, HungUp, Unfinished
 from trunkline.checks.http1_message import Head, body_of, end_of_head, read_head, refuse_other_protocol
 from trunkline.documents.monitors.http import DECODED
 from trunkline.documents.monitors.requests import CheckCost, HttpReply, HttpRequest
@@ -52,8 +52,8 @@ async def exchange(
     If none are to be read, it waits for `request.awaited` bytes. Reading stops earlier if `request.enough` accepts what
     has arrived. The latency is from `began` to the headers.
 
-    Raises h11.LocalProtocolError if the request is invalid, and BadReply if the response is invalid. If the call is
-    cancelled after the headers have arrived, the CancelledError has an Unfinished exception as its cause.
+    Raises h11.LocalProtocolError if the request is invalid, and BadReply or BrokenBody if the response is. If the call
+    is cancelled after the headers have arrived, the CancelledError has an Unfinished exception as its cause.
     """
     if request.body or request.method in ("POST", "PUT"):
         headers = [*headers, ("Content-Length", str(len(request.body)))]
@@ -67,6 +67,10 @@ async def exchange(
     except asyncio.CancelledError as cancelled:
         cause = Unfinished(reply.so_far(began)) if reply.head else None
         raise cancelled from cause
+    except (BadReply, OSError) as error:
+        if reply.head:
+            raise BrokenBody from error
+        raise
     return reply.so_far(began)
 
 

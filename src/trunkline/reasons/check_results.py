@@ -46,7 +46,7 @@ _CODES = {
         tls_closed tls_name_refused tls_internal_error tls_version_refused tls_handshake_refused
         tls_client_certificate tls_client_certificate_refused tls_failed name_unknown name_late not_http
         not_http_start http_switches http_long_head http_cut_short not_http2 http2_long_frame http1_only http2_aborted
-        http2_shutdown http2_refused http_impossible redirect_without_host route_lost
+        http2_shutdown http2_refused http_impossible route_lost
     """,
     Kind.TURNED_AWAY: "http_rate_limited http_challenged",
     Kind.CANNOT_CHECK: "cannot_check cannot_check_error",

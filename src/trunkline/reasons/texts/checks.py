@@ -327,7 +327,6 @@ TEXTS = {
         "it redirects to an invalid URL, or one that is not HTTP",
         "重定向的 URL 无效，或不是 HTTP",
     ),
-    "redirect_without_host": Text("it redirects to a URL without a host", "重定向的 URL 没有主机名"),
     # Why this machine cannot check
     "cannot_check": Text("cannot check: {cause}", "无法检查：{cause}"),
     "cannot_check_error": Text("cannot check because of an internal error: {error}", "因内部错误无法检查：{error}"),
