@@ -97,6 +97,16 @@ class _Effect(NamedTuple):
     causes: frozenset[Key]
 
 
+class _Members:
+    """The addresses of a choice by name, so that a thousand failures need not each search a thousand addresses."""
+
+    def __init__(self, choice: Choice) -> None:
+        self.endpoints = frozenset(choice.endpoints)
+        self.by_name: dict[str, list[ChosenAddress]] = {}
+        for address in _addresses(choice):
+            self.by_name.setdefault(address.name, []).append(address)
+
+
 def is_failing(name: str, state: EngineState) -> bool:
     """Whether an address is in use, and the checks find it down at least for one line, record type or IP address."""
     status = state.current.addresses.get(name)
@@ -333,16 +343,21 @@ def _given_failing(
     for keys in groups:
         domain = config.access_domains[keys[0]]
         choices = state.compiled.choices[domain.key]
-        distinct = distinct_choices(choices)
-        for name in {address.name for choice in distinct for address in _addresses(choice) if address.name in failing}:
+        members_by_id = {id(choice): _Members(choice) for choice in distinct_choices(choices)}
+        distinct = members_by_id.values()
+        names = {name for members in distinct for name in members.by_name if name in failing}
+        if not names:
+            continue
+        layout = configured_lines(domain, config), tuple(choices), first_alike(choices.values())
+        for name in names:
             statuses = failing[name], known.get(name)
             pattern: Hashable = domain.key, name
             if not lines_of_statuses(statuses):  # names with other servers can then share the result
-                losses = tuple([_is_whole_loss(choice, (), name, *statuses, domain) for choice in distinct])
-                pattern = configured_lines(domain, config), tuple(choices), first_alike(choices.values()), losses
+                losses = tuple([_is_whole_loss(members, (), name, *statuses, domain) for members in distinct])
+                pattern = layout, losses
             if pattern not in audiences:
                 audiences[pattern] = [
-                    Audience(level, *line) for line in _lines_that_get(name, *statuses, domain, state)
+                    Audience(level, *line) for line in _lines_that_get(name, *statuses, domain, state, members_by_id)
                 ]
             for audience in audiences[pattern]:
                 keys_by_effect[name, audience] += keys
@@ -352,7 +367,12 @@ def _given_failing(
 
 
 def _lines_that_get(
-    name: str, status: Status, known: Status | None, domain: AccessDomain, state: EngineState
+    name: str,
+    status: Status,
+    known: Status | None,
+    domain: AccessDomain,
+    state: EngineState,
+    members_by_id: Mapping[int, _Members],
 ) -> Iterator[tuple[str, bool, tuple[str, ...] | None]]:
     """The lines whose users get an address that fails for them, each with the other fields of its `Audience`."""
     choices = state.compiled.choices[domain.key]
@@ -362,7 +382,7 @@ def _lines_that_get(
     is_whole_by_client: dict[View, bool] = {}
     for client in clients:
         choice = _choice_for(view_of(client, deciding), choices)
-        is_whole = _is_whole_loss(choice, client, name, status, known, domain) if choice else None
+        is_whole = _is_whole_loss(members_by_id[id(choice)], client, name, status, known, domain) if choice else None
         if is_whole is not None:
             is_whole_by_client[client] = is_whole
     if len(is_whole_by_client) == len(clients):
@@ -380,14 +400,14 @@ def _lines_that_get(
 
 
 def _is_whole_loss(
-    choice: Choice, client: View, name: str, status: Status, known: Status | None, domain: AccessDomain
+    members: _Members, client: View, name: str, status: Status, known: Status | None, domain: AccessDomain
 ) -> bool | None:
     """Whether the failure of an address leaves a client nothing of its choice. None if it takes nothing new."""
-    addresses = [address for address in _addresses(choice) if address.name == name]
+    addresses = members.by_name.get(name, ())
     failed = _failed_records(addresses, status, domain.type, client)
     if failed <= _failed_records(addresses, known, domain.type, client):
         return None
-    return failed.issuperset(choice.endpoints) and not status.on(client).unsteady
+    return failed >= members.endpoints and not status.on(client).unsteady
 
 
 def _clients(
