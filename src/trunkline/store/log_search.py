@@ -34,7 +34,12 @@ class Expiry(NamedTuple):
 
 def search_text(entry: LogEntry) -> str:
     """The text that a search looks at: the entry's key and all strings in its body, case-folded."""
-    return fold(SEPARATOR.join([entry.key, *_texts(entry.body)]))
+    return fold(entry.key) + search_text_of_body(entry.body)
+
+
+def search_text_of_body(body: object) -> str:
+    """The part of `search_text` that follows the key."""
+    return fold(SEPARATOR.join(["", *_texts(body)]))
 
 
 def fold(text: str) -> str:

@@ -107,7 +107,7 @@ def entries_of(publications: Sequence[PendingEvents], logged: Statuses) -> tuple
     for events in publications:
         new_statuses = not_logged(events.statuses, ChainMap(written, logged))
         written |= new_statuses
-        entries += (status_entry(subject, status) for subject, status in new_statuses.items())
+        entries += _status_entries(new_statuses)
         entries += _switch_entries(events.at, events.switches)
         if events.switches:
             entries.append(moment_entry(events.at, events.switches))
@@ -134,6 +134,15 @@ def _status(entry: LogEntry) -> StatusRecord:
         responding=status.responding,
         by_outlook=status.by_outlook,
     )
+
+
+def _status_entries(statuses: Statuses) -> Iterator[LogEntry]:
+    """Subjects that share a status object share one body, which the store then encodes once."""
+    bodies: dict[int, Mapping[str, Any]] = {}
+    for subject, status in statuses.items():
+        if id(status) not in bodies:
+            bodies[id(status)] = status_entry(subject, status).body
+        yield LogEntry(STATUS, status.at, *subject, bodies[id(status)])
 
 
 def status_entry(subject: SubjectKey, status: StatusRecord) -> LogEntry:

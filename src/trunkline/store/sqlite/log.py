@@ -10,12 +10,12 @@ import math
 import sqlite3
 from collections.abc import Iterator, Sequence
 from heapq import merge
-from itertools import groupby, islice
+from itertools import groupby, islice, starmap
 from operator import attrgetter
 
 from trunkline.store.contract import STATUS, LogEntry
 from trunkline.store.json_object import decode, encode
-from trunkline.store.log_search import Expiry, LogQuery, fold, search_text
+from trunkline.store.log_search import Expiry, LogQuery, fold, search_text_of_body
 from trunkline.store.sqlite import groups as sqlite_groups
 from trunkline.store.sqlite.groups import GROUPED_LOGS
 from trunkline.store.sqlite.tables import all_of, insert, without_unset
@@ -142,11 +142,15 @@ class LogSize:
 
 
 def _record_rows(connection: sqlite3.Connection, first_number: int, entries: Sequence[LogEntry]) -> None:
-    rows = (
-        (number, entry.log, entry.at, entry.kind, entry.key, encode(entry.body), search_text(entry))
-        for number, entry in enumerate(entries, first_number)
-    )
-    insert(connection, "entries", rows)
+    """A body that several entries share is encoded once."""
+    bodies = {id(entry.body): entry.body for entry in entries}
+    encoded = {identity: (encode(body), search_text_of_body(body)) for identity, body in bodies.items()}
+
+    def row_of(number: int, entry: LogEntry) -> tuple[object, ...]:
+        body, words = encoded[id(entry.body)]
+        return number, entry.log, entry.at, entry.kind, entry.key, body, fold(entry.key) + words
+
+    insert(connection, "entries", starmap(row_of, enumerate(entries, first_number)))
 
 
 def _matching_rows(connection: sqlite3.Connection, query: LogQuery, limit: int) -> Iterator[LogEntry]:
