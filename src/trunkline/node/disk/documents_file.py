@@ -71,6 +71,7 @@ class DocumentsFile:
             rows = ((document.kind, document.key, document.revision, document.body) for document in contents.documents)
             await asyncio.to_thread(self._journal.write, rows, contents.revision)
             self._is_outdated = False
+            del contents  # frees the texts of all objects, which would stay for as long as writes are followed
         self._problems.clear(DOCUMENTS_NOT_SAVED)
         async for written in writes:
             # A small write is appended at once, while the store still has it in memory. After a delay, the store would
