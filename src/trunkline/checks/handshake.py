@@ -15,7 +15,7 @@ from contextlib import suppress
 
 from trunkline.checks.local_cause import require_unreserved
 from trunkline.checks.target import family_of
-from trunkline.checks.time_limit import note_wait
+from trunkline.checks.time_limit import note_connection, note_wait
 from trunkline.errors import CannotProbe
 
 REPEAT_SHARE = 1 / 3
@@ -44,6 +44,7 @@ async def open_socket(
         ended = await attempts.first_ended
         if error := ended.getsockopt(socket.SOL_SOCKET, socket.SO_ERROR):
             raise OSError(error, os.strerror(error))
+        note_connection()
         connected = ended
         return connected
     finally:

@@ -18,6 +18,9 @@ LAST_READ_SECONDS = 0.001
 """Seconds between the end of the limit and the timeout. They give the event loop one more iteration to read data that
 has already arrived."""
 
+ITERATIONS_PER_CONNECTION = 10
+"""So many iterations of the event loop suffice for a connection with TLS and a request, if the server takes no time."""
+
 HARMFUL_PAUSE_SECONDS = 0.5
 """A pause of this process that lasts at least this many seconds can break a connection or lose a datagram."""
 
@@ -35,12 +38,21 @@ def note_wait(is_unanswered: Callable[[], bool]) -> None:
         limit.is_unanswered = is_unanswered
 
 
+def note_connection() -> None:
+    """Tells the time limit that a server has accepted a connection, on which it has to wait for this process too."""
+    if limit := _innermost.get():
+        limit.own_iterations += ITERATIONS_PER_CONNECTION
+
+
 class TimeLimit:
     """Like asyncio.timeout, but counts only time in which the event loop was running.
 
     After a pause the event loop runs its timers before it reads its sockets. So a timer that fires late does not show
     that the server is late. The limit is therefore divided into parts, and a part that ended late is repeated. There
     are at most as many repeats as parts, so a process that always gets too little CPU time does not wait forever.
+
+    Each step of a conversation also waits for the next iteration of the loop. These iterations are added at the end of
+    the limit. They take microseconds on an idle loop, and on a slow one about as long as the server was kept waiting.
     """
 
     def __init__(self, seconds: float) -> None:
@@ -49,6 +61,8 @@ class TimeLimit:
         self.task: asyncio.Task[object] | None = None
         self.is_unanswered: Callable[[], bool] | None = None
         """See `note_wait`."""
+        self.own_iterations = 0
+        """The iterations of the event loop that are still to be added; see `note_connection`."""
         parts = max(MIN_PARTS, round(seconds / MAX_PART_SECONDS))
         self._part_seconds = seconds / parts
         self._parts_left = parts
@@ -81,7 +95,7 @@ class TimeLimit:
 
     def _begin_part(self, now: float) -> None:
         self._ends = now + self._part_seconds
-        self._timer = self._loop.call_at(self._ends, self._end_part)
+        self._timer: asyncio.Handle = self._loop.call_at(self._ends, self._end_part)
 
     def _end_part(self) -> None:
         now = self._loop.time()
@@ -102,5 +116,9 @@ class TimeLimit:
             self._timer = self._loop.call_later(LAST_READ_SECONDS, self._expire)
 
     def _expire(self) -> None:
-        # Cancels in the next iteration, so that tasks that were just woken by data run first.
-        self._timeout.reschedule(self._loop.time())
+        if self.own_iterations:
+            self.own_iterations -= 1
+            self._timer = self._loop.call_soon(self._expire)
+        else:
+            # Cancels in the next iteration, so that tasks that were just woken by data run first.
+            self._timeout.reschedule(self._loop.time())
