@@ -13,7 +13,8 @@ from tests.support.in_process_node import DOWN, UP, ScriptedProber, web
 from tests.support.virtual_loop import SIMULATED_CLOCK, loop_time
 from tests.support.waiting import TIMEOUT
 from trunkline.checks import scheduler
-from trunkline.checks.scheduler import MAX_STARTED, CheckScheduler
+from trunkline.checks.scheduler import CheckScheduler
+from trunkline.checks.start_rate import MAX_STARTED
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.errors import CannotProbe
 from trunkline.health.assignment import Assignment
@@ -211,7 +212,8 @@ async def test_checks_due_together_start_a_few_at_a_time_without_delaying_each_o
 ) -> None:
     now = time.monotonic()
     after_stall = now + 0.1
-    monkeypatch.setattr(scheduler, "time", SimpleNamespace(monotonic=lambda: now, time=time.time))
+    clocks = SimpleNamespace(monotonic=lambda: now, process_time=lambda: now, time=time.time)
+    monkeypatch.setattr(scheduler, "time", clocks)
     yields = 10
     under_way = 0
     most = 0
@@ -240,7 +242,7 @@ async def test_checks_due_together_start_a_few_at_a_time_without_delaying_each_o
 async def test_tasks_assigned_together_are_spread_over_the_interval(
     listener: Listener, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(scheduler, "time", SimpleNamespace(monotonic=loop_time, time=time.time))
+    monkeypatch.setattr(scheduler, "time", SimpleNamespace(monotonic=loop_time, process_time=loop_time, time=time.time))
     listener.prober.set_result(HERE, UP)
     slow = web().model_copy(update={"interval": 0.4})
     tasks = {Task(f"server-{number}", "web", 80): Assignment(slow, HERE) for number in range(200)}

@@ -62,6 +62,11 @@ class WorkerPool:
     def search_lateness(self) -> float:
         return max([worker.beat.search_lateness for worker in self._workers if worker.is_ready], default=0.0)
 
+    @property
+    def has_backlog(self) -> bool:
+        """Whether checks that workers have given back wait for their turn."""
+        return self._turn.locked()
+
     def count(self) -> WorkerCount:
         return WorkerCount(running=len(self.loads), lost=self.lost)
 
