@@ -155,6 +155,10 @@ BENCHMARKS = {
         "changes in a zone of 200,000 records, as ratios to a zone of 200",
         "python -m changes.large_zone",
     ),
+    "zone-file": Benchmark(
+        "the CPU time to load a zone file of 200,000 records, beside Knot DNS",
+        "python -m changes.zone_file",
+    ),
 }
 
 

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import argparse
 import compileall
-import resource
 import shutil
 import statistics
 import sys
@@ -18,8 +17,9 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import NamedTuple
 
+from changes.zone_file import apply_seconds, zone_text
 from scale.sizing import Size, apply_size, new_node
-from support.node import TRUNKLINE
+from support.node import TRUNKLINE, cpu_of_ended_children
 
 import trunkline
 from startup.command_time import TUTORIAL, count_instructions
@@ -38,9 +38,9 @@ def status(command: Command) -> Figures:
     with new_node(TRUNKLINE) as node:
         node.run("apply", str(TUTORIAL))
         node.command = command
-        cpu_before = _cpu_of_ended_children()
+        cpu_before = cpu_of_ended_children()
         node.run("status")
-        return {"ms": (_cpu_of_ended_children() - cpu_before) * 1000}
+        return {"ms": (cpu_of_ended_children() - cpu_before) * 1000}
 
 
 def start(command: Command) -> Figures:
@@ -54,6 +54,11 @@ def own_pools(command: Command) -> Figures:
     with new_node(command) as node:
         apply_size(node, OWN_POOLS, port=9)
         return {"ms": node.worked() * 1000, "MiB": node.memory("VmHWM")}
+
+
+def zone_file(command: Command) -> Figures:
+    """The `apply` of a zone file with 20,000 records."""
+    return {"ms": apply_seconds(command, zone_text(20_000)) * 1000}
 
 
 class Patch(NamedTuple):
@@ -74,6 +79,9 @@ PATCHES = {
         start, "api/router.py", 'extra.get("x-teams", False)', 'extra.get("x-teams", False); self.app'
     ),
     "compact": Patch(own_pools, "documents/document.py", "make_compact(self)", "return self"),
+    "plain-records": Patch(
+        zone_file, "documents/zones/plain.py", "_fill = object.__setattr__", '_IPV4 = _NAME = re.compile("(?!)")'
+    ),
 }
 
 
@@ -87,8 +95,8 @@ def main() -> None:
     print(f"{'patch':14}{'case':11}{'with':>8}{'without':>9}")
     for name in options.only:
         patch = PATCHES[name]
-        if options.instructions and patch.case is own_pools:
-            continue  # its gain is memory, and under valgrind the request would time out
+        if options.instructions and patch.case in (own_pools, zone_file):
+            continue  # under valgrind the request would time out
         with _copy(None) as patched, _copy(patch) as plain:
             commands = patched, plain
             if options.instructions:
@@ -129,11 +137,6 @@ def _medians(patch: Patch, commands: Sequence[Command], rounds: int) -> list[Fig
 def _instructions(patch: Patch, command: Command) -> Figures:
     """The instructions of the whole process, until it has ended."""
     return {"million instructions": count_instructions(lambda valgrind: patch.case([*valgrind, *command]))}
-
-
-def _cpu_of_ended_children() -> float:
-    usage = resource.getrusage(resource.RUSAGE_CHILDREN)
-    return usage.ru_utime + usage.ru_stime
 
 
 if __name__ == "__main__":

@@ -356,3 +356,10 @@ def test_zones_survive_export_and_import(written: list[dict[str, object]], ttl: 
         for type_, record_set in types.items():
             again = after.contents.sets[name][type_]
             assert (again.ttl, set(again.rdatas)) == (record_set.ttl, set(record_set.rdatas))
+
+
+@pytest.mark.parametrize(
+    "lines", ["@ NS ns.example.net.", "@ NS ns\nNS AAAA ::1", "@ NS ns.sub\nsub NS a.example.net."]
+)
+def test_the_check_of_valid_name_servers_does_not_parse_the_zone_again(lines: str) -> None:
+    assert "own_contents" not in vars(read(f"$TTL 60\n{lines}\nwww A 192.0.2.1\n").zone)

@@ -16,6 +16,7 @@ from trunkline.documents.zones.alias import ALIAS
 from trunkline.documents.zones.dnssec_records import asks_for_removal, replaced_types
 from trunkline.documents.zones.keys import SigningKey, ZoneKeys
 from trunkline.documents.zones.move_rules import other_keys
+from trunkline.documents.zones.plain import wire_data
 from trunkline.documents.zones.records import Contents, ParsedRecordSet
 from trunkline.documents.zones.signing_schedule import dnskey_ttl
 from trunkline.documents.zones.zone import Zone, changed_names
@@ -124,7 +125,7 @@ def _zone_key(key: SigningKey) -> ZoneKey:
 
 
 def _record_set(type_: RdataType, parsed: ParsedRecordSet) -> RecordSet:
-    return RecordSet(int(type_), parsed.ttl, tuple(rdata.to_wire() or b"" for rdata in parsed.rdatas))
+    return RecordSet(int(type_), parsed.ttl, tuple(map(wire_data, parsed.rdatas)))
 
 
 def _default_soa(contents: Contents, ttl: int) -> RecordSet:

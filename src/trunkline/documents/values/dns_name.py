@@ -104,7 +104,7 @@ def to_text(name: dns.name.Name) -> str:
 
 def to_wire(name: dns.name.Name) -> bytes:
     """Wire format without compression, in lower case, as the engine compares names."""
-    return b"".join(bytes([len(label)]) + label.lower() for label in name.labels)
+    return b"".join([_LENGTH_BYTES[len(label)] + label.lower() for label in name.labels])
 
 
 _LENGTH_BYTES = tuple(bytes([length]) for length in range(64))

@@ -6,6 +6,7 @@ Unlike a CNAME, an ALIAS record is allowed at the apex and beside other records.
 from __future__ import annotations
 
 from collections.abc import Sequence
+from functools import lru_cache
 
 import dns.immutable
 import dns.name
@@ -35,6 +36,7 @@ ALIAS = RdataType.make(ALIAS_NUMBER)
 dns.rdata.register_type(AliasData, ALIAS, "ALIAS")
 
 
+@lru_cache(256)
 def type_from_text(text: str) -> RdataType:
     """The record type with this name. ANAME is what some providers call ALIAS. Raises dnspython's errors."""
     return ALIAS if text.upper() == "ANAME" else dns.rdatatype.from_text(text)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 import reprlib
 from collections.abc import Callable, Sequence
+from itertools import product
 from typing import NamedTuple
 
 import dns.exception
@@ -16,7 +17,7 @@ from dns.rdatatype import RdataType
 
 from trunkline.documents.reading.decode import SURROGATE
 from trunkline.documents.values.dns_name import to_text
-from trunkline.documents.zones import lexer
+from trunkline.documents.zones import lexer, plain
 from trunkline.documents.zones.alias import ALIAS
 from trunkline.documents.zones.record_data import data_text, invalid_data, is_text_type, text_record
 from trunkline.documents.zones.record_head import UnsupportedRecord, is_record, read_head, read_ttl
@@ -57,6 +58,9 @@ class _PartialSet:
         self.location = location
         self.ttl = 0
         self.texts: dict[str, None] = {}
+
+    def finished(self, name: dns.name.Name, type_: RdataType) -> RecordSet:
+        return RecordSet(name=plain.name_text(name), type=type_.name, ttl=self.ttl, data=tuple(self.texts))
 
 
 class _FileState(NamedTuple):
@@ -117,10 +121,16 @@ class ZoneReader:
 
     def record_sets(self) -> tuple[RecordSet, ...]:
         """The record sets in the order of their first records."""
-        return tuple(
-            RecordSet(name=name.to_text(), type=type_.name, ttl=partial_set.ttl, data=tuple(partial_set.texts))
-            for (name, type_), partial_set in self._sets.items()
-        )
+        return tuple(partial_set.finished(*key) for key, partial_set in self._sets.items())
+
+    def sets_of_name_servers(self) -> list[RecordSet]:
+        """The record sets that lead to the addresses of the zone's name servers, apart from wildcards."""
+        name_servers = self._sets.get((self._zone, RdataType.NS))
+        names = {self._zone}
+        for name in map(dns.name.from_text, name_servers.texts if name_servers else ()):
+            names.update(dns.name.Name(name.labels[depth:]) for depth in range(len(name)))
+        keys = product(names, {type_ for _, type_ in self._sets})
+        return [self._sets[key].finished(*key) for key in keys if key in self._sets]
 
     def warnings(self) -> tuple[Problem, ...]:
         """The first MAX_WARNINGS warnings. If there are more, a last warning says how many were left out."""
@@ -169,7 +179,7 @@ class ZoneReader:
                 owner = self._name(words[0])
                 # As in BIND, an owner in another spelling, such as in upper case, starts a new run of records and TTLs.
                 if owner.labels != self._state.owner.labels:
-                    self._state = self._state._replace(owner=owner, ttls={})
+                    self._state = _FileState(self._state.origin, owner, ttls={})
                 self._read_record(owner, words[1:], self._state.ttls)
         except (dns.exception.DNSException, ValueError) as error:
             self._problems.append(Problem(self._location, "", _reason(error, entry)))
@@ -224,7 +234,7 @@ class ZoneReader:
             owner = self._zone  # Cloudflare exports the SOA's name without the final dot, or formerly as the root
         if type_ == RdataType.SOA and owner != self._zone:
             self._note_other_zone(owner)
-        if not owner.is_subdomain(self._zone):
+        if not plain.is_in_zone(owner, self._zone):
             if head.ttl is not None:
                 self._last_ttl = self._limited(head.ttl)
             reason = Reason("outside_zone_skipped", name=to_text(owner), zone=to_text(self._zone))
@@ -273,6 +283,8 @@ class ZoneReader:
             self._other_zone = Problem(self._location, "", reason)
 
     def _data(self, type_: RdataType, words: Sequence[str]) -> dns.rdata.Rdata:
+        if len(words) == 1 and (address := plain.read_address(type_, words[0])):
+            return address
         is_generic = words[:1] == ["\\#"]  # the notation for data of any type (RFC 3597)
         if is_text_type(type_) and not is_generic:
             has_quotes = '"' in "".join(words).replace('\\"', "")
@@ -315,11 +327,7 @@ class ZoneReader:
         return 0
 
     def _add(self, name: dns.name.Name, ttl: int, rdata: dns.rdata.Rdata) -> None:
-        key = name, rdata.rdtype
-        partial_set = self._sets.get(key)
-        if partial_set is None:
-            partial_set = _PartialSet(self._location)
-            self._sets[key] = partial_set
+        partial_set = self._sets.setdefault((name, rdata.rdtype), _PartialSet(self._location))
         partial_set.ttl = ttl
         partial_set.texts[data_text(rdata)] = None
 
@@ -333,6 +341,8 @@ class ZoneReader:
         self._warnings.append(Problem(self._location, "", reason))
 
     def _name(self, word: str) -> dns.name.Name:
+        if name := plain.read_name(word, self._state.origin):
+            return name
         word = self._without_apex_label(word)
         try:
             return dns.name.from_text(word.strip('"'), self._state.origin)

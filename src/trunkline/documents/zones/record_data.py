@@ -11,6 +11,7 @@ import dns.rdata
 import dns.rdataclass
 import dns.tokenizer
 from dns.rdatatype import RdataType
+from dns.rdtypes.IN.A import A
 from dns.rdtypes.txtbase import TXTBase
 
 from trunkline.documents.values.dns_name import TYPOGRAPHIC_QUOTES
@@ -105,7 +106,7 @@ def short_data(text: str) -> str:
 
 def data_text(rdata: dns.rdata.Rdata) -> str:
     """The data as in a zone file. UTF-8 text is shown as characters, where dnspython would write escaped bytes."""
-    text = rdata.to_text()
+    text = rdata.address if type(rdata) is A else rdata.to_text()
     return _ESCAPED_TEXT.sub(_decode_escapes, text) if "\\" in text and isinstance(rdata, TXTBase) else text
 
 

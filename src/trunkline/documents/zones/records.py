@@ -18,7 +18,7 @@ from dns.rdatatype import RdataType
 from trunkline.documents.containers.copy_on_write import with_changes
 from trunkline.documents.field_problem import FieldProblem, FieldProblems
 from trunkline.documents.values.dns_name import parse_name, refuse_typographic_quotes, to_text
-from trunkline.documents.zones import record_data
+from trunkline.documents.zones import plain, record_data
 from trunkline.documents.zones.alias import ALIAS, alias_problems, type_from_text
 from trunkline.documents.zones.lexer import without_apex_label
 from trunkline.reasons.reason import Reason, reason_of, text
@@ -194,6 +194,8 @@ DNSSEC_TYPES = (
 MAX_SET_SIZE = 65_000
 """The maximum size in bytes of a record set. A message has at most 65,535 bytes, including the question and EDNS."""
 
+IPV4_SIZE = 4
+
 RECORD_OVERHEAD = 12
 """Bytes of a record without its data, with a compressed name (RFC 1035 section 4.1.3)."""
 
@@ -307,17 +309,19 @@ def _read_sets(
         except InvalidRecord as error:
             problems.append(error.problem)
             continue
-        if earlier := sets.setdefault(name, {}).get(type_):
+        sets_of_name = sets.setdefault(name, {})
+        if earlier := sets_of_name.get(type_):
             reason = Reason("record_set_twice", name=to_text(name), type=type_.name, field=earlier.field)
             problems.append(FieldProblem(field, reason))
             continue
-        sets[name][type_] = record_set
+        sets_of_name[type_] = record_set
     return sets, problems
 
 
 def owner_name(raw_name: str, zone: dns.name.Name) -> dns.name.Name:
     """The absolute name of a record set, in lower case. As in zone files, the label @ in a longer name is the apex."""
-    return dns.name.from_text(without_apex_label(raw_name), zone).canonicalize()
+    name = plain.read_name(raw_name, zone) or dns.name.from_text(without_apex_label(raw_name), zone)
+    return name if b"".join(name.labels).islower() else name.canonicalize()
 
 
 def name_problem(zone: dns.name.Name, raw_name: str, field: str) -> FieldProblem | None:
@@ -344,12 +348,12 @@ def _read_set(
     name = _read_name(zone, item.name, f"{field}.name")
     _refuse_missing_dot(zone, item.name, f"{field}.name")
     type_ = _read_type(item.type, f"{field}.type")
-    size_by_rdata = dict(
-        _read_rdata(zone, type_, text, f"{field}.data.{index}") for index, text in enumerate(item.data)
-    )
-    _refuse_too_large(size_by_rdata.values(), name, type_, f"{field}.data")
+    records = [_read_rdata(zone, type_, text, f"{field}.data.{index}") for index, text in enumerate(item.data)]
+    distinct = dict(records).items() if len(records) > 1 else records  # hashing a record takes longer than parsing it
+    rdatas, sizes = zip(*distinct, strict=True)
+    _refuse_too_large(sizes, name, type_, f"{field}.data")
     set_ttl = ttl if item.ttl is None else item.ttl
-    return name, type_, ParsedRecordSet(set_ttl, tuple(size_by_rdata), set_field, item)
+    return name, type_, ParsedRecordSet(set_ttl, rdatas, set_field, item)
 
 
 def _refuse_too_large(sizes: Collection[int], name: dns.name.Name, type_: RdataType, field: str) -> None:
@@ -369,7 +373,7 @@ def _read_name(zone: dns.name.Name, raw_name: str, field: str) -> dns.name.Name:
         raise InvalidRecord(field, reason) from None
     except ValueError as error:
         raise InvalidRecord(field, reason_of(error)) from None
-    if not name.is_subdomain(zone):
+    if not plain.is_in_zone(name, zone):
         raise InvalidRecord(field, Reason("outside_zone", name=raw_name, zone=to_text(zone)))
     return name
 
@@ -389,6 +393,8 @@ def _read_type(text: str, field: str) -> RdataType:
 def _read_rdata(zone: dns.name.Name, type_: RdataType, text: str, field: str) -> tuple[dns.rdata.Rdata, int]:
     """Parses the data of one record, and returns it with its size in wire format. Raises InvalidRecord, also if the
     data cannot be converted to wire format."""
+    if address := plain.read_address(type_, text):
+        return address, IPV4_SIZE
     try:
         rdata = record_data.read_record_data(type_, text, zone)
         size = len(rdata.to_wire() or b"")
@@ -405,6 +411,8 @@ def _read_rdata(zone: dns.name.Name, type_: RdataType, text: str, field: str) ->
 
 def _refuse_missing_dot(zone: dns.name.Name, text: str, field: str) -> None:
     """Refuses www.example.com in the zone example.com: without a final dot it means www.example.com.example.com."""
+    if text.endswith("."):
+        return
     suffix = to_text(zone)
     if f".{text}".lower().endswith((f".{suffix}", f" {suffix}")):
         raise InvalidRecord(field, Reason("final_dot_missing", given=text, zone=suffix))

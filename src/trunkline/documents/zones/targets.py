@@ -157,7 +157,7 @@ def missing_glue(contents: Contents, is_hosted: Callable[[str], bool]) -> FieldP
     `is_hosted` returns whether the nodes answer for the delegated zone themselves, so that they need no glue.
     """
     for owner, types in contents.sets.items():
-        if owner == contents.origin or RdataType.NS not in types or is_hosted(to_text(owner)):
+        if RdataType.NS not in types or owner == contents.origin or is_hosted(to_text(owner)):
             continue
         for number, rdata in enumerate(types[RdataType.NS].rdatas):
             name = rdata.target  # type: ignore[attr-defined]

@@ -17,6 +17,7 @@ from dns.rdatatype import RdataType
 
 from trunkline.documents.values.dns_name import normalize_hosted_name
 from trunkline.documents.zones.reader import ZoneReader
+from trunkline.documents.zones.records import read_records, text_of
 from trunkline.documents.zones.secondary_zone import with_records
 from trunkline.documents.zones.targets import nameserver_problems
 from trunkline.documents.zones.zone import Zone
@@ -67,7 +68,9 @@ def read_zone_file(
     if not zone.records:  # a zone without records would keep its stored records when it is applied
         raise DocumentError([Problem(location, "", Reason("no_ns_records", zone=name))])
     locations = reader.locations()
-    problems = list(nameserver_problems(zone.contents)) if is_whole else []
+    excerpt = read_records(name, zone.ttl, reader.sets_of_name_servers())
+    is_in_doubt = is_whole and any(nameserver_problems(excerpt))  # only then are all records parsed again
+    problems = list(nameserver_problems(zone.contents)) if is_in_doubt else []
     if problems:
         raise DocumentError([Problem(locations[_index(problem.field)], "", problem.reason) for problem in problems])
     return ZoneFile(zone, locations, reader.warnings())
@@ -116,7 +119,7 @@ def _has_same_records(zone: Zone, stored: Zone) -> bool:
     """
     if len(zone.records) != len(stored.records):
         return False
-    if {*zone.records} == {*stored.records}:
+    if set(map(text_of, zone.records)) == set(map(text_of, stored.records)):
         return True
     is_from_file = all(record_set.ttl is not None and record_set.name.endswith(".") for record_set in stored.records)
     # Older releases stored non-ASCII characters as escapes, so the notation may differ.
