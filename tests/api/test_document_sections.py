@@ -1,7 +1,10 @@
+import json
+
 import pytest
 
 from trunkline.api.bodies import encode, encode_in_parts, parse_json
 from trunkline.api.document_sections import read_sections
+from trunkline.client.documents import sections_of
 from trunkline.documents.field_change import FieldChange
 from trunkline.documents.reading.read import read_data
 from trunkline.errors import BadRequest, DocumentError, Problem
@@ -62,3 +65,20 @@ def test_long_results_are_encoded_like_short_ones() -> None:
         Plan(7, (), (answer,)),
     ):
         assert encode_in_parts(result) == encode(result, type(result))
+
+
+STORED = b"""{
+    "addresses": [{"name": "a", "endpoint": "192.0.2.1", "enabled": false}],
+    "pools": [{"name": "p", "addresses": [{"address": "a", "serial": 1}]}],
+    "access_domains": [{"name": "www.example.com", "type": "AAAA", "ttl": 45, "pools": [{"pool": "p", "serial": 1}]}]
+}"""
+
+
+def test_only_objects_with_exactly_the_stored_data_skip_the_validation() -> None:
+    stored = [parsed.document for parsed in read_sections(STORED)]
+    known = {(document.kind, document.key): document for document in stored}
+    body = json.dumps(sections_of(stored)).encode()
+    assert {id(parsed.document) for parsed in read_sections(body, known)} == set(map(id, stored))
+    assert any(parsed.warnings for parsed in read_sections(body.replace(b"false", b"0"), known))
+    with pytest.raises(DocumentError, match="ttl"):
+        read_sections(body.replace(b"45", b"45.0"), known)

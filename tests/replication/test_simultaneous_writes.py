@@ -9,6 +9,7 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 from typing import Any
+from unittest.mock import patch
 
 import pytest
 
@@ -18,6 +19,7 @@ from tests.support.changes import apply, delete, put, rename, request, rollback,
 from tests.support.etcd_process import running_etcd
 from tests.support.in_process_node import two_names
 from tests.support.store_primary import join_etcd
+from trunkline.control.documents import apply as simple_changes
 from trunkline.control.documents import submit
 from trunkline.control.documents.bulk import edit_access_domains
 from trunkline.control.documents.new_problems import check_again
@@ -315,3 +317,37 @@ async def test_bulk_edit_includes_an_access_domain_that_only_seems_to_need_no_ch
     await request(writers.far, edit_access_domains(keys, BulkEdit(keys=None, ttl=30)))
     await writers.agree()
     assert [writers.near.stored.access_domains[key].ttl for key in keys] == [30, 30]
+
+
+@pytest.mark.parametrize("changed", [(), (SPARE,)], ids=["nothing", "one address"])
+async def test_a_large_file_replaces_a_newer_write_of_an_object_that_seems_unchanged(
+    writers: Writers, changed: tuple[Document, ...]
+) -> None:
+    many = [given.address(f"a{number}", f"198.51.100.{number}") for number in range(100)]
+    await applies(*many)(writers.near)
+    await writers.agree()
+    change = simple_changes.apply([*many, *changed])
+    loop = asyncio.get_running_loop()
+    earlier_changes = [puts(given.address("a7", "192.0.2.77"))]
+
+    def derive_while_the_other_node_writes(present):
+        if earlier_changes:
+            asyncio.run_coroutine_threadsafe(earlier_changes.pop()(writers.near), loop).result()
+        return change.derive(present)
+
+    overtaken = replace(change, derive=derive_while_the_other_node_writes)
+    await request(writers.far, overtaken, idempotency_key=IdempotencyKey.of("a", b""))
+    await writers.agree()
+    assert all(writers.near.stored.addresses[address.name] == address for address in (*many, *changed))
+
+
+async def test_the_store_gets_only_the_changed_objects_of_a_large_file(writers: Writers) -> None:
+    many = [given.address(f"a{number}", f"198.51.100.{number}") for number in range(100)]
+    await applies(*many)(writers.near)
+    await writers.agree()
+    documents = writers.far.storage.documents
+    with patch.object(documents, "write", wraps=documents.write) as write:
+        await applies(*many, SPARE)(writers.far)
+    await writers.agree()
+    assert [edit.key for edit in write.call_args_list[0].args[0]] == [SPARE.key]
+    assert writers.near.stored.addresses[SPARE.key] == SPARE

@@ -286,7 +286,7 @@ async def _read_apply(
 ) -> ConfigChange:
     """The change that writes the objects in the body of the request."""
     require_member(caller, teams, node.stored)
-    parsed = await asyncio.to_thread(read_sections, await take_bytes(request))
+    parsed = await asyncio.to_thread(read_sections, await take_bytes(request), node.stored.documents)
     documents = await parse_large_zones([entry.document for entry in parsed], node.stored)
     warnings = [warning for entry in parsed for warning in entry.warnings]
     return apply(documents, prune=prune, warnings=warnings, teams=caller.teams, only_teams=teams, may_be_old=True)

@@ -74,7 +74,7 @@ def prepare(
     for document in draft.written:
         key = key_of(document)
         stored = present.documents.get(key)
-        if stored is None or document != stored:
+        if stored is None or (document is not stored and document != stored):
             changed.append(document)
             changed_keys.append(key)
     changed_keys += draft.deleted

@@ -41,6 +41,7 @@ from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.pool import Address, Override, Pool
 from trunkline.documents.settings import Settings
 from trunkline.documents.token import Token
+from trunkline.documents.zones.zone import Zone
 from trunkline.errors import Conflict, NotReady, Problem, StoreUnreadable, TrunklineError
 from trunkline.impact.load.counted import Counted
 from trunkline.impact.present import Present
@@ -60,14 +61,18 @@ URGENT_TIMEOUT = 0.6
 """Seconds that an override waits for the store before it takes effect without it."""
 
 SECONDS_PER_OBJECT = 0.002
-"""Added to that wait, because a healthy store also needs longer for the overrides of a whole site."""
+"""Added to the waits for the store and the engine, because a healthy node also needs longer for a large change."""
 
 ORDERED_TIMEOUT = 5.0
 """Seconds that a sign-in, a revocation or an override that refuses harm waits for the store before it takes effect
 without it. They wait longer than other overrides, because only the store can order them against simultaneous ones."""
 
 PUBLISH_TIMEOUT = 10.0
-"""Seconds that a change waits until the engine answers from it. The change is already stored when this wait begins."""
+"""Seconds that a change waits until the engine answers from it. The change is already stored when this wait begins.
+If it ends too soon, the answers are compiled a second time, to find the harm."""
+
+MAX_PUBLISH_TIMEOUT = 120.0
+"""The longest wait for a large change. Commands wait 300 s for the whole response."""
 
 MAX_TRIAL_ROUNDS = 3
 """How often a trial looks for its requests: a write that passes it meanwhile may call for further ones."""
@@ -100,9 +105,8 @@ async def _submit(node: Node, change: ConfigChange, principal: Principal, entry:
     earlier = _present_if_published(node)
     result = await submission.store()
     if node.ready and not result.published:
-        result = replace(
-            result, published=await node.answers.revisions.wait_for(result.revision, within=PUBLISH_TIMEOUT)
-        )
+        seconds = _publish_timeout(submission.prepared)
+        result = replace(result, published=await node.answers.revisions.wait_for(result.revision, within=seconds))
     if not _is_large(result.documents):  # a large change has got its warnings before the write
         result = await _with_warnings(result, node, node.stored)
     prepared = submission.prepared
@@ -119,6 +123,13 @@ async def _submit(node: Node, change: ConfigChange, principal: Principal, entry:
     if prepared and result.documents:
         result = await with_consequences(result, prepared, earlier, node, submission.trial)
     return replace(result, undoable=change.is_undoable and submission.is_stored and bool(result.documents))
+
+
+def _publish_timeout(prepared: PreparedChange | None) -> float:
+    """Each record set of a zone counts as an object."""
+    changed = map(prepared.after.documents.get, prepared.changed_keys) if prepared else ()
+    size = sum(len(document.records) if type(document) is Zone else 1 for document in changed)
+    return min(PUBLISH_TIMEOUT + SECONDS_PER_OBJECT * size, MAX_PUBLISH_TIMEOUT)
 
 
 def _present_if_published(node: Node) -> Present | None:
@@ -251,9 +262,8 @@ class _Submission:
         result = await self._describe(prepared)
         if _is_large(result.documents):
             result = await _with_warnings(result, self._node, prepared.after)
-        edits = await off_loop(partial(_edits, self._change, prepared), _size_of(prepared))
         await self._read_counters_at_risk(prepared)
-        revision = await self._write(edits, prepared.after)
+        revision = await self._write(prepared)
         self._entry.name_objects(prepared.changed_keys)
         self._entry.revision = revision if prepared.changed_keys else None
         await self._node.answers.revisions.wait_for(revision, published=False)
@@ -287,10 +297,27 @@ class _Submission:
         changes = await off_loop(partial(document_changes, prepared.before, prepared.after), _size_of(prepared))
         return replace(result, documents=changes)
 
-    async def _write(self, edits: Sequence[Edit], after: Config) -> Revision:
-        """Writes the edits. Raises Conflict if they conflict with writes of other nodes, which can happen because the
-        lock `node.storage.writing` covers only this node."""
+    async def _write(self, prepared: PreparedChange) -> Revision:
+        """Raises Conflict if the change conflicts with writes of other nodes, which can happen because the lock
+        `node.storage.writing` covers only this node.
+
+        Unchanged objects are written too, because the store may have a newer version than this node. If they are many,
+        they are first left out, on the condition that the store has no newer write at all.
+        """
         change = self._change
+        size = _size_of(prepared)
+        write = partial(
+            self._node.storage.documents.write,
+            candidate=prepared.after,
+            by=self._principal.name,
+            why=change.reason,
+            idempotency_key=change.idempotency_key,
+        )
+        if len(prepared.draft.put) - len(prepared.changed_keys) > MAX_OBJECTS_IN_LOOP:
+            edits = await off_loop(lambda: _edits(change, _without_unchanged(prepared)), size)
+            with suppress(Conflict):
+                return await write(edits)
+        edits = await off_loop(partial(_edits, change, prepared), size)
         if change.revision_only and not edits:
             # Nothing is written. The change may be empty only because this node lacks newer writes, and an empty write
             # would use up the idempotency key that the next attempt needs.
@@ -300,14 +327,7 @@ class _Submission:
         may_be_outdated = not edits and not self._has_caught_up
         allows_other_writes = change.expected.store_revision is None and not (change.refuses_harm or may_be_outdated)
         recheck = partial(self._check_again, edits) if allows_other_writes else None
-        return await self._node.storage.documents.write(
-            edits,
-            after,
-            by=self._principal.name,
-            why=change.reason,
-            idempotency_key=change.idempotency_key,
-            recheck=recheck,
-        )
+        return await write(edits, recheck=recheck)
 
     async def _check_again(self, edits: Sequence[Edit], revision: Revision) -> Revision:
         """Checks the edits against the newer writes of other nodes, which may also have changed who owns what."""
@@ -386,8 +406,6 @@ def _edits(change: ConfigChange, prepared: PreparedChange) -> list[Edit]:
 
     Each edit expects its object to still have the revision from which the edit was derived, so that no change of
     another node is lost. The exception is a change that overwrites objects, whatever their revision.
-
-    Unchanged objects are written too, because the store may have a newer version than this node.
     """
     overwrites = change.overwrites and change.expected.key is None
     overwritten_kinds = KINDS_WRITTEN_AS_SENT if overwrites else frozenset()
@@ -400,6 +418,14 @@ def _edits(change: ConfigChange, prepared: PreparedChange) -> list[Edit]:
         expected = None if kind in overwritten_kinds else revisions.get((kind, name), 0)
         edits.append(Edit(kind, name, body=None, expected=expected))
     return edits
+
+
+def _without_unchanged(prepared: PreparedChange) -> PreparedChange:
+    """Only for the numerous kinds. Others, such as overrides, may be in effect although the store lacks them."""
+    changed = set(prepared.changed_keys)
+    numerous = (Address, Pool, AccessDomain)
+    put = [document for document in prepared.draft.put if type(document) not in numerous or key_of(document) in changed]
+    return replace(prepared, draft=replace(prepared.draft, put=put))
 
 
 def _keys_of(prepared: PreparedChange) -> list[Key]:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from difflib import get_close_matches
 from functools import partial
+from types import MappingProxyType
 from typing import Any, NamedTuple, TypeVar
 
 from pydantic import ValidationError
@@ -26,6 +27,11 @@ from trunkline.errors import DocumentError, Problem
 from trunkline.reasons.reason import Reason
 
 P = TypeVar("P", bound=Part)
+
+Known = Mapping[tuple[str, str], Document]
+"""Valid documents by kind and key. Data that are exactly those of one of them need no validation, and no memory."""
+
+NONE_KNOWN: Known = MappingProxyType({})
 
 
 class RawDocument(NamedTuple):
@@ -132,7 +138,9 @@ def read_data(data: Any, source: str = "body") -> tuple[ParsedDocument, ...]:
     return read_raw(_raw_from_sections(data, locate))
 
 
-def read_raw(raw_documents: Iterable[RawDocument], problems: Sequence[Problem] = ()) -> tuple[ParsedDocument, ...]:
+def read_raw(
+    raw_documents: Iterable[RawDocument], problems: Sequence[Problem] = (), known: Known = NONE_KNOWN
+) -> tuple[ParsedDocument, ...]:
     """Validates each document. Two documents of the same kind and name are an error.
 
     Equal custom lines count as one, because the files of several imported zones can have the same line.
@@ -144,7 +152,7 @@ def read_raw(raw_documents: Iterable[RawDocument], problems: Sequence[Problem] =
     document_problems: list[Problem] = []
     for raw in raw_documents:
         try:
-            parsed = _parse(raw)
+            parsed = _unchanged(raw, known) or _parse(raw)
         except Exception as error:
             document_problems.extend(problems_of(error, raw.locate(())))
             continue
@@ -158,6 +166,19 @@ def read_raw(raw_documents: Iterable[RawDocument], problems: Sequence[Problem] =
     if problems or document_problems:
         raise DocumentError([*problems, *document_problems])
     return tuple(by_key.values())
+
+
+def _unchanged(raw: RawDocument, known: Known) -> ParsedDocument | None:
+    """Only for the kinds that are numerous. The data are compared as text, because 1 == 1.0 == True."""
+    if not (known and raw.section in ("addresses", "pools", "access_domains") and isinstance(raw.data, dict)):
+        return None
+    model = SECTIONS[raw.section]
+    name = raw.data.get("name")
+    key = f"{name}/{raw.data.get('type', 'A')}" if model is AccessDomain else name
+    document = known.get((model.kind, key)) if isinstance(key, str) else None
+    if document and repr(document.without_defaults()) == repr(raw.data):
+        return ParsedDocument(document, raw.locate)
+    return None
 
 
 def _parse(raw: RawDocument) -> ParsedDocument:
