@@ -16,7 +16,7 @@ from trunkline.documents.servers import Server
 from trunkline.health.status import Health
 from trunkline.impact.analyses import dead_ends_of
 from trunkline.impact.problems.lost_pages import NO_LOST_PAGES, LostPages
-from trunkline.impact.typed_names import typed_name
+from trunkline.impact.typed_names import Naming
 from trunkline.policies import find_policy
 from trunkline.reasons.reason import Reason
 from trunkline.results.servers import ServerOrder, ServerStatus
@@ -33,11 +33,12 @@ def server_statuses(
     """The status of these servers of the published configuration, by name. Call it in a thread."""
     config = published.compiled.config
     rates = {load.name: load.summed.now for load in loads.addresses}
+    naming = Naming(config)
 
     @cache
     def names_using(pools: tuple[str, ...]) -> tuple[tuple[str, ...], int]:
         names = sorted({domain.name for domain in domains_using(pools, config)})
-        return tuple(typed_name(name, config) for name in names[:MAX_NAMES]), len(names)
+        return tuple(map(naming.typed, names[:MAX_NAMES])), len(names)
 
     def status_of(server: Server) -> ServerStatus:
         addresses = sorted(address.name for address in server.addresses)

@@ -173,11 +173,12 @@ def _difference(aspect: str) -> Reason:
 def _aspects(old: _Uses, new: _Uses, arrived: Iterable[str]) -> Iterator[tuple[str, str, object, object]]:
     """Each server and aspect, with the values before and after. A server that arrives is expected in all names that had
     the same servers."""
+    old_servers = frozenset(old)
     for server in sorted({*old, *arrived} if old else ()):
-        yield server, "presence", server in old or frozenset(old), server in new
+        yield server, "presence", server in old or old_servers, server in new
         if server in old and server in new:
             for aspect, old_value, new_value in zip(_Use._fields, old[server], new[server], strict=True):
-                yield server, aspect, (old_value, aspect == "shares" and frozenset(old)), new_value
+                yield server, aspect, (old_value, aspect == "shares" and old_servers), new_value
 
 
 def _domains_near(keys: Sequence[Key], config: Config) -> set[str]:
@@ -198,23 +199,32 @@ def _uses_of(keys: Iterable[str], config: Config) -> dict[str, _Uses]:
     def through(pool_names: tuple[str, ...]) -> _Uses:
         pools = [config.pools[name] for name in pool_names]
         servers = config.servers.grouped(ref.address for pool in pools for ref in pool.addresses)
-        return {server.name: _use(names, pools, config, now) for server, names in servers.items() if server.is_named}
+        shares = defaultdict(list)
+        for pool in pools:
+            for server, per_cent in _shares_in(pool, config):
+                shares[server].append(per_cent)
+        named = (server for server in servers if server.is_named)
+        return {server.name: _use(servers[server], shares[server], config, now) for server in named}
 
     return {key: through(tuple(config.access_domains[key].settings.pool_names)) for key in keys}
 
 
-def _use(names: Collection[str], pools: Sequence[Pool], config: Config, now: float) -> _Use:
+def _use(names: Collection[str], shares: Sequence[int], config: Config, now: float) -> _Use:
+    """`shares` has the share of the server in each of its pools."""
     addresses = [config.addresses[name] for name in names]
     return _Use(
         endpoints=frozenset(address.endpoint for address in addresses),
         enabled=frozenset((address.enabled, address.stays_disabled) for address in addresses),
         drains=frozenset(id for name in names for id in drains_of(config.overrides.get(name), now)),
-        shares=frozenset(_per_cent(names, pool) for pool in pools) - {0, 100},
-        pool_count=sum(any(ref.address in names for ref in pool.addresses) for pool in pools),
+        shares=frozenset(shares) - {0, 100},
+        pool_count=len(shares),
     )
 
 
-def _per_cent(names: Collection[str], pool: Pool) -> int:
+def _shares_in(pool: Pool, config: Config) -> Iterator[tuple[Server, int]]:
+    """Each server of a pool, with its share in per cent."""
     policy = find_policy(pool.policy)
     weights = {ref.address: ref.weight if policy.by_weight else int(policy.several) for ref in pool.addresses}
-    return round(100 * sum(weights.get(name, 0) for name in names) / (sum(weights.values()) or 1))
+    total = sum(weights.values()) or 1
+    for server, names in config.servers.grouped(weights).items():
+        yield server, round(100 * sum(weights[name] for name in names) / total)
