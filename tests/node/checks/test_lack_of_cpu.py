@@ -89,16 +89,19 @@ async def test_a_failure_is_confirmed_before_the_other_servers_are_checked(monke
     ("shares", "has_backlog", "starts"),
     [
         ([0.6] * 50, True, 2 * MAX_STARTED),
-        ([1.0, 0.0], False, 2 * MAX_STARTED),
+        ([1.0] * 4 + [0.0], False, 2 * MAX_STARTED),
         ([0.4] * 50, False, 1),
         ([0.4] * 50, True, 0),
-        ([0.1] * 50 + [1.0] * 3, False, 2 * MAX_STARTED),
+        ([0.1] * 50 + [1.0] * 6, False, 2 * MAX_STARTED),
     ],
     ids=["busy", "one pause", "short of CPU time", "its workers too", "recovered"],
 )
 def test_only_a_process_with_cpu_time_catches_up_in_batches(
     shares: list[float], has_backlog: bool, starts: int
 ) -> None:
-    rate = StartRate()
-    counts = [rate.after_iteration(0.1, 0.1 * share, workers=2, has_backlog=has_backlog) for share in shares]
-    assert counts[-1] == starts
+    cpu = 0.0
+    rate = StartRate(lambda: cpu)
+    for share in shares:
+        cpu += 0.1 * share
+        count = rate.after_iteration(0.1, workers=2, has_backlog=has_backlog)
+    assert count == starts
