@@ -7,11 +7,14 @@ import pytest
 from pydantic import ValidationError
 
 from tests.checks.web_servers import Answer, responding, serve
+from trunkline.checks.name_request import fetch_page
 from trunkline.checks.prober import NetworkProber
 from trunkline.documents.monitors.http import HttpMonitor
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.monitors.requests import HttpReply
 from trunkline.errors import CannotProbe
+from trunkline.health.observation import Task
+from trunkline.health.web.shared_names import NameCheck
 
 pytestmark = [pytest.mark.anyio, pytest.mark.usefixtures("harmless_pauses")]
 
@@ -219,3 +222,15 @@ async def test_gzip_is_requested_unless_it_could_change_the_result(fields: dict[
     async with serve(server) as port:
         await NetworkProber().check(web(**fields), "127.0.0.1", port)
     assert server.header("accept-encoding") == sent
+
+
+@pytest.mark.parametrize("suffix", ["", ":8088"])
+async def test_a_shared_name_is_asked_for_with_the_port_in_the_monitors_host(suffix: str) -> None:
+    async def answer(head: bytes, writer: asyncio.StreamWriter) -> None:
+        is_known = f"Host: shop.example.com{suffix}\r\n" in head.decode()
+        await responding("200 OK" if is_known else "503 No")(head, writer)
+
+    monitor = Monitor.model_validate({"name": "web", "protocol": "http", "host": f"www.example.com{suffix}"})
+    async with serve(answer) as port:
+        page = NameCheck("shop.example.com", "shop.example.com/A", Task("a", "web", port))
+        assert (await fetch_page(NetworkProber(), page, monitor, "127.0.0.1")).status == 200

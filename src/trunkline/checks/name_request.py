@@ -6,8 +6,8 @@ from http import HTTPStatus
 from typing import NamedTuple
 
 from trunkline.checks.prober import Prober
-from trunkline.documents.monitors.host import host_for
-from trunkline.documents.monitors.http import REDIRECTS
+from trunkline.documents.monitors.host import host_for, port_suffix
+from trunkline.documents.monitors.http import REDIRECTS, WebMonitor
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.monitors.requests import CheckCost
 from trunkline.errors import CannotProbe
@@ -71,7 +71,10 @@ async def _ask(prober: Prober, check: NameCheck, monitor: Monitor, endpoint: str
 def _monitor_for(name: str, shared: Monitor, method: str) -> Monitor:
     """Copies only fields that hold no secret. Every status passes, so that the certificate is always judged."""
     fields = shared.model_dump(include={"protocol", "ip_version", "certificate_days"})
-    fields |= {"name": "shared names", "host": host_for(name), "method": method, "status_codes": ["200-599"]}
+    host = host_for(name)
+    if host and isinstance(shared, WebMonitor):
+        host += port_suffix(shared.host)
+    fields |= {"name": "shared names", "host": host, "method": method, "status_codes": ["200-599"]}
     fields |= {"follow_redirects": True, "same_host_only": True, "interval": TIMEOUT, "timeout": TIMEOUT}
     # A stored monitor needs `verify` beside its CA. This one lets the handshake pass, and judges the chain afterwards.
     return Monitor.model_validate(fields).model_copy(update=shared.model_dump(include={"ca_certificate"}))

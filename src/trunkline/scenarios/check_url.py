@@ -34,7 +34,7 @@ def advised_check(url: str) -> dict[str, Any]:
         raise ValueError(Reason("check_with_credentials"))
     if is_address(name):
         raise ValueError(Reason("check_of_address", address=name))
-    host = None if "*" in name.removeprefix("*.") else host_for(name)
+    host = None if "*" in name.removeprefix("*.") or "\\" in name else host_for(name)
     if parts.scheme not in USUAL_PORTS or not host or port == 0 or parts.netloc.endswith(":") or not url.isprintable():
         raise ValueError(Reason("check_not_url"))
     path = parts.path or "/"
@@ -43,6 +43,7 @@ def advised_check(url: str) -> dict[str, Any]:
     fields["status_threshold"] = ADVISED_THRESHOLD
     if port not in (None, USUAL_PORTS[parts.scheme]):
         fields["port"] = port
+        fields["host"] = f"{host}:{port}"  # as browsers send it (RFC 9110 section 7.2), and proxies compare it
     if parts.scheme == "https":
         fields["verify"] = True
     return fields
@@ -54,9 +55,14 @@ def require_agreement(url: str, given: Mapping[str, Any]) -> None:
     fields.setdefault("port", USUAL_PORTS[fields["protocol"]])
     for field in ("protocol", "host", "port", "path"):
         value = given.get(field, fields[field])
-        normal = host_for(value) if field == "host" else value
-        if normal != fields[field]:
+        agrees = _is_same_host(value, fields["host"], fields["port"]) if field == "host" else value == fields[field]
+        if not agrees:
             raise ValueError(Reason("check_contradicted", field=field))
+
+
+def _is_same_host(given: str, of_url: str, port: int) -> bool:
+    """Both may have the port, or leave it out."""
+    return host_for(given.removesuffix(f":{port}")) == of_url.removesuffix(f":{port}")
 
 
 def _valid_url(url: str) -> str:

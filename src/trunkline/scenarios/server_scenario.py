@@ -256,6 +256,8 @@ class ServerScenario(Scenario):
 
     def _checked_host(self) -> str | None:
         """The name that the checks ask for. Without one, a server with virtual hosts answers for another site."""
+        if self.check and not self.pools_of:
+            return str(advised_check(self.check)["host"])
         if self.host is None and self.protocol in ("http", "https"):
             return host_for(self.names[self.name] or self.name)
         return self.host.replace("*", "any", 1) if self.host and self.host.startswith("*.") else self.host

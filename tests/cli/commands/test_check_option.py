@@ -13,6 +13,7 @@ URL = "https://www.example.com/health"
 WWW = "multi-isp www.example.com --zone gtm.example.com --mobile 127.1.1.1"
 ADVISED = {"protocol": "https", "host": "www.example.com", "port": None, "path": "/health", "verify": True}
 ADVISED |= {"status_threshold": 400, "all_down": "responding", "follow_redirects": True, "same_host_only": True}
+AT_8080 = {"protocol": "http", "host": "www.example.com:8080", "port": 8080, "verify": None}
 
 
 def created_fields(code="multi_isp", **parameters):
@@ -34,7 +35,10 @@ def test_every_scenario_creates_the_advised_check(code):
     ("parameters", "differences"),
     [
         ({"check": " HTTPS://WWW.Example.com.:443#top "}, {"path": "/"}),
-        ({"check": "http://www.example.com:8080/health"}, {"protocol": "http", "port": 8080, "verify": None}),
+        ({"check": "http://www.example.com:8080/health"}, AT_8080),
+        ({"check": "http://www.example.com:8080/health", "host": "www.example.com"}, AT_8080),
+        ({"check": "http://www.example.com:8080/health", "host": "www.example.com:8080"}, AT_8080),
+        ({"host": "www.example.com:443"}, {}),
         ({"check": "https://例子.test/好?a=%20 b"}, {"host": "xn--fsqu00a.test", "path": "/%E5%A5%BD?a=%20%20b"}),
         ({"check": "https://*.example.com/health"}, {"host": "any.example.com"}),
         ({"protocol": "https", "host": "WWW.example.com", "path": "/health", "port": None, "verify": None}, {}),
@@ -56,6 +60,7 @@ NO_URLS = (
     "https://a b/",
     "https://[",
     "https://a*.test",
+    "https://www.example.com\\health",
 )
 NO_URLS += "https://a.test:0", "https://a.test:70000", "https://a.test:x", "https://a.test/\nb"
 
@@ -69,6 +74,7 @@ NO_URLS += "https://a.test:0", "https://a.test:70000", "https://a.test:x", "http
         ({"check": "https://[::1]/"}, "the name that users type"),
         ({"protocol": "http"}, "protocol contradicts the URL"),
         ({"host": "shop.example.com"}, "host contradicts the URL"),
+        ({"host": "www.example.com:8443"}, "host contradicts the URL"),
         ({"host": ""}, "host contradicts the URL"),
         ({"port": 8443}, "port contradicts the URL"),
         ({"path": "/"}, "path contradicts the URL"),

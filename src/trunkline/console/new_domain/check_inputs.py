@@ -84,7 +84,7 @@ class CheckInputs:
     def host(self) -> str:
         """The name that users type: that in the URL, or else the domain name."""
         try:
-            return str(advised_check(self._url.value)["host"])
+            return str(advised_check(self._url.value)["host"]).partition(":")[0]
         except ValueError:
             return self._suggested_host
 

@@ -15,7 +15,7 @@ from trunkline.documents.editing.rename import with_new_names
 from trunkline.documents.editing.sharing import Share, Unshare
 from trunkline.documents.editing.unused import left_unused
 from trunkline.documents.kind_names import OPERATIONS
-from trunkline.documents.monitors.host import host_for
+from trunkline.documents.monitors.host import host_for, port_suffix
 from trunkline.documents.monitors.http import WebMonitor
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.node_documents import ActiveMember, LastGood, Ranking, list_name
@@ -194,9 +194,8 @@ def _asking_for(monitor: Monitor, typed: str, path: str | None) -> Document:
     if not isinstance(monitor, WebMonitor):
         return monitor
     fields = monitor.without_defaults()
-    _, colon, port = (monitor.host or "").rpartition("]")[2].partition(":")
     if host := host_for(typed):
-        fields["host"] = host + colon + port
+        fields["host"] = host + port_suffix(monitor.host)
         fields.pop("tls_name", None)
     return build_document("monitors", **{**fields, "path": path or monitor.path})
 

@@ -55,6 +55,12 @@ def host_for(domain_name: str) -> str | None:
     return None if _why_invalid(name) else name
 
 
+def port_suffix(host: str | None) -> str:
+    """The end of a Host header that names a port, such as `:8080`; empty without one."""
+    _, colon, port = (host or "").rpartition("]")[2].partition(":")
+    return colon + port
+
+
 def server_name(value: str) -> str:
     """A host name or IP address for the TLS handshake, normalized. Raises ValueError if it is neither."""
     name = normal_host_name(value)

@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 
 from trunkline.documents.config import Config
+from trunkline.documents.monitors.host import port_suffix
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.health.observation import Task
 from trunkline.health.outlook import OUTLOOKS, Outlook
@@ -32,7 +33,7 @@ class Request:
 
     def for_page(self, name: str, domain: str) -> Request:
         """The request for a name, with the protocol and the port of this check."""
-        content = name, self.monitor.protocol, self.task.port
+        content = name, self.monitor.protocol, self.task.port, port_suffix(getattr(self.monitor, "host", None))
         page = NameCheck(name, domain, self.task)
         return Request(self.endpoint, content, self.task, self.monitor, page, obstacle=self.obstacle)
 
