@@ -3,13 +3,16 @@
 import ssl
 from collections.abc import Iterator
 from datetime import UTC, datetime, timedelta
+from pathlib import Path
 from typing import Any
 
+import certifi
 import pytest
 import trustme
 
 from tests.checks.conftest import Serve
 from tests.checks.web_servers import responding, serve
+from trunkline.checks import connection
 from trunkline.checks.prober import NetworkProber
 from trunkline.documents.monitors.http import HttpMonitor, HttpsMonitor
 from trunkline.documents.monitors.requests import HttpReply, SeenCertificate
@@ -164,3 +167,44 @@ async def test_a_tcp_check_over_tls_passes_and_shows_the_certificate(certified, 
         seen = await NetworkProber().check(monitor, "127.0.0.1", port)
     response = Response.of_pass(monitor, seen.reason)
     assert (seen.ok, response.has_certificate, list(response.symptoms)) == (True, True, symptoms)
+
+
+@pytest.mark.usefixtures("trusted")
+@pytest.mark.parametrize(
+    ("name", "passes"),
+    [("*.example.com", True), ("*.example.net", False), ("www.example.com", False), ("example.com", False)],
+)
+async def test_a_wildcard_covers_a_label_with_an_underscore(certified: Serve, name: str, passes: bool) -> None:
+    seen = await check(certified(name), host="my_shop.example.com", verify=True)
+    assert seen.ok is passes
+    assert passes or seen.detail.endswith("not valid for 'my_shop.example.com'")
+
+
+async def test_a_name_with_an_underscore_needs_a_trusted_chain_too(certified: Serve) -> None:
+    seen = await check(certified("*.example.com"), host="my_shop.example.com", verify=True)
+    assert (seen.ok, seen.reason.code) == (False, "certificate_untrusted")
+
+
+@pytest.mark.parametrize("verify", [False, True])
+async def test_checks_trust_the_present_roots_and_those_of_browsers(
+    authority: trustme.CA, certified: Serve, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, verify: bool
+) -> None:
+    async def is_trusted() -> bool:
+        connection._root_files._due = 0.0  # a second has passed
+        seen = await check(certified("www.example.com"), host="www.example.com", verify=verify, timeout=30)
+        return "certificate_of_unknown_authority" not in seen.reason.codes
+
+    authority.cert_pem.write_to_path(tmp_path / "mozilla.pem")
+    trustme.CA().cert_pem.write_to_path(tmp_path / "named.pem")
+    with monkeypatch.context() as machine:
+        machine.setattr(certifi, "where", lambda: str(tmp_path / "mozilla.pem"))
+        machine.delenv("SSL_CERT_DIR", raising=False)
+        machine.setenv("SSL_CERT_FILE", str(tmp_path / "named.pem"))
+        assert not await is_trusted()
+        machine.delenv("SSL_CERT_FILE")
+        assert await is_trusted()
+        machine.setenv("SSL_CERT_FILE", str(tmp_path / "named.pem"))
+        assert not await is_trusted()
+        authority.cert_pem.write_to_path(tmp_path / "named.pem", append=True)
+        assert await is_trusted()
+    assert not await is_trusted()

@@ -93,7 +93,8 @@ async def test_small_key_is_accepted_unless_verification_is_enabled(tmp_path: Pa
     assert "key too weak" in (await check(server(small), verify=True)).detail
 
 
-async def test_server_without_secure_renegotiation_is_accepted() -> None:
+@pytest.mark.parametrize("verify", [False, True])
+async def test_server_without_secure_renegotiation_is_accepted(verify: bool) -> None:
     """The server starts the handshake without that extension, and the check continues instead of refusing."""
     hello = b"\x03\x03" + b"r" * 32 + b"\0" + b"\x00\x9d" + b"\0"  # TLS 1.2, no session, AES256-GCM-SHA384
     message = b"\x02" + len(hello).to_bytes(3) + hello
@@ -104,7 +105,7 @@ async def test_server_without_secure_renegotiation_is_accepted() -> None:
         await reader.read()
         writer.close()
 
-    monitor = Monitor.model_validate({"name": "web", "protocol": "https", "timeout": 0.3})
+    monitor = Monitor.model_validate({"name": "web", "protocol": "https", "timeout": 0.3, "verify": verify})
     async with await asyncio.start_server(accept, "127.0.0.1", 0) as listening:
         seen = await NetworkProber().check(monitor, "127.0.0.1", listening.sockets[0].getsockname()[1])
     assert seen.detail == "no answer within 0.3 s"

@@ -121,7 +121,7 @@ async def test_reasons_not_to_trust_a_certificate_are_distinguished(certified: S
         "the certificate has expired": certified(HOST, not_after=now - DAY),
         "the certificate is not valid yet": certified(HOST, not_before=now + DAY),
         "it is not signed by a CA that this check trusts, or the server does not send the intermediate "
-        "certificates; without verification, the page works (HTTP 200)": unknown,
+        "certificates, as in fullchain.pem; without verification, the page works (HTTP 200)": unknown,
     }
     for cause, context in contexts.items():
         async with serve(responding("200 OK"), tls=context) as port:

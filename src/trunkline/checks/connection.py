@@ -10,16 +10,19 @@ import asyncio
 import ssl
 import time
 from functools import lru_cache
+from itertools import chain
 from math import inf
 from typing import cast
 
-from trunkline.checks.errors import HungUp
+from trunkline.checks.errors import BadReply, HungUp
 from trunkline.checks.handshake import open_socket
 from trunkline.documents.monitors.requests import TlsOptions
 from trunkline.errors import CannotProbe
 from trunkline.reasons.reason import Reason
+from trunkline.runtime.browser_view import CACHES_OF_ROOTS
+from trunkline.runtime.certificate_names import uncovered
 from trunkline.runtime.memory_file import in_memory
-from trunkline.runtime.trust import trusting_context
+from trunkline.runtime.trust import RootFiles, trusting_context, web_context
 
 MAX_BUFFERED_BYTES = 65_536
 """Maximum number of received bytes that are buffered. Reading from the server is paused above this."""
@@ -121,11 +124,15 @@ async def connect(
     """
     context = None
     server = None
+    compares_name = False
     if tls is not None:
         if tls.client_certificate and _expiry_of(tls.client_certificate) < time.time():
             raise CannotProbe(Reason("client_certificate_expired"))  # all servers would refuse it, and seem to be down
-        context = tls_context(tls.verify, alpn, tls.ca_certificate, tls.client_certificate, tls.client_key)
         name = tls.name or name
+        compares_name = tls.verify and "_" in name.partition(".")[0]
+        _root_files.look(time.monotonic())
+        certificates = tls.ca_certificate, tls.client_certificate, tls.client_key
+        context = tls_context(tls.verify, alpn, *certificates, any_name=compares_name)
         server = name if tls.sni and _is_valid_sni(name) else _NO_NAME
     loop = asyncio.get_running_loop()
     tcp = await open_socket(address, port, seconds, source, window)
@@ -135,7 +142,23 @@ async def connect(
         if error.errno is None:  # with an errno, the TCP connection itself failed
             raise HungUp(Reason("tls_closed")) from None
         raise
+    if compares_name:
+        _require_name(connection, name)
     return connection
+
+
+def _require_name(connection: Connection, name: str) -> None:
+    """Closes the connection and raises BadReply unless the verified certificate is for this name.
+
+    It replaces the comparison of OpenSSL, whose wildcards, unlike those of browsers, match no label with an underscore.
+    """
+    certificate = connection.transport.get_extra_info("peercert") or {}
+    names = [value.lower() for kind, value in certificate.get("subjectAltName", ()) if kind == "DNS"]
+    subject = chain.from_iterable(certificate.get("subject", ()))
+    common_names = [value.lower() for kind, value in subject if kind == "commonName"]
+    if uncovered([name], names or common_names):
+        connection.close()
+        raise BadReply(Reason("certificate_untrusted", error=Reason("certificate_of_other_name", name=name)))
 
 
 def _is_valid_sni(name: str) -> bool:
@@ -158,15 +181,26 @@ def _expiry_of(certificates: str) -> float:
 
 @lru_cache(MAX_CONTEXTS)
 def tls_context(
-    verify: bool, alpn: str, ca_certificate: str | None, client_certificate: str | None, client_key: str | None
+    verify: bool,
+    alpn: str,
+    ca_certificate: str | None,
+    client_certificate: str | None,
+    client_key: str | None,
+    *,
+    any_name: bool,
 ) -> ssl.SSLContext:
     """The context for all checks with these settings. Cached, because creating one takes longer than a handshake.
 
-    Without `ca_certificate`, it trusts the certificate authorities of this machine, or those in SSL_CERT_FILE. Raises
-    CannotProbe if OpenSSL refuses a certificate or the key.
+    Without `ca_certificate`, it trusts the authorities of `web_context`. With `any_name`, the caller compares the name.
+    Raises CannotProbe if OpenSSL refuses a certificate or the key.
     """
     try:
-        context = trusting_context(ca_certificate) if verify else _unverified_context()
+        if verify:
+            context = trusting_context(ca_certificate) if ca_certificate else web_context()
+            context.check_hostname = not any_name
+        else:
+            context = _unverified_context()
+        context.options |= _LEGACY_SERVER_CONNECT
         context.set_ciphers(SECURE_CIPHERS if verify else PERMISSIVE_CIPHERS)
         if alpn:
             context.set_alpn_protocols([alpn])
@@ -178,12 +212,14 @@ def tls_context(
     return context
 
 
+_root_files = RootFiles(*(cached.cache_clear for cached in (tls_context, *CACHES_OF_ROOTS)))
+
+
 def _unverified_context() -> ssl.SSLContext:
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.check_hostname = False
     context.verify_mode = ssl.CERT_NONE
     context.minimum_version = ssl.TLSVersion.MINIMUM_SUPPORTED
-    context.options |= _LEGACY_SERVER_CONNECT
     return context
 
 

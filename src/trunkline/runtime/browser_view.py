@@ -15,7 +15,7 @@ from trunkline.documents.monitors.requests import SeenCertificate
 from trunkline.reasons.durations import DAY
 from trunkline.reasons.reason import Reason
 from trunkline.runtime.certificate_names import names_of, uncovered
-from trunkline.runtime.trust import trusting_context
+from trunkline.runtime.trust import trusting_context, web_context
 
 if TYPE_CHECKING:  # cryptography is large, and only monitors with TLS need it
     from cryptography import x509
@@ -107,14 +107,17 @@ def _has_issued(issuer: x509.Certificate, certificate: x509.Certificate) -> bool
 
 @cache
 def _authorities() -> list[x509.Certificate]:
-    """The authorities of this machine, or the public ones if it has only a folder, which OpenSSL does not list."""
+    """The authorities that checks trust, or the public ones if there is only a folder, which OpenSSL does not list."""
     import certifi
 
     listed: list[bytes] = []
     with suppress(OSError):  # an unreadable SSL_CERT_FILE must not fail a check that does not verify
-        listed = trusting_context().get_ca_certs(binary_form=True)
+        listed = web_context().get_ca_certs(binary_form=True)
     listed = listed or trusting_context(file=certifi.where()).get_ca_certs(binary_form=True)
     return list(filter(None, (_read(ssl.DER_cert_to_PEM_cert(authority)) for authority in listed)))
+
+
+CACHES_OF_ROOTS = _authorities, _examine
 
 
 def _read(certificate: str) -> x509.Certificate | None:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import ssl
+from collections.abc import Callable
 from contextlib import suppress
 from pathlib import Path
 
@@ -36,7 +37,7 @@ def _load_authorities_of_machine(context: ssl.SSLContext) -> None:
     """Loads the authorities that the environment names, or else those of Python and the system, or the public ones."""
     context.load_default_certs()
     paths = ssl.get_default_verify_paths()
-    if paths.openssl_cafile_env in os.environ or paths.openssl_capath_env in os.environ:
+    if _environment_names_authorities():
         return
     bundle = next((Path(name) for name in SYSTEM_BUNDLES if os.access(name, os.R_OK)), None)
     if bundle and not (paths.cafile and bundle.samefile(paths.cafile)):
@@ -55,3 +56,44 @@ def _has_authorities(paths: ssl.DefaultVerifyPaths) -> bool:
         return bool(paths.capath) and any(Path(paths.capath).iterdir())
     except OSError:
         return False
+
+
+def web_context() -> ssl.SSLContext:
+    """A context that also trusts Mozilla's authorities, unless the environment names others. A system may lack the
+    newest ones, and a check must not refuse a server that browsers accept."""
+    import certifi
+
+    context = trusting_context()
+    if not _environment_names_authorities():
+        context.load_verify_locations(certifi.where())
+    return context
+
+
+def _environment_names_authorities() -> bool:
+    paths = ssl.get_default_verify_paths()
+    return paths.openssl_cafile_env in os.environ or paths.openssl_capath_env in os.environ
+
+
+class RootFiles:
+    """Calls each of `forget` when the root certificates of this machine have changed."""
+
+    def __init__(self, *forget: Callable[[], None]) -> None:
+        self._forget = forget
+        self._versions: list[tuple[int, ...]] = []
+        self._due = 0.0
+
+    def look(self, now: float) -> None:
+        """Looks at the files at most once a second. `now` is a monotonic time."""
+        if now < self._due:
+            return
+        self._due = now + 1
+        paths = ssl.get_default_verify_paths()
+        versions: list[tuple[int, ...]] = []
+        for name in filter(None, (paths.cafile, paths.capath, *SYSTEM_BUNDLES)):
+            with suppress(OSError):
+                status = Path(name).stat()
+                versions.append((status.st_ino, status.st_size, status.st_mtime_ns))
+        if versions != self._versions:
+            self._versions = versions
+            for forget in self._forget:
+                forget()

@@ -254,8 +254,9 @@ TEXTS = {
     "certificate_not_yet_valid": Text("the certificate is not valid yet", "证书尚未生效"),
     "certificate_self_signed": Text("it is a self-signed certificate", "证书为自签名"),
     "certificate_of_unknown_authority": Text(
-        "it is not signed by a CA that this check trusts, or the server does not send the intermediate certificates",
-        "此检查信任的证书颁发机构都没有签发该证书，或服务器没有发送中间证书",
+        "it is not signed by a CA that this check trusts, or the server does not send the intermediate certificates, "
+        "as in fullchain.pem",
+        "此检查信任的证书颁发机构都没有签发该证书，或服务器没有发送中间证书，即未使用 fullchain.pem 等完整证书链",
     ),
     "certificate_of_other_name": Text("the certificate is not valid for '{name}'", "证书不适用于“{name}”"),
     "port_without_tls": Text("this port does not speak TLS", "该端口不使用 TLS"),
