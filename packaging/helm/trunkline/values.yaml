@@ -69,6 +69,7 @@ persistence:
 allowPing: true
 
 # An import into the line table uses what the node leaves of the memory limit, and is refused if that is too little.
+# At the limit, Kubernetes 1.28 and later with cgroup v2 kill the whole container, not only a worker for checks.
 resources:
   requests: {cpu: 100m, memory: 256Mi}
   limits: {memory: 1Gi}
