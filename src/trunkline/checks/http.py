@@ -22,7 +22,7 @@ from trunkline.checks.errors import BadReply, Late, Unfinished, Unprocessed, fin
 from trunkline.checks.http1 import only_decoded
 from trunkline.checks.target import Target, try_in_turn
 from trunkline.documents.document import HEADER_VALUE
-from trunkline.documents.monitors.host import normal_host_name
+from trunkline.documents.monitors.host import normal_host_name, server_name
 from trunkline.documents.monitors.http import REDIRECTS
 from trunkline.documents.monitors.requests import NO_COST, HttpReply, HttpRequest, SeenCertificate, TlsOptions
 from trunkline.errors import CannotProbe
@@ -92,8 +92,10 @@ async def send_request(request: HttpRequest, target: Target) -> HttpReply:
             cost = cost.plus(reply.cost)
         if hop is not first_hop:
             reply = replace(reply, cost=cost)
-        if not request.redirects or not _is_redirect(reply):
+        if not _is_redirect(reply):
             return reply
+        if not request.redirects:
+            return replace(reply, other_host=_other_host(hop, reply))
         if request.same_host and _leaves_host(hop, reply):
             return reply
         cookies.keep(hop.name, hop.url, reply.head)
@@ -113,6 +115,15 @@ def _leaves_host(hop: _Hop, reply: HttpReply) -> bool:
     except ValueError:
         raise BadReply(Reason("redirect_invalid")) from None
     return name != hop.name
+
+
+def _other_host(hop: _Hop, reply: HttpReply) -> str | None:
+    """The host of a redirect, if that is a valid and different one."""
+    try:
+        _, name = _host_of(_redirect_url(hop, reply))
+        return None if name == hop.name else server_name(name)
+    except ValueError:
+        return None
 
 
 def _redirect_url(hop: _Hop, reply: HttpReply) -> SplitResult:

@@ -5,7 +5,9 @@ from typing import Any
 
 import pytest
 
+from tests.checks.web_servers import responding, serve
 from tests.support import given
+from trunkline.checks.prober import NetworkProber
 from trunkline.documents.monitors.requests import HttpReply, SeenCertificate
 from trunkline.health.assignment import expected_of
 from trunkline.health.health_state import HealthState
@@ -100,6 +102,21 @@ async def test_the_remedy_for_a_redirect_is_to_follow_it_or_to_ask_for_its_host(
     watch = Watch(follow_redirects=follows, same_host_only=True)
     watch.respond(301)
     assert remedy in await watch.warning()
+
+
+@pytest.mark.parametrize(
+    ("target", "leaves_host"),
+    [("https://login.example.net/?key=1", True), ("https://WWW.example.com/", False), ("/a", False), ("//[", False)],
+)
+async def test_following_is_not_advised_for_a_redirect_to_another_host(target: str, leaves_host: bool) -> None:
+    watch = Watch(host="www.example.com")
+    async with serve(responding("302 Found", b"", f"Location: {target}")) as port:
+        seen = await NetworkProber().check(watch.monitor, "127.0.0.1", port)
+    watch.report(seen.reason)
+    warning = await watch.warning()
+    assert seen.detail.endswith("a redirect to login.example.net") == leaves_host
+    assert ("does not reach the application" in warning) == leaves_host
+    assert ("follow_redirects" in warning) != leaves_host
 
 
 def certificate_watch(watch: Watch, folder: Path) -> PassedCheckWatch:

@@ -205,7 +205,9 @@ class WebMonitor(PatternMonitor):
             return CheckResult(False, Reason("http_body_late", status=reply.status, seconds=self.timeout))
         transport = None if self.protocol == "https" else transport_of(reply.certificate)
         milliseconds = round_milliseconds(reply.latency)
-        reason = Reason("http_ok", status=reply.status, milliseconds=milliseconds, transport=transport)
+        reason = Reason(
+            "http_ok", status=reply.status, milliseconds=milliseconds, transport=transport, other_host=reply.other_host
+        )
         if seconds_expired(reply.headers) > self.interval + REFRESH_TIME:
             reason = several([reason, Reason("http_expired_copy")])
         load = load_text(reply, self.load_header) if self.load_header else None

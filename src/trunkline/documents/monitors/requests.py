@@ -160,6 +160,7 @@ class HttpReply:
     is_late            whether the timeout expired before the end of the body
     lacks_body         whether no byte of an announced body has arrived
     head               the raw status line and headers, including the final empty line; empty with HTTP/2
+    other_host         where a redirect to another host leads, if the request follows no redirects
     """
 
     status: int
@@ -172,6 +173,7 @@ class HttpReply:
     head: bytes = b""
     lacks_body: bool = False
     cost: CheckCost = field(default=NO_COST, compare=False)
+    other_host: str | None = None
 
 
 @dataclass(frozen=True, slots=True)

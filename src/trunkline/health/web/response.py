@@ -58,6 +58,8 @@ class Response(NamedTuple):
     """What a trial has got in place of a home page: an empty one, or a redirect to another host."""
     has_lost_trust: bool = False
     """Whether a trial has got an untrusted chain for a name that is known to have no private CA."""
+    leaves_host: bool = False
+    """Whether a check that follows no redirects has passed with one to another host."""
     outlook: Outlook | None = None
     """For a check that has failed in a trial: see `Observation.seen_outlook`."""
 
@@ -65,8 +67,8 @@ class Response(NamedTuple):
     def of_pass(cls, monitor: Monitor, reason: Reason) -> Response | None:
         """The response in the result of a check; None unless it passes this monitor, as only a pass has all flaws."""
         result, *notes = _parts_of(reason)
+        values = dict(result.parameters)
         if result.code in PASSES:
-            values = dict(result.parameters)
             status = values.get("status")
             has_tls = "transport" in values or isinstance(monitor, HttpsMonitor)
         elif result.code == "text" and (passed := _PASSED_AS_TEXT.match(str(result))):
@@ -85,7 +87,8 @@ class Response(NamedTuple):
         is_unasked = monitor.passes_unasked(status)
         grade = _grade_of(status) if is_unasked else Grade.WORKS
         is_expired_copy = any(note.code == "http_expired_copy" for note in notes)
-        return cls(grade, status, None, has_certificate, flaws, is_unasked, is_expired_copy)
+        leaves_host = "other_host" in values
+        return cls(grade, status, None, has_certificate, flaws, is_unasked, is_expired_copy, leaves_host=leaves_host)
 
     @classmethod
     def of_check(cls, monitor: Monitor, reason: Reason, *, passes: bool) -> Response:

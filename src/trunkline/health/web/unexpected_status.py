@@ -30,7 +30,7 @@ class UnexpectedStatus(NamedTuple):
     locations: tuple[str, ...] = ()
     """The locations that get the status; empty if all passing checks get it."""
     can_follow: bool = False
-    """Whether the status is a redirect, and the monitor follows none."""
+    """Whether the status is a redirect within the host, and the monitor follows none."""
     is_expired_copy: bool = False
     """Whether the status itself is expected, but comes from a cache in which it has expired."""
     has_worked: bool = False
@@ -57,6 +57,7 @@ def find_unexpected(tasks: Iterable[Task], faults: NameFaults, config: Config) -
         visits = faults.visits_of_task.get(task, ())
         passing = {visit.location for visit in visits if visit in faults.results and visit not in faults.obstacles}
         is_stale = all(visit in faults.obstacles for visit in visits)
+        leaves_host = any(faults.results[visit].leaves_host for visit in visits if visit in faults.results)
         has_worked = False
         locations_of: dict[tuple[int, bool], list[str]] = {}
         for visit in sorted(visits):
@@ -66,7 +67,7 @@ def find_unexpected(tasks: Iterable[Task], faults: NameFaults, config: Config) -
                 locations_of.setdefault(response, []).append(visit.location)
         for (status, is_copy), locations in locations_of.items():
             named = () if passing.issubset(locations) else tuple(locations)
-            can_follow = status in REDIRECTS and not monitor.follow_redirects
+            can_follow = status in REDIRECTS and not (monitor.follow_redirects or leaves_host)
             row = UnexpectedStatus(monitor.name, status, named, can_follow, is_copy, has_worked, is_stale)
             found.setdefault(task, []).append(row)
     return found

@@ -64,8 +64,8 @@ TEXTS = {
     ),
     "no_packet": Text("no packet came back within {seconds} s[: {cause}]", "{seconds} 秒内没有数据包返回[：{cause}]"),
     "http_ok": Text(
-        "HTTP {status} in {milliseconds} ms[ over {transport}]",
-        "HTTP {status}，用时 {milliseconds} ms[，经 {transport}]",
+        "HTTP {status} in {milliseconds} ms[ over {transport}][, a redirect to {other_host}]",
+        "HTTP {status}，用时 {milliseconds} ms[，经 {transport}][，重定向到 {other_host}]",
     ),
     "unexpected_status": Text(
         "{causes:; }[; and {more} more], so a failure of the web site may go unnoticed | "
@@ -105,8 +105,10 @@ TEXTS = {
         "如果将 {status} 列入 status_codes，可能只检查到代理",
     ),
     "avoid_other_host": Text(
+        "the check does not reach the application: "
         "set the monitor's host to the name that users end up on; if the redirect leads to a login, give it "
         "credentials or the path of a page without one; with {status} in its status_codes, it may check only the proxy",
+        "检查没有到达应用："
         "请将监控的 host 设为用户最终访问的域名；如果重定向到登录页，请提供凭据，或将 path 设为无需登录的页面；"
         "如果将 {status} 列入 status_codes，可能只检查到代理",
     ),
