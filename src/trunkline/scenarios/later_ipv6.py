@@ -71,7 +71,8 @@ def _monitor(scenario: ServerScenario, ipv4: AccessDomain, planned: Config, conf
     is_plain = all(len(refs) == 1 and not (refs[0].port or refs[0].endpoint) for refs in references)
     if len(references) == 1 and is_plain:
         (existing,) = config.monitors_of([ipv4])
-        has_host = scenario.host is None or getattr(existing, "host", None) == getattr(new, "host", None)
+        needs_host = scenario.host is not None and not scenario.check  # a URL is compared below
+        has_host = not needs_host or getattr(existing, "host", None) == getattr(new, "host", None)
         is_as_fast = not scenario.within or monitor_detection_time(existing) <= monitor_detection_time(new)
         if has_host and is_as_fast and not existing.ip_version and not scenario.differences_from_check(existing):
             return existing

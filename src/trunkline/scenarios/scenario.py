@@ -189,6 +189,8 @@ class Scenario(Part):
             wanted = self.check_fields()
             wanted.setdefault("port", USUAL_PORTS[wanted["protocol"]])
         present = {"verify": False, **dict(monitor), "port": monitor.port_for(None)}
+        if self.check and wanted["host"] == f"{present.get('host')}:{wanted['port']}":
+            del wanted["host"]  # many servers need no port in it
         return [field for field, value in wanted.items() if value != present.get(field)]
 
     @classmethod

@@ -6,6 +6,7 @@ from pathlib import Path
 import pytest
 import trustme
 
+from tests.support import given
 from trunkline.errors import DocumentError
 from trunkline.scenarios.presets import SCENARIOS, read_scenario
 
@@ -88,6 +89,13 @@ def test_bad_urls_and_contradictions_are_refused(parameters, message):
     with pytest.raises(DocumentError, match=message) as refusal:
         created_fields(**{"check": URL} | parameters)
     assert "secret" not in str(refusal.value)
+
+
+@pytest.mark.parametrize(("host", "differences"), [("a.test", []), ("a.test:8080", []), ("a.test:81", ["host"])])
+def test_an_existing_monitor_fulfils_a_url_with_or_without_the_port_in_its_host(host, differences):
+    monitor = given.monitor(protocol="http", host=host, port=8080, status_threshold=400)
+    wanted = SCENARIOS["health_check_only"].model_construct(check="http://a.test:8080/")
+    assert wanted.differences_from_check(monitor) == differences
 
 
 def test_a_private_authority_is_read_from_a_file_or_verification_is_left_out(run):

@@ -25,7 +25,8 @@ def likely_names(name: str, config: Config) -> tuple[str, ...]:
     alias = alias_of(name, zone.name, "")
     is_taken = alias in config.domains_of_public_name or config.domains_named(alias)
     monitors = config.monitors_of(config.domains_named(name))
-    is_checked = any(isinstance(monitor, WebMonitor) and monitor.host == host_for(name) for monitor in monitors)
+    hosts = (monitor.host for monitor in monitors if isinstance(monitor, WebMonitor) and monitor.host)
+    is_checked = any(host.partition(":")[0] == host_for(name) for host in hosts)
     return (alias,) if alias and name != zone.name and not (is_taken or is_checked) else known
 
 
