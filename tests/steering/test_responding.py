@@ -14,6 +14,7 @@ from trunkline.documents.monitors.requests import HttpReply
 from trunkline.documents.node_documents import ClusterNode, NodeSchema
 from trunkline.documents.settings import Settings
 from trunkline.health.assignment import expected_of, is_judged_otherwise
+from trunkline.health.events import StatusRecord
 from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Report
 from trunkline.health.outlook import Outlook
@@ -22,6 +23,7 @@ from trunkline.health.web.response import Grade, Response
 from trunkline.impact.trial.responses import verdict_of
 from trunkline.lines.catalogue import chain
 from trunkline.node.disk.saved_state import read_status, status_json
+from trunkline.node.events.status_tracker import worth_logging
 from trunkline.reasons.causes import doubted_refusal
 from trunkline.reasons.reason import Reason, text
 from trunkline.replication.schema import FEATURES
@@ -258,6 +260,17 @@ def test_leaving_an_error_is_explained_and_follows_from_the_log_too():
     assert "while another server probably works" in str(site.choice("unicom").reason)
     for status in site.state.availability.addresses.values():
         assert read_status(status_json(status)) == status
+
+
+@pytest.mark.parametrize(("result", "is_logged"), [("404", False), ("403", True), ("late", True), ("off", True)])
+def test_a_new_outlook_is_logged_for_past_answers(result, is_logged):
+    site = Site()
+    site.check(f"502 {result} 502")
+    before, now = (
+        StatusRecord(seen.health, False, True, seen.reason, responding=seen.responding, by_outlook=seen.by_outlook)
+        for seen in map(site.state.availability.addresses.get, "12")
+    )
+    assert worth_logging(before, now) is is_logged
 
 
 def cluster(*features_of_second):
