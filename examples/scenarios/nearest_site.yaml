@@ -11,7 +11,7 @@ zones:
     data: [127.0.0.1]
 
 monitors:
-- {name: gtm check, protocol: http, interval: 1.0, timeout: 1.0, avoid_unsteady: true, port: 8080, host: gtm.example.com,
+- {name: gtm check, protocol: http, interval: 1.0, timeout: 1.0, avoid_unsteady: true, port: 8080, host: 'gtm.example.com:8080',
   status_threshold: 400, follow_redirects: true, same_host_only: true}
 
 addresses:
