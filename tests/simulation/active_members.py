@@ -34,8 +34,8 @@ MISTAKES = {
     },
     "memory": {
         "trunkline.node.unwritten_changes.SHARED_KINDS": SHARED_KINDS - {ActiveMember.kind},
-        "trunkline.node.unwritten_changes.UnwrittenChange.is_active_member": False,
-        "trunkline.replication.unwritten_messages._stored_members": AsyncMock(return_value=[]),
+        "trunkline.node.unwritten_changes.UnwrittenChange.is_failover": False,
+        "trunkline.replication.unwritten_messages._stored_failovers": AsyncMock(return_value=[]),
     },
 }
 """The fallback ignores the active member; a failover without the store is only in the memory of one node."""

@@ -6,7 +6,7 @@ from collections.abc import Collection
 from dataclasses import dataclass, replace
 from heapq import nsmallest
 
-from trunkline.alerts.alert import REMINDER, Alert
+from trunkline.alerts.alert import REMINDER, AffectedUsers, Alert
 from trunkline.alerts.compose import subscribed_groups, temporary_numbers
 from trunkline.alerts.recipients import DNS_NAME, node_recipients
 from trunkline.documents.config import Config, Key
@@ -16,7 +16,9 @@ from trunkline.health.events import (
     AlertReasons,
     node_message,
 )
+from trunkline.reasons.durations import duration
 from trunkline.reasons.reason import Reason
+from trunkline.results.incidents import LoggedIncident
 from trunkline.results.problem_types import LOCATIONS_SILENT, UNREACHABLE, ProblemType
 
 NODE = "node"
@@ -43,6 +45,15 @@ def node_alert(
         message = AlertReasons(Reason("lost_node_removed_title", nodes=lost_nodes), Reason("lost_node_removed"))
     alert = Alert.of(next(temporary_numbers), at, event, NODE, key, message, groups, severity)
     return replace(alert, problem=_problem_id(problem_type, reason))
+
+
+def with_users(alert: Alert, earlier: Alert | None, incident: LoggedIncident | None) -> Alert:
+    """Links the alert about a problem to its incident. The alert about a repair says how long it has lasted."""
+    users = AffectedUsers.of(incident) if incident else earlier and earlier.users
+    if users and alert.reasons and alert.event is Event.NODE_RECOVERED and not alert.is_unchecked:
+        body = Reason("users_back_after", length=duration(alert.at - users.start), cause=alert.reasons.body)
+        alert = alert.saying(replace(alert.reasons, body=body))
+    return replace(alert, users=users)
 
 
 def reminder_alert(

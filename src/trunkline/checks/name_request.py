@@ -30,20 +30,27 @@ class NameReply(NamedTuple):
 
 
 async def ask_for_name(
-    prober: Prober, check: NameCheck, shared: Monitor, endpoint: str, *, needs_get: bool = False
+    prober: Prober,
+    check: NameCheck,
+    shared: Monitor,
+    endpoint: str,
+    *,
+    needs_get: bool = False,
+    has_failed: bool = False,
 ) -> NameReply:
     """Sends HEAD, and GET if the server may have refused that. Raises CannotProbe if there is no result.
 
     Servers ban HEAD with all kinds of errors, and by closing the connection. `needs_get` is that of the last result.
+    A page that `has_failed` gets GET at once, which saves a request.
     """
 
     async def ask(method: str) -> tuple[Response, CheckCost]:
         response, observation = await _ask(prober, check, _monitor_for(check.name, shared, method), endpoint)
         return response, observation.cost or _cost_of_failure(observation)
 
-    first, first_cost = await ask("GET" if needs_get else "HEAD")
+    first, first_cost = await ask("GET" if needs_get or has_failed else "HEAD")
     may_be_ban = first.grade and (not first.failure or first.failure.code in CLOSED)
-    if needs_get or not may_be_ban:
+    if needs_get or has_failed or not may_be_ban:
         return NameReply(first, first_cost, needs_get)
     second, second_cost = await ask("GET")
     is_outage = second == first and second.fails

@@ -15,6 +15,7 @@ from trunkline.node.loops.cookie_secret import new_cookie_secret
 from trunkline.node.publisher import Publisher
 from trunkline.reasons.reason import Reason
 from trunkline.results.security import CookieStatus
+from trunkline.snapshot.braking import hold_of
 from trunkline.store.contract import Edit, Store
 from trunkline.store.document_codec import edit_of
 
@@ -58,7 +59,7 @@ def release_brake(publisher: Publisher) -> ConfigChange:
     """
 
     def derive(present: Config) -> Draft:
-        if publisher.held is None:
+        if hold_of(publisher.published) is None:
             raise NotFound(Reason("brake_holds_nothing"))
         return Draft(put=[BrakeRelease(at=time.time())])
 

@@ -33,13 +33,14 @@ from trunkline.results.status import (
     XdpStatus,
     ZoneStatus,
 )
+from trunkline.snapshot.braking import hold_of
 
 _UNHEALTHY_WORST_FIRST = Health.EXCEPTIONAL, Health.OK_ALERT
 
 
 def node_status(node: Node) -> NodeStatus:
     """Whether the node is ready, and what it answers from."""
-    held = node.answers.publisher.held
+    held = hold_of(node.published)
     xdp_interfaces = [state for state in node.engine.xdp_states() if state.queues]
     return NodeStatus(
         ready=node.ready,
@@ -68,7 +69,7 @@ def problems(node: Node) -> tuple[ProblemStatus, ...]:
 
 def brake_status(node: Node) -> BrakeStatus:
     """What the brake holds, and its settings."""
-    held = node.answers.publisher.held
+    held = hold_of(node.published)
     brake = node.stored.settings.brake
     if held is None:
         return BrakeStatus(

@@ -72,6 +72,9 @@ class SteeringSettings(Part):
     all_down_records: tuple[Endpoint, ...] = Field(
         (), description="with all_down records: IP addresses of its type, or one domain name"
     )
+    fail_over_alone: bool = Field(
+        False, description="true: it leaves a server that passes its checks, but fails one of its public_names"
+    )
     pools: PoolReferences = Field((), description="names, or references with serial, weight and lines")
     alert_mode: Literal["global", "instance_config"] = Field(
         "global", description="who receives alerts: as in the settings, or as in its own alert_groups and alert_events"
@@ -140,7 +143,7 @@ class AccessDomain(SteeringSettings, Document):
     public_names: Annotated[tuple[DomainName, ...], Field(max_length=MAX_PUBLIC_NAMES)] = Field(
         (),
         description="the names that users type, such as www.example.com with a CNAME record for this name. Commands "
-        "accept them, and messages show them. They do not change answers",
+        "accept them, and messages show them. Nodes ask each server for their home pages",
     )
 
     @property

@@ -57,6 +57,7 @@ _KINDS_WITH_DEPENDENTS = (
     node_documents.ActiveMember.kind,
     node_documents.Ranking.kind,
     node_documents.LastGood.kind,
+    node_documents.LeftAddresses.kind,
     Location.kind,
     Monitor.kind,
     Address.kind,
@@ -219,6 +220,8 @@ class Config:
     """For each location, the lines of the IP address that it reports from."""
     last_good = _of_kind(node_documents.LastGood)
     """The addresses that were most recently available, by the access domain's key."""
+    left_addresses = _of_kind(node_documents.LeftAddresses)
+    """The addresses on which only one name fails, by the access domain's key."""
     zone_keys = _of_kind(ZoneKeys)
     """The keys of signed zones, by zone."""
     zone_deletions = _of_kind(node_documents.ZoneDeletion)
@@ -388,10 +391,12 @@ class Config:
         stored = self.documents.get((node_documents.Authority.kind, "nodes"))
         return stored if isinstance(stored, node_documents.Authority) else None
 
-    @property
-    def shares_active_members(self) -> bool:
-        """Whether other nodes may have changed an active member while this node was off."""
-        return bool(self.active_members) and len(self.nodes) > 1
+    @cached_property
+    def shares_failovers(self) -> bool:
+        """Whether other nodes may have changed an active member, or moved a name, while this node was off."""
+        if len(self.nodes) < 2:
+            return False
+        return bool(self.active_members) or any(domain.fail_over_alone for domain in self.access_domains.values())
 
     @cached_property
     def settings(self) -> Settings:
@@ -415,7 +420,7 @@ class Config:
                 owner_kind, _, owner_key = key.partition(" ")
                 owner = (owner_kind, owner_key)
                 return (owner,) if owner in self.documents else ()
-            case "last_good":
+            case "last_good" | "left_addresses":
                 return (("access_domain", key),) if key in self.access_domains else ()
         return ()
 

@@ -43,6 +43,7 @@ _MODELS: tuple[type[Document], ...] = (
     node_documents.Ranking,
     node_documents.FoundLines,
     node_documents.LastGood,
+    node_documents.LeftAddresses,
     node_documents.BrakeRelease,
     node_documents.CookieSecret,
     node_documents.Authority,

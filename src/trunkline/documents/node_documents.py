@@ -60,6 +60,30 @@ class LastGood(Document):
     addresses: tuple[str, ...] = Field((), description="names of the addresses")
 
 
+class LeftAddress(Part):
+    """The failure of a home page at one endpoint. Times are in seconds since the epoch."""
+
+    endpoint: str = Field(description="stands for the machine, whatever its addresses are called")
+    name: str = Field(description="the public name that has failed")
+    cause: Mapping[str, Any] = Field(description="the failure, as a reason")
+    worked_at: float = Field(description="the earliest time at which the failure can have begun")
+    failed_at: float = Field(description="the first failed request")
+    alerted_at: float = Field(description="equal for the failures that share an alert")
+    held_by: int | None = Field(None, description="the limit of the brake, while it keeps the users there")
+
+
+class LeftAddresses(Document):
+    """Where an access domain with `fail_over_alone` fails, although the checks pass.
+
+    It is kept when it becomes empty, because a node without the store would miss its deletion.
+    """
+
+    kind: ClassVar[str] = "left_addresses"
+
+    name: str = Field(description="the access domain's key, such as gtm.example.com/A")
+    addresses: tuple[LeftAddress, ...] = Field((), description="one for each endpoint and public name that fails")
+
+
 class BrakeRelease(Document):
     """Releases the changes that the brake held when an operator wrote this object."""
 

@@ -10,7 +10,7 @@ from collections.abc import Collection
 from trunkline.documents.config import Config, Key, differences
 from trunkline.documents.kind_names import OPERATIONS, SECTION_OF
 from trunkline.documents.monitors.monitor import Location
-from trunkline.documents.node_documents import ActiveMember, KeptSerial, LastGood, Ranking, ZoneDeletion
+from trunkline.documents.node_documents import ActiveMember, KeptSerial, LastGood, LeftAddresses, Ranking, ZoneDeletion
 from trunkline.documents.pool import Override
 from trunkline.documents.settings import Settings
 from trunkline.documents.silence import Silence
@@ -55,6 +55,7 @@ def delayed(keys: Collection[Key], answered: Config, newest: Config) -> set[Key]
     """The documents among `keys` that must wait for a staged change, although their own kind is not staged.
 
     - If a staged change deletes or renames an address, the address's override stays in effect until the change applies.
+      So does the failover of a deleted name.
     - Nodes determine active members and last good addresses from other documents. While those documents differ between
       nodes, each node would overwrite what another has written.
     - The serial of a zone increases together with its records.
@@ -68,6 +69,8 @@ def delayed(keys: Collection[Key], answered: Config, newest: Config) -> set[Key]
     def waits(kind: str, name: str) -> bool:
         if kind in (Override.kind, Silence.kind):
             return name in answered.addresses and name not in newest.addresses
+        if kind == LeftAddresses.kind:
+            return name in answered.access_domains and name not in newest.access_domains
         if kind in (ZoneDeletion.kind, KeptSerial.kind):
             return bool(staged)
         if kind == Ranking.kind and changes_rankings:

@@ -257,6 +257,11 @@ def is_non_preemptive(owner: SteeringSettings | Pool) -> bool:
     return owner.sequence_mode == "non_preemptive" and find_policy(owner.policy).keeps_active
 
 
+def has_non_preemptive_list(domain: SteeringSettings, config: Config) -> bool:
+    """Whether the access domain or one of its pools does not return to a server that it has left."""
+    return is_non_preemptive(domain) or any(is_non_preemptive(config.pools[ref.pool]) for ref in domain.pools)
+
+
 def stays_on_lines(domain: SteeringSettings) -> bool:
     """Whether a client gets the fallback, and not the pool of another line, if nothing is available on its lines."""
     return domain.all_down == "as_if_up" and find_policy(domain.policy).by_line

@@ -56,7 +56,7 @@ async def read_last_writes(store: Store, changes: Sequence[UnwrittenChange], at:
 def is_orphan(change: UnwrittenChange, config: Config) -> bool:
     """Whether a shared change is about an address that has been deleted or renamed since."""
     _, address = change.key
-    is_of_address = not (change.token or change.is_active_member)
+    is_of_address = not (change.token or change.is_failover)
     return change.document is not None and is_of_address and address not in config.addresses
 
 

@@ -31,6 +31,7 @@ from trunkline.results.problem_types import (
     WITHOUT_PAGE,
     ProblemType,
 )
+from trunkline.steering.left import could_move_alone
 
 MAX_DRAINED = 10
 """The most servers in the command that a message advises."""
@@ -128,12 +129,19 @@ def _reason(problem_type: ProblemType, shown: Shown, faults: NameFaults, config:
     if problem_type is SHARED_NAME_FAILS and remedy:
         return Reason("shared_name_fails_everywhere", causes=named, more=more, remedy=remedy)
     if problem_type is SHARED_NAME_FAILS:
-        return Reason("shared_name_fails", causes=named, more=more, name=min(serving).name)
+        return Reason("shared_name_fails", causes=named, more=more, name=_name_that_could_leave(serving, config))
     if problem_type is not SERVER_CERTIFICATE_REFUSED:
         return Reason("server_certificates", causes=named, more=more)
     if not remedy and all(visit.domain for visit in serving):
         remedy = Reason("install_certificate_of_name", gap=f"{NO_WEB_SITE}:{min(serving).name}")
     return Reason("refused_certificates", causes=named, more=more, remedy=remedy)
+
+
+def _name_that_could_leave(shown: Shown, config: Config) -> str | None:
+    """The first name whose users `fail_over_alone` would have moved."""
+    failures = (visit for visit, fault in shown.items() if fault.symptom is Symptom.FAILS)
+    names = (visit.name for visit in failures if could_move_alone(config.access_domains[visit.domain], config))
+    return min(names, default=None)
 
 
 def _remedy_for_all_servers(shown: Shown, faults: NameFaults) -> Reason | None:

@@ -16,6 +16,7 @@ from trunkline.health.resolution import NOTHING_RESOLVED
 from trunkline.health.web.name_faults import FAULT_TYPES, NameFault, NameFaults
 from trunkline.health.web.shared_names import acceptance_times
 from trunkline.health.web.visits import find_visits
+from trunkline.impact.problems.left_pages import LeftPage
 from trunkline.impact.problems.lost_pages import (
     NO_LOST_PAGES,
     LostPage,
@@ -125,7 +126,7 @@ class NameRecord:
         changed = {(Address.kind, row.visit.task.address) for row in rows ^ self._rows}
         self._rows = rows
         if lost != self.lost:
-            changed |= _objects_of([*lost.pages, *self.lost.pages])
+            changed |= _objects_of([*lost.pages, *self.lost.pages, *{*lost.left} ^ {*self.lost.left}])
             self.lost = lost
         sizes = len(faults.faults), len(faults.ending), len(faults.results), len(faults.obstacles)
         left = self._critical.keys() - {page.problem_type for page in lost.pages}
@@ -190,5 +191,5 @@ class NameRecord:
         return status is not None and status.anywhere.available
 
 
-def _objects_of(pages: Iterable[LostPage]) -> set[Key]:
+def _objects_of(pages: Iterable[LostPage | LeftPage]) -> set[Key]:
     return {key for page in pages for key in ((Address.kind, page.address), (AccessDomain.kind, page.key))}

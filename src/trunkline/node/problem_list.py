@@ -13,7 +13,7 @@ from trunkline.documents.config import Config, Key
 from trunkline.health.utilisation import Overload
 from trunkline.impact.analyses import object_problems_of, outages_of, spills_of
 from trunkline.impact.changes.maintenance import outage_while_drained
-from trunkline.impact.history.incident import Incident
+from trunkline.impact.history.incident import Incident, newest_with
 from trunkline.impact.problems.effects import MAX_EXAMPLES
 from trunkline.impact.problems.lost_pages import NO_LOST_PAGES, LostPages
 from trunkline.impact.problems.lost_sites import lost_sites
@@ -32,6 +32,7 @@ from trunkline.results.problem_types import (
     BRAKE,
     CHECKS_OFTEN_FAIL,
     DISABLED_NAMES,
+    NAME_FAILED_OVER,
     OVERLOAD,
     SPILLING,
     WITHOUT_PAGE,
@@ -206,9 +207,20 @@ def _rows_of(problem: NodeProblem, sources: ProblemSources) -> Iterator[ListedPr
         if not statuses or any(status and status.anywhere.available for status in statuses):
             yield _about_servers(row, addresses) if addresses else row
         return
+    if problem.type is NAME_FAILED_OVER:
+        yield _about_names(row, problem, sources)
+        return
     pages = (page for page in sources.lost_pages.pages if WITHOUT_PAGE.get(page.problem_type) is problem.type)
     addresses = sorted({page.address for page in pages})
     yield replace(row, addresses=tuple(addresses), address_count=len(addresses))
+
+
+def _about_names(row: ListedProblem, problem: NodeProblem, sources: ProblemSources) -> ListedProblem:
+    """Adds the names that have failed over alone, and their incident."""
+    keys = sorted(problem.objects.get("access_domain", ()))
+    incident = newest_with(problem.failing, sources.open_incidents.values())
+    examples = tuple(keys[:MAX_EXAMPLES])
+    return replace(row, access_domains=len(keys), examples=examples, incident=incident.id if incident else "")
 
 
 def _about_servers(row: ListedProblem, addresses: Sequence[str]) -> ListedProblem:

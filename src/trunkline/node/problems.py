@@ -33,6 +33,8 @@ class NodeProblem:
     zone: str = ""
     """The zone, if each zone has its own problem of this type."""
     objects: Objects = field(default_factory=dict, compare=False)
+    failing: Collection[str] = field(default=(), compare=False)
+    """The addresses whose incident the problem belongs to."""
 
     @property
     def code(self) -> str:
@@ -57,6 +59,8 @@ class Finding:
     zone: str = ""
     """The zone, if each zone has its own problem of this type."""
     objects: Objects = field(default_factory=dict, compare=False)
+    failing: Collection[str] = field(default=(), compare=False)
+    """The addresses whose incident the problem belongs to."""
 
 
 class Problems:
@@ -142,8 +146,9 @@ class Problems:
                 self.note_about(finding.type, finding.subjects, finding.reason, finding.zone)
             else:
                 self.report(finding.type, finding.reason, zone=finding.zone)
-            if self._known[code].objects != finding.objects:
-                self._known[code] = replace(self._known[code], objects=finding.objects)
+            known = self._known[code]
+            if (known.objects, known.failing) != (finding.objects, finding.failing):
+                self._known[code] = replace(known, objects=finding.objects, failing=finding.failing)
 
     def _resume(self, finding: Finding, since: float) -> None:
         problem = NodeProblem(finding.type, finding.reason, since, is_resumed=True, zone=finding.zone)

@@ -280,7 +280,7 @@ class PublishLoop:
         """Waits for documents that can be published, publishes them, and starts the engine."""
         while not self._documents.has_documents:
             await self._next_work()
-        if self._documents.config.shares_active_members and not (self.published or self._takes_over):
+        if self._documents.config.shares_failovers and not (self.published or self._takes_over):
             self.reason = Reason("asking_for_active_members")
             await self._ask_for_active_members()
         await self._wait_for_hosts(self._documents.config)

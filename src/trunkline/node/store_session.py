@@ -16,7 +16,6 @@ from typing import Protocol, TypeVar
 from trunkline.checks.time_limit import TimeLimit
 from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
-from trunkline.documents.node_documents import ActiveMember
 from trunkline.errors import Conflict, StoreInUse, StoreNotWritable, StoreReplaced, StoreUnreadable
 from trunkline.node.cluster import Cluster
 from trunkline.node.disk.documents_file import DocumentsFile
@@ -24,8 +23,8 @@ from trunkline.node.disk.unwritten_file import UnwrittenFile
 from trunkline.node.late_writes import is_orphan, next_write, read_last_writes
 from trunkline.node.overruled_members import OverruledMembers
 from trunkline.node.problems import Problems
+from trunkline.node.unwritten_changes import FAILOVER_KINDS, StoredVersion, UnwrittenChange, UnwrittenChanges
 from trunkline.node.unwritten_changes import SYSTEM_USER as SYSTEM_USER
-from trunkline.node.unwritten_changes import StoredVersion, UnwrittenChange, UnwrittenChanges
 from trunkline.reasons.reason import Reason, reason_of
 from trunkline.results.problem_types import STORE_FAILS
 from trunkline.runtime.logs import log
@@ -224,8 +223,8 @@ class StoreSession:
         """
         documents: dict[Key, Document | None] = {(document.kind, document.key): document for document in put}
         documents.update(dict.fromkeys(deleted))
-        has_active_member = any(kind == ActiveMember.kind for kind, _ in documents)  # the later failover counts
-        at = 0.0 if by == SYSTEM_USER and not has_active_member else time.time()
+        has_failover = any(kind in FAILOVER_KINDS for kind, _ in documents)  # the later failover counts
+        at = 0.0 if by == SYSTEM_USER and not has_failover else time.time()
         self.unwritten.add(documents, self.config, by=by, why=why, at=at)
         self._has_new_changes.set()
         await self._apply_unwritten()
@@ -383,7 +382,7 @@ class StoreSession:
 
     async def _write_next_changes(self, store: Store) -> None:
         await self._wait_for_revision(await store.catch_up())
-        if any(change.is_active_member for change in self.unwritten.lasting):
+        if any(change.is_failover for change in self.unwritten.lasting):
             await self.meet_others()  # a late write does not show them since when the member is in use
         checked = await self._end_outdated_changes(store)
         write = None if checked is None else next_write(self.unwritten, checked, self.config)

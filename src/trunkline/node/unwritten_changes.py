@@ -23,7 +23,7 @@ from typing import NamedTuple
 from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
 from trunkline.documents.maintenance import Maintenance
-from trunkline.documents.node_documents import ActiveMember
+from trunkline.documents.node_documents import ActiveMember, LeftAddresses
 from trunkline.documents.pool import Override
 from trunkline.documents.token import Token
 from trunkline.runtime.logs import log
@@ -32,7 +32,10 @@ from trunkline.store.contract import Revision
 SYSTEM_USER = "trunkline"
 """The author of changes that the node itself writes, as shown in the history."""
 
-SHARED_KINDS = frozenset({Override.kind, Maintenance.kind, Token.kind, ActiveMember.kind})
+FAILOVER_KINDS = (ActiveMember.kind, LeftAddresses.kind)
+"""The kinds in which nodes store a failover. The later change counts, and it outlasts a restart."""
+
+SHARED_KINDS = frozenset({Override.kind, Maintenance.kind, Token.kind, *FAILOVER_KINDS})
 """The kinds whose unwritten changes are passed on to other nodes. Maintenance is among them, so that a node does not
 start an occurrence again that has been started and ended elsewhere."""
 
@@ -80,15 +83,15 @@ class UnwrittenChange:
         return kind in SHARED_KINDS
 
     @property
-    def is_active_member(self) -> bool:
-        """Whether it is about the active member of a list."""
+    def is_failover(self) -> bool:
+        """Whether it is about the active member of a list, or the addresses that a name has left."""
         kind, _ = self.key
-        return kind == ActiveMember.kind
+        return kind in FAILOVER_KINDS
 
     @property
     def is_lasting(self) -> bool:
         """Whether the change is saved, so that it outlasts a restart."""
-        return self.is_revocation or self.is_active_member
+        return self.is_revocation or self.is_failover
 
     @property
     def stored_elsewhere(self) -> StoredVersion | None:
@@ -124,7 +127,7 @@ class UnwrittenChange:
             return isinstance(stored.document, Token) and stored.document.hash not in revoked_hashes
         if stored.revision <= self.base or stored.document in (self.document, *self.superseded):
             return False
-        can_expire = self.is_shared and not (self.token or self.is_active_member)
+        can_expire = self.is_shared and not (self.token or self.is_failover)
         is_expiry = can_expire and stored.document is None and stored.by == SYSTEM_USER
         return not is_expiry
 
@@ -210,7 +213,7 @@ class UnwrittenChanges:
             present = self.by_key.get(change.key)
             if change.stamp in self._ended or (present and present.stamp == change.stamp):
                 continue
-            written = change.stored_elsewhere if change.is_active_member else None
+            written = change.stored_elsewhere if change.is_failover else None
             if present and written and present.is_outdated_by(written):  # as the nodes with the store decide
                 self.end(present)
                 present = None

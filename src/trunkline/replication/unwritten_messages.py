@@ -6,9 +6,9 @@ import asyncio
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
 
-from trunkline.documents.node_documents import ActiveMember
+from trunkline.documents.node_documents import ActiveMember, LeftAddresses
 from trunkline.errors import StoreUnreadable, TrunklineError
-from trunkline.node.loops.active_members import REASON
+from trunkline.node.loops import active_members, leaving_names
 from trunkline.node.node import Node
 from trunkline.node.sent_changes import SentChange, as_sent, read_changes
 from trunkline.node.unwritten_changes import SYSTEM_USER, Stamp, UnwrittenChange, nonce_of_write
@@ -28,28 +28,29 @@ async def changes_to_send(
 ) -> tuple[SentChange, ...]:
     """All shared changes that this node has, also those from other nodes.
 
-    `after` is the revision of a node that cannot follow the store. It also gets the revocations and active members that
+    `after` is the revision of a node that cannot follow the store. It also gets the revocations and failovers that
     are stored.
     """
-    stored = () if after is None else (*await stored_revocations(node, after), *await _stored_members(node, after))
+    stored = () if after is None else (*await stored_revocations(node, after), *await _stored_failovers(node, after))
     changes = (*stored, *node.storage.documents.unwritten.shared)
-    return tuple(as_sent(change) for change in changes if with_active_members or not change.is_active_member)
+    return tuple(as_sent(change) for change in changes if with_active_members or not change.is_failover)
 
 
-async def _stored_members(node: Node, after: Revision) -> list[UnwrittenChange]:
-    """The active members that were stored after a revision. The history only adds the times that it still has."""
-    writes: Sequence[Write] = ()
-    with suppress(StoreUnreadable):
-        writes = await node.store.history(kind=ActiveMember.kind, after=after, limit=MAX_WRITES, changes=1)
-    times = {write.revision: write.at for write in writes}
-    config = node.stored
+async def _stored_failovers(node: Node, after: Revision) -> list[UnwrittenChange]:
+    """The failovers that were stored after a revision. The history only adds the times that it still has."""
     changes = []
-    for name, active in config.active_members.items():
-        key = active.kind, name
-        revision = config.revisions.get(key, 0)
-        if revision > after and key not in node.storage.documents.unwritten.by_key:
-            stamp = Stamp(times.get(revision, 0.0), nonce_of_write(revision, key))
-            changes.append(UnwrittenChange(key, active, revision - 1, stamp, SYSTEM_USER, str(REASON)))
+    for kind, reason in ((ActiveMember.kind, active_members.REASON), (LeftAddresses.kind, leaving_names.REASON)):
+        writes: Sequence[Write] = ()
+        with suppress(StoreUnreadable):
+            writes = await node.store.history(kind=kind, after=after, limit=MAX_WRITES, changes=1)
+        times = {write.revision: write.at for write in writes}
+        config = node.stored
+        for name, document in config.of_kind(kind).items():
+            key = kind, name
+            revision = config.revisions.get(key, 0)
+            if revision > after and key not in node.storage.documents.unwritten.by_key:
+                stamp = Stamp(times.get(revision, 0.0), nonce_of_write(revision, key))
+                changes.append(UnwrittenChange(key, document, revision - 1, stamp, SYSTEM_USER, str(reason)))
     return changes
 
 

@@ -103,6 +103,9 @@ SERVER_CERTIFICATE_REFUSED = ProblemType("server_certificate_refused", kinds.NOT
 SHARED_NAME_FAILS = ProblemType("shared_name_fails", kinds.NOTICE, shared=True)
 """Names without checks of their own fail on servers that pass the shared check."""
 
+NAME_FAILED_OVER = ProblemType("name_failed_over", kinds.FAILOVER, shared=True)
+"""Names with `fail_over_alone` have left servers that pass their checks."""
+
 WITHOUT_PAGE = {
     warning: ProblemType(warning.code, kinds.FAILING_SERVER, shared=True, title=f"no_page_by_{warning.code}")
     for warning in (UNEXPECTED_STATUS, SERVER_CERTIFICATE_EXPIRED, SERVER_CERTIFICATE_REFUSED, SHARED_NAME_FAILS)

@@ -14,6 +14,7 @@ from trunkline.snapshot.moves import MoveFinder, Moves, MovesAfterStep
 from trunkline.snapshot.state import EngineState
 from trunkline.snapshot.step import Inputs, Step
 from trunkline.steering.brake import BrakeHold, HeldAnswers, holdable_statuses, refusal
+from trunkline.steering.left import stored_failures
 
 
 class Kept(NamedTuple):
@@ -50,6 +51,32 @@ def brake_refusal(step: Step, monotonic: float) -> Reason | None:
     if step.before.config.settings.brake.per_cent is None:
         return None
     return refusal_of(step, moves_of(step, monotonic, by_health=True))
+
+
+def holds_names(step: Step, monotonic: float) -> bool:
+    """Whether the brake refuses a step in which names leave servers alone. They count with all other failovers."""
+    if not step.changes.total:
+        return False
+    compiled = step.state.compiled
+    changed = moves_of(step, monotonic, by_health=False).moves.failover_count(compiled)
+    return bool(hold_of(step.before) or refusal(compiled.config.settings.brake, 0, changed, compiled.count))
+
+
+def hold_of(state: EngineState) -> BrakeHold | None:
+    """What operators can release: the failovers of servers that the brake holds, or else those of single names."""
+    config = state.config
+    per_cent = config.settings.brake.per_cent
+    if state.held or per_cent is None:
+        return state.held
+    domains = [config.access_domains[key] for key in config.left_addresses if key in config.access_domains]
+    failures = (failure for domain in domains for failure in stored_failures(domain, config))
+    held = [(address, left) for address, left in failures if left.held_by == per_cent]
+    if not held:
+        return None
+    names = {left.name for _, left in held}
+    reason = Reason("brake_holds_names", name=min(names), more=len(names) - 1 or None, per_cent=per_cent)
+    statuses = {address: state.availability.addresses[address] for address, _ in held}
+    return BrakeHold(min(left.failed_at for _, left in held), reason, config.revision, statuses)
 
 
 def refusal_of(step: Step, change: MovesAfterStep) -> Reason | None:

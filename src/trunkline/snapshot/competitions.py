@@ -118,7 +118,7 @@ class Competitions:
         """The competitions of this configuration. Returns `self` if none of the parts in `_sources` has changed."""
         sources = (
             *(config.access_domains, config.pools, config.addresses, config.monitors, config.settings),
-            *(config.active_members, config.rankings, config.last_good),
+            *(config.active_members, config.rankings, config.last_good, config.left_addresses),
         )
         if self._sources and all(map(is_, sources, self._sources)):
             return self

@@ -15,6 +15,7 @@ from trunkline.snapshot.compile import Choices, Compiled, Compiler
 from trunkline.snapshot.views import View, values_for, view_of, views_by_objects
 from trunkline.steering.brake import HeldAnswers, History, Move, answer_count, examples_of, still_held, with_hold
 from trunkline.steering.choice import Choice
+from trunkline.steering.left import left_by
 
 NO_HISTORY: History = {}
 
@@ -68,7 +69,8 @@ class _DomainChange(NamedTuple):
 
 @dataclass(frozen=True)
 class MoveFinder:
-    """Compares the answers before and after a step. Only in a step `by_health` does a move count as a failover."""
+    """Compares the answers before and after a step. A move counts as a failover only in a step `by_health`, or if a
+    name leaves a server alone."""
 
     compiler: Compiler
     before: Compiled
@@ -115,6 +117,7 @@ class MoveFinder:
         new_history: dict[View, tuple[Move, ...]] = dict.fromkeys(views, ())
         former: dict[View, Choice] = {}
         holdable_views: set[View] = set()
+        leaves_alone = not set(left_by(domain, config)).issubset(self._left_before(key))
         for first, alike in views_by_objects(views, examples, old_choices, new_choices, earlier_moves).items():
             old_choice = old_choices[first]
             new_choice = new_choices[first]
@@ -126,9 +129,14 @@ class MoveFinder:
                     if held and (old_choice.hold or not _has_moved(moves)):
                         former |= dict.fromkeys(alike, held)
                         holdable_views.update(view_of(view, new_lines) for view in alike)
-                    moves += (Move(self.monotonic, old_choice.answers, new_choice.answers, held is not None),)
+                    is_failover = held is not None or leaves_alone
+                    moves += (Move(self.monotonic, old_choice.answers, new_choice.answers, is_failover),)
             new_history |= dict.fromkeys(alike, moves)
         return _DomainChange(new_history, former, answer_count(domain, config, holdable_views))
+
+    def _left_before(self, key: str) -> tuple[str, ...]:
+        config = self.before.config
+        return left_by(config.access_domains[key], config)
 
     def _held(self, key: str, view: View, old: Choice, new: Choice) -> Choice | None:
         config = self.after.config

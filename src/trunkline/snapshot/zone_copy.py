@@ -16,7 +16,7 @@ from dns.rdatatype import RdataType
 
 from trunkline.documents.access_domain import AccessDomain, SharedSettings
 from trunkline.documents.config import Config
-from trunkline.documents.node_documents import ActiveMember, LastGood, Ranking
+from trunkline.documents.node_documents import ActiveMember, LastGood, LeftAddresses, Ranking
 from trunkline.documents.pool import Override
 from trunkline.documents.silence import Silence
 from trunkline.documents.values.dns_name import text_to_wire
@@ -49,7 +49,7 @@ MAX_COPIED_ADDRESSES = 100
 MADE_BY_SIGNING = frozenset({RdataType.DNSKEY, RdataType.CDS, RdataType.CDNSKEY})
 """Apex records that signing adds. The copy is unsigned, so it omits them."""
 
-_NOT_COPIED = (Override.kind, Silence.kind, ActiveMember.kind, Ranking.kind, LastGood.kind)
+_NOT_COPIED = (Override.kind, Silence.kind, ActiveMember.kind, Ranking.kind, LastGood.kind, LeftAddresses.kind)
 """Documents that describe the current state."""
 
 

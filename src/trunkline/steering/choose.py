@@ -19,7 +19,7 @@ from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.documents.line_names import lines_in
 from trunkline.documents.reference import Share
-from trunkline.health.availability import Availability, pool_status, stays_on_lines
+from trunkline.health.availability import Availability, has_non_preemptive_list, pool_status, stays_on_lines
 from trunkline.health.status import SIDELINED_RANKS, Rank, Status, lines_of_statuses
 from trunkline.lines.catalogue import DEFAULT
 from trunkline.policies import find_policy
@@ -59,9 +59,9 @@ from trunkline.steering.fallback import (
     responding_availability,
     responding_statuses,
 )
+from trunkline.steering.left import for_name
 from trunkline.steering.sidelined import (
     LAST_RESORTS,
-    has_non_preemptive_list,
     has_sidelined_server,
     keeps_active_members,
     tolerated_rank,
@@ -146,7 +146,7 @@ def choose(domain: AccessDomain, lines: Lines, config: Config, availability: Ava
     None if no enabled pool has an enabled address. The records of the zone then answer, as if the access domain were
     disabled.
     """
-    return _choose_for_all(domain, [lines], config, availability).get(tuple(lines))
+    return _choose_for_all(domain, [lines], config, for_name(domain, config, availability)).get(tuple(lines))
 
 
 def choose_for_each(
@@ -161,6 +161,7 @@ def choose_for_each(
     `earlier` has choices that were made for the same configuration. With health by line, clients keep their earlier
     choice if the same addresses are still down for them. A name with sites chooses anew, for a few examples.
     """
+    availability = for_name(domain, config, availability)
     pools = pools_at_sites(domain, config)
     if not pools:
         return _choose_for_all(domain, views, config, availability, earlier)
@@ -256,6 +257,7 @@ def seen_by(lines: Lines, domain: AccessDomain, config: Config, availability: Av
     If no pool is available or sidelined on the client's lines, the pools that are available on other lines count as
     available. The fault may lie with the locations that check from the client's lines, not with the servers.
     """
+    availability = for_name(domain, config, availability)
     tolerant = _for_type(domain, config, availability.tolerating(SIDELINED_RANKS[-1]))
     availability = _for_type(domain, config, availability)
     if on_own_lines := _seen_on_own_lines(lines, domain, config, availability):

@@ -15,8 +15,16 @@ from trunkline.documents.config import Config
 from trunkline.documents.document import Document
 from trunkline.documents.pool import Pool
 from trunkline.steering.candidates import Owner, active_member, ranking_of
+from trunkline.steering.left import left_by
 
-_WITHOUT_EFFECT_ON_CHOICES = {"ttl", "alert_mode", "alert_groups", "alert_events", *Document.model_fields}
+_WITHOUT_EFFECT_ON_CHOICES = {
+    "ttl",
+    "fail_over_alone",
+    "alert_mode",
+    "alert_groups",
+    "alert_events",
+    *Document.model_fields,
+}
 
 _domain_fields = attrgetter(*sorted(SteeringSettings.model_fields.keys() - _WITHOUT_EFFECT_ON_CHOICES - {"pools"}))
 _pool_fields = attrgetter(*sorted(Pool.model_fields.keys() - _WITHOUT_EFFECT_ON_CHOICES - {"addresses"}))
@@ -52,7 +60,12 @@ class Contents:
         pool_names = [ref.pool for ref in refs]
         pools = tuple([self._of_pool(name) for name in pool_names])  # a list is faster than a generator
         members = tuple([(ref.weight, ref.lines) for ref in refs])
-        settings = _domain_fields(domain), members, self._stored_order(domain, pool_names)
+        settings = (
+            _domain_fields(domain),
+            members,
+            self._stored_order(domain, pool_names),
+            left_by(domain, self._config),
+        )
         stored = self._config.last_good.get(domain.key) if domain.all_down == "last_good" else None
         return Content(settings, pools, stored.addresses if stored else None), pool_names
 

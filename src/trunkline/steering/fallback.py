@@ -9,7 +9,7 @@ from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.documents.pool import Pool
 from trunkline.documents.reference import Judgement
-from trunkline.health.availability import Availability, is_non_preemptive, pool_status
+from trunkline.health.availability import Availability, has_non_preemptive_list, is_non_preemptive, pool_status
 from trunkline.health.by_line import ByLine, for_all_clients, for_client
 from trunkline.health.outlook import Outlook
 from trunkline.health.status import Health, Status
@@ -21,7 +21,6 @@ from trunkline.reasons.reason import Reason
 from trunkline.steering.candidates import active_member
 from trunkline.steering.choice import Choice, ChosenAddress, ChosenPool, Draw
 from trunkline.steering.flatten import flattened_addresses
-from trunkline.steering.sidelined import has_non_preemptive_list
 
 WAS_UP = Status(Health.OK, True, Reason("available_last"))
 WAS_DOWN = Status(Health.EXCEPTIONAL, False, Reason("down_last"))

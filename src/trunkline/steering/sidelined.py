@@ -11,7 +11,7 @@ from math import isclose
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
-from trunkline.health.availability import Availability, is_non_preemptive
+from trunkline.health.availability import Availability
 from trunkline.health.status import Rank, Status
 from trunkline.reasons.reason import Reason
 from trunkline.steering.candidates import Owner, active_member
@@ -53,11 +53,6 @@ def _rank_of(replacement: Status, lines: Sequence[str]) -> Rank:
     if replacement.unsteady:
         return Rank.FAILING_OFTEN
     return max(replacement.rank_as_replacement, replacement.on(lines).rank_as_replacement)
-
-
-def has_non_preemptive_list(domain: AccessDomain, config: Config) -> bool:
-    """Such a list does not return to a server that it has left, so nothing is compared."""
-    return is_non_preemptive(domain) or any(is_non_preemptive(config.pools[ref.pool]) for ref in domain.pools)
 
 
 def keeps_active_members(choice: Choice, domain: AccessDomain, config: Config) -> bool:

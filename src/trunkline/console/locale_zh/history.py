@@ -76,6 +76,7 @@ WORDS = {
     "Location": "探测点",
     "Invitation": "邀请",
     "Active member": "当前成员",
+    "Servers that a name has left": "域名已切离的服务器",
     "Last available addresses": "最后可用地址",
     "Certificate authority": "证书颁发机构",
     "Installation ID": "部署 ID",

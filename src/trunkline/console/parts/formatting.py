@@ -22,6 +22,7 @@ OTHER_KINDS: Mapping[str, str] = {
     "ranking": "Fastest members",
     "found_lines": "Lines of a location",
     "last_good": "Last available addresses",
+    "left_addresses": "Servers that a name has left",
     "cookie_secret": "DNS secret",
     "installation": "Installation ID",
     "authority": "Certificate authority",

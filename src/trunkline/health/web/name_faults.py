@@ -1,4 +1,4 @@
-"""Follows the faults of web sites from their start to their end. No answer depends on them.
+"""Follows the faults of web sites from their start to their end.
 
     suspected ──► confirmed ──► reported ──► ending: all servers are asked again ─┬─► repaired, after good responses
                                                                                   └─► closed, without them
@@ -9,7 +9,7 @@ is a fault. All times are monotonic.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping, Set
 from dataclasses import dataclass, replace
 from http import HTTPStatus
 from math import inf
@@ -97,6 +97,8 @@ class NameFaults:
         self.ending: dict[FaultKey, NameFault] = {}
         self.to_repeat: set[Visit] = set()
         """The visits of shared names that should be made out of turn, because a fault may have ended."""
+        self.left: Set[tuple[str, str]] = frozenset()
+        """The keys of access domains, each with an address that it has left. That failover has its own problem."""
         self.was_repaired: dict[str, bool] = {}
         """By the code of a problem: whether its faults that ended last were repaired."""
         self._known_at: dict[Visit, float] = {}
@@ -226,9 +228,12 @@ class NameFaults:
         site = visit.site
         return [peer for peer in self.visits_of_name.get(visit.name, ()) if peer.site == site]
 
+    def has_left(self, visit: Visit) -> bool:
+        return (visit.domain, visit.task.address) in self.left
+
     def is_in_view(self, visit: Visit) -> bool:
         """Whether users get the server, and results can be expected."""
-        return visit not in self.obstacles and self.is_in_service(visit.task.address)
+        return visit not in self.obstacles and self.is_in_service(visit.task.address) and not self.has_left(visit)
 
     def is_in_doubt(self, visit: Visit, problem_type: ProblemType, now: float) -> bool:
         """Whether a shared name's first response is awaited, or its last one had no page."""
@@ -313,11 +318,14 @@ class NameFaults:
             self._just_ended.add(visit)
 
     def settle(self, now: float) -> None:
-        """Drops suspicions of servers that are out, and the ending faults of names whose state is known again."""
+        """Drops suspicions of servers that are out, the faults that a failover has replaced, and the ending faults of
+        names whose state is known again."""
         for key, fault in list(self.faults.items()):
-            if not (fault.alert or self.is_in_service(key[0].task.address)):
-                del self.faults[key]
-                self.results.pop(key[0], None)
+            visit, problem_type = key
+            is_replaced = fault.costs_page and self.has_left(visit)
+            if is_replaced or not (fault.alert or self.is_in_service(visit.task.address)):
+                self.end(visit, problem_type, now)
+                self.results.pop(visit, None)
         if not (self.ending or self._just_broken):
             return
         self._find_repeats()

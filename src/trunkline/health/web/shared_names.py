@@ -17,6 +17,9 @@ from trunkline.health.observation import Task
 ROUND_SECONDS = 300.0
 """A node asks an address for a name at most this often, except to confirm a fault."""
 
+QUICK_ROUND_SECONDS = 15.0
+"""The same for a name that may fail over alone, at the node that decides this."""
+
 REQUEST_GAP = 1.5
 """The fewest seconds between two requests of a node to one server."""
 

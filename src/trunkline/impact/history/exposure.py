@@ -27,6 +27,7 @@ from trunkline.health.status import Health, Rank, Status, lines_of_statuses
 from trunkline.impact.changes.dead_ends import DeadEnds
 from trunkline.impact.name_counts import names_of
 from trunkline.impact.problems.effects import ANY, keys_by_choices, widest_lines
+from trunkline.impact.problems.left_pages import LeftPage
 from trunkline.impact.problems.lost_pages import NO_LOST_PAGES, LostPages
 from trunkline.impact.problems.outages import Outage, outages_among
 from trunkline.lines.catalogue import DEFAULT, Category, ancestors, chain
@@ -35,6 +36,7 @@ from trunkline.snapshot.state import EngineState
 from trunkline.snapshot.views import View, first_alike, view_of
 from trunkline.steering.choice import ONLY_UNSTEADY, Choice, ChosenAddress, distinct_choices
 from trunkline.steering.choose import configured_lines
+from trunkline.steering.left import LEFT
 
 MAX_TIMELINES = 8
 """If a name has more lines than this, an outage for all users is not shown for each of them."""
@@ -168,6 +170,18 @@ def caught_users(before: EngineState, failed: Statuses, now: EngineState) -> lis
     sidelined = {name for name in failed if not (_fails(failing[name]) or is_failing(name, before))}
     failing |= {name: failed[name] for name in sidelined - answered_among(sidelined, now)}
     return _exposures(_given_failing(groups, before, "failover", failing, known), before)
+
+
+def users_of_pages(before: EngineState, pages: Iterable[LeftPage]) -> list[Exposure]:
+    """The users who were given these pages until their names failed over alone."""
+    keys_by_address: defaultdict[str, set[str]] = defaultdict(set)
+    for page in pages:
+        if page.key in before.compiled.choices:
+            keys_by_address[page.address].add(page.key)
+    effects = []
+    for name, keys in keys_by_address.items():
+        effects += _given_failing(_by_choices(sorted(keys), before), before, "failover", {name: LEFT}, known={})
+    return _exposures(effects, before)
 
 
 def answered_among(addresses: Collection[str], state: EngineState) -> set[str]:

@@ -15,6 +15,8 @@ from trunkline.impact.problems.checked_pages import uncertain_names
 from trunkline.impact.problems.effects import ANY, MAX_IN_SENTENCE, widest_lines
 from trunkline.impact.problems.faults import Faults
 from trunkline.impact.problems.lost_sites import as_sites
+from trunkline.impact.problems.server_problems import first_names
+from trunkline.impact.typed_names import typed_name
 from trunkline.reasons.causes import doubted_refusal
 from trunkline.reasons.reason import Reason
 from trunkline.results.incidents import LEVELS, Bounds, CauseKind, Level
@@ -163,8 +165,12 @@ class Incident:
 
     def _shared_by(self, config: Config) -> SharedCause:
         servers = config.servers
-        has_only_lost_pages = all(failure.reason.code == "page_fails" for failure in self.failures)
-        sites = None if has_only_lost_pages else as_sites(self.servers, config)
+        of_checks = [failure for failure in self.failures if failure.reason.code != "page_fails"]
+        if of_checks and len(of_checks) < len(self.failures):  # a page does not stand for all names of its address
+            return Incident(of_checks)._shared_by(config)
+        if self.names and not of_checks:
+            return self._shared_by_pages(config)
+        sites = as_sites(self.servers, config) if of_checks else None
         subjects: Sequence[Title] = [sites] if sites else Faults(config).subjects(self.servers)
         names = subjects or sorted(name for _, name in self.objects)
         listed = tuple(names[:MAX_IN_SENTENCE])
@@ -187,6 +193,20 @@ class Incident:
             addresses = Reason("first_names", names=listed, more=more)
             return SharedCause("server", Reason("cause_on_server", name=machines[0], names=addresses))
         return SharedCause("site", Reason("cause_site", servers=listed, more=more))
+
+    def _shared_by_pages(self, config: Config) -> SharedCause:
+        machines = config.servers.names(self.servers)
+        where = Reason("on_servers", servers=first_names(machines))
+        name = typed_name(min(self.names), config)
+        subject = Reason("names_on_servers", name=name, more=len(self.names) - 1 or None, servers=where)
+        return SharedCause("site" if len(machines) > 1 else "server", Reason("cause_server", name=subject))
+
+
+def newest_with(addresses: Iterable[str], incidents: Iterable[Incident]) -> Incident | None:
+    """The newest of these incidents in which one of the addresses still fails, and that has hurt users."""
+    keys = {("address", name) for name in addresses}
+    matching = (incident for incident in incidents if incident.level and not keys.isdisjoint(incident.failing))
+    return max(matching, key=lambda incident: incident.detected, default=None)
 
 
 def last_end(ends: Sequence[Bounds | None]) -> Bounds | None:

@@ -29,6 +29,7 @@ from trunkline.impact.history.exposure import (
     has_relapsed,
     is_worse,
     recovered_lines,
+    users_of_pages,
 )
 from trunkline.impact.history.failures import Failure, FailureId, Interruption, Onset, recovery_time, relapse_onset
 from trunkline.impact.history.following import Difference, Follower
@@ -155,6 +156,10 @@ class IncidentTracker:
         for page in self._follower.lost.pages:
             if (page.key, page.address) not in known_pages:
                 began.setdefault(("address", page.address), Onset(page.began))
+        known_pages.update((page.key, page.address) for page in lost_before.left)
+        just_left = [page for page in self._follower.lost.left if (page.key, page.address) not in known_pages]
+        for left in sorted(just_left, key=lambda page: page.began.low) if before else ():
+            began.setdefault(("address", left.address), Onset(left.began))
         step = _Step(state, known, difference, at, began, lost_before)
         if before is None:
             step.reviewed = dict.fromkeys(failure.id for failure in self.incidents.lasting())
@@ -171,11 +176,13 @@ class IncidentTracker:
                 step.began["address", name] = relapse_onset(name, state.config, at)
         if before and worse:
             self._add_failovers(caught_users(before, worse, state), step)
+        if before and just_left:
+            self._add_failovers(users_of_pages(before, just_left), step)
         self._begin_interruptions(self._end_interruptions(step), step)
         self._note_returns(step)
         self._note_lines_up_again(step)
         self._note_moves(state.config)
-        addresses = [*step.addresses, *self._follow_awaited(state), *lost_before.by_address]
+        addresses = [*step.addresses, *self._follow_awaited(state), *lost_before.failing_at]
         causes = [*(("address", name) for name in addresses), *(cause for cause, _ in step.reviewed)]
         self._end_failures(dict.fromkeys(causes), state.config, at, known)
         self.incidents.publish()
@@ -445,7 +452,7 @@ class IncidentTracker:
         kind, name = failure.cause
         status = self._follower.failing.get(name) if kind == "address" else None
         if status is None:
-            return kind == "address" and (name in self._awaited or name in self._follower.lost.by_address)
+            return kind == "address" and (name in self._awaited or name in self._follower.lost.failing_at)
         if failure.parts:
             return any(fails_in(status, part) for part in failure.parts)
         last = self.incidents.last_failure(failure.cause) or failure
@@ -460,7 +467,7 @@ class IncidentTracker:
         is_checked = cause in step.began
         parts = further_parts(step.known.get(name), status) if status and is_checked else frozenset()
         reason = status.reason if status else NO_ENABLED_ADDRESS
-        if status and name not in self._follower.failing and (page := self._follower.lost.by_address.get(name)):
+        if status and name not in self._follower.failing and (page := self._follower.lost.failing_at.get(name)):
             reason = page.reason
         lines = cut_lines(status) if status and not onset.is_widespread else ()
         last = self.incidents.last_failure(cause)
@@ -491,8 +498,10 @@ class IncidentTracker:
 
     def _had_lost_page(self, address: str, step: _Step) -> bool:
         """Whether the failure of a page merely continues: in further names, or in a check that has become stricter."""
+        if address not in self._follower.failing:
+            return address in step.lost_before.failing_at
         page = step.lost_before.by_address.get(address)
-        return page is not None and not (page.visit.domain and address in self._follower.failing)
+        return page is not None and not page.visit.domain
 
     def _note_share(self, cause: Key, onset: Onset) -> None:
         """A server that was found down has turned out to be unsteady."""

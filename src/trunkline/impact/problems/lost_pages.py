@@ -18,6 +18,7 @@ from trunkline.health.web.name_faults import NameFault, NameFaults
 from trunkline.health.web.response import as_reason
 from trunkline.health.web.visits import Visit
 from trunkline.impact.analyses import dead_ends_of, domain_statuses_of
+from trunkline.impact.problems.left_pages import LeftPage, left_pages_of
 from trunkline.reasons.reason import Reason
 from trunkline.results.incidents import Bounds
 from trunkline.results.problem_types import ProblemType
@@ -47,10 +48,24 @@ class LostPage:
 
 @dataclass(frozen=True)
 class LostPages:
-    """`everywhere` has the keys of the access domains that give no user a page."""
+    """`everywhere` has the keys of the access domains that give no user a page. `left` has the failures that users
+    no longer meet, because their name has failed over alone."""
 
     pages: Sequence[LostPage] = ()
     everywhere: Set[str] = frozenset()
+    left: Sequence[LeftPage] = ()
+
+    @cached_property
+    def left_by_domain(self) -> Mapping[str, Sequence[LeftPage]]:
+        pages: dict[str, list[LeftPage]] = {}
+        for page in self.left:
+            pages.setdefault(page.key, []).append(page)
+        return pages
+
+    @cached_property
+    def failing_at(self) -> Mapping[str, LostPage | LeftPage]:
+        """One page for each address, whether or not its users have left."""
+        return {**{page.address: page for page in self.left}, **self.by_address}
 
     @cached_property
     def by_address(self) -> Mapping[str, LostPage]:
@@ -69,7 +84,7 @@ class LostPages:
         answered = {key: _answered_addresses(key, state) for key in self.by_domain}
         met = LostPages([page for page in self.pages if page.address in answered[page.key]])
         everywhere = {key for key in met.by_domain if answered[key] <= met.useless_addresses(key, state.config)}
-        return LostPages(met.pages, everywhere)
+        return LostPages(met.pages, everywhere, left_pages_of(state))
 
     def useless_addresses(self, key: str, config: Config) -> set[str]:
         """The addresses that serve none of the names of an access domain."""
@@ -87,16 +102,21 @@ class LostPages:
         return replace(status, health=Health.OK_ALERT, reason=page.reason)
 
     def domain_status(self, key: str, status: Status) -> Status:
-        """A name is not available while some of its users have no page."""
-        if key not in self.by_domain or not status.available:
+        """A name is not available while some of its users have no page. It is degraded while it avoids a server."""
+        if not status.available:
             return status
+        if key not in self.by_domain:
+            left = self.left_by_domain.get(key)
+            reason = Reason("name_avoids", server=left[0].server, cause=left[0].cause) if left else None
+            return replace(status, health=Health.OK_ALERT, reason=reason) if reason else status
         health = Health.EXCEPTIONAL if key in self.everywhere else Health.OK_ALERT
         return Status(health, available=False, reason=self.by_domain[key][0].reason)
 
     def domain_statuses(self, state: EngineState) -> DomainStatuses:
         """`domain_status` for all access domains."""
         checked = domain_statuses_of(state)
-        lost = {key: self.domain_status(key, checked[key]) for key in self.by_domain if key in checked}
+        keys = *self.by_domain, *self.left_by_domain
+        lost = {key: self.domain_status(key, checked[key]) for key in keys if key in checked}
         if not lost:
             return checked
         return DomainStatuses(state.config, state.availability.pools, dead_ends_of(state).access_domains | lost)

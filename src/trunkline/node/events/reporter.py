@@ -17,12 +17,14 @@ from trunkline.alerts.ends import with_site_fault
 from trunkline.alerts.gate import Gate
 from trunkline.alerts.impacts import Situation, site_fault_of
 from trunkline.alerts.kept import Addressed
-from trunkline.alerts.node_alerts import TeamNews, node_alert, reminder_alert, team_alert
+from trunkline.alerts.node_alerts import TeamNews, node_alert, reminder_alert, team_alert, with_users
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import BAD, Event, Severity
 from trunkline.documents.pool import Address
 from trunkline.health.events import AlertReasons, StatusChange, Subject
+from trunkline.impact.history.incident import newest_with
 from trunkline.impact.history.news import IncidentNews
+from trunkline.impact.history.summary import described
 from trunkline.node.engine_update import EngineUpdate
 from trunkline.node.events.alert_sender import ALL_NODES, RESEND_WINDOW, AlertDelivery, AlertSender, logged_alerts
 from trunkline.node.events.clocks import ClockWatch
@@ -36,6 +38,7 @@ from trunkline.node.events.status_tracker import Statuses, StatusTracker, log_an
 from trunkline.node.problems import PRIMARY_GONE, NodeProblem, Problems
 from trunkline.node.store_session import HANDOVER
 from trunkline.reasons.flapping import Flaps
+from trunkline.results.incidents import LoggedIncident
 from trunkline.results.logs import DeliveryResult
 from trunkline.results.problem_types import CHECKS_OFTEN_FAIL
 from trunkline.runtime.logs import log
@@ -322,11 +325,18 @@ class Reporter:
         if self._is_left_out(event, newest):
             return
         key = ALL_NODES if newest.type.shared else self._node
-        was_critical = problem.code in self._reported and self._reported.pop(problem.code).is_critical
+        reported = self._reported.pop(problem.code, None)
+        was_critical = bool(reported and reported.is_critical)
         alert = node_alert(event, self._node, key, newest.type, newest.reason, config, now, was_critical=was_critical)
+        if newest.failing:
+            alert = with_users(alert, reported, self._incident_of(newest, now))
         if event is Event.NODE_PROBLEM:
             self._reported[problem.code] = alert
         self._send(PendingEvents(now, alerts=[replace(alert, delay=delay)]))
+
+    def _incident_of(self, problem: NodeProblem, now: float) -> LoggedIncident | None:
+        incident = newest_with(problem.failing, self._incidents.tracker.incidents.open.values())
+        return described(incident, (), now, self._incidents.naming()) if incident else None
 
     def _is_left_out(self, event: Event, problem: NodeProblem) -> bool:
         """Whether to leave out the alert for this event, because there is another alert about its cause, or because

@@ -99,7 +99,7 @@ class Loop(ABC):
     """Maximum seconds between two steps."""
     slowdown = 1.0
     """The factor by which the last step has lengthened the `interval`."""
-    max_cpu_share: ClassVar[float | None] = None
+    max_cpu_share: float | None = None
     """The interval grows if the steps would use more than this share of a core."""
     timeout: float = STEP_TIMEOUT
     needs_store: ClassVar[bool] = False

@@ -1,4 +1,4 @@
-"""Asks servers for the names that share the checks of another name. That moves no users.
+"""Asks servers for the names that share the checks of another name. `leaving_names` moves users by the results.
 
 Each node asks for itself, so that it can explain a fault, and knows it when another node is lost. The node that sends
 alerts asks at the full rate, and the others divide the same rate among them.
@@ -26,6 +26,7 @@ from trunkline.node.loops.loop import WATCH_CPU_SHARE, Loop, Now, Outcome
 from trunkline.node.name_problems import address_warning
 from trunkline.node.name_queue import NameQueue
 from trunkline.node.name_record import NameRecord
+from trunkline.node.page_counts import PageCounts
 from trunkline.reasons.reason import Reason, reason_of
 from trunkline.results.checks import TaskState
 from trunkline.results.problem_types import SHARED_NAME_FAILS, ProblemType
@@ -42,7 +43,7 @@ class SharedNameWatch(Loop):
 
     name = "shared_names"
     interval = 5.0
-    max_cpu_share = WATCH_CPU_SHARE
+    max_cpu_share: float | None = WATCH_CPU_SHARE
 
     def __init__(self, prober: Prober, health: HealthState, record: NameRecord, cluster: Callable[[], Cluster]) -> None:
         super().__init__()
@@ -51,7 +52,9 @@ class SharedNameWatch(Loop):
         self._health = health
         self._record = record
         self._faults = record.faults
+        self.counts = PageCounts(record.faults)
         self._cluster = cluster
+        self._asked_at: dict[Visit, float] = {}
         self._queued: Mapping[Visit, str] = {}
         self._visit_of: Mapping[NameCheck, Visit] = {}
         self._queues: dict[str, NameQueue] = {}
@@ -62,9 +65,9 @@ class SharedNameWatch(Loop):
     async def step(self, now: Now) -> Outcome:
         """Takes the responses that have arrived, and sends the requests that are due. It waits for no server."""
         await self._record.follow(now)
-        self._update_queues()
+        is_sender = not self._faults.server_of or self._cluster().is_responsible()
+        self._update_queues(is_sender=is_sender)
         last_pass = cache(partial(self._last_pass, now.wall))
-        is_sender = not self._queues or self._cluster().is_responsible()
         slowdown = 1 if is_sender else max(1, len(self._record.config.nodes) - 1)
         for visit in [visit for visit, request in self.running.items() if request.done()]:
             self._finish(visit, last_pass(visit.task), slowdown, now.monotonic)
@@ -77,7 +80,8 @@ class SharedNameWatch(Loop):
 
     def warning(self, address: str, domain: str) -> Reason | None:
         """The reported faults that an address has for the access domain with this key."""
-        return address_warning(address, domain, self._faults, self._record.config)
+        left = (page.reason for page in self._record.lost.left_by_domain.get(domain, ()) if page.address == address)
+        return next(left, None) or address_warning(address, domain, self._faults, self._record.config)
 
     def last_result(self, check: NameCheck) -> Response | None:
         """The last response to a check; None if there is none. May be called from another thread."""
@@ -89,9 +93,12 @@ class SharedNameWatch(Loop):
         visits = self._faults.visits_of_name.get(name, ())
         return any(self._faults.baselines.is_fault(visit, symptom) for visit in visits)
 
-    def _update_queues(self) -> None:
+    def _update_queues(self, *, is_sender: bool) -> None:
         server_of = self._faults.server_of
-        if server_of is not self._queued:
+        counts = self.counts
+        if server_of is not self._queued or counts.config is not self._record.config or counts.decides != is_sender:
+            counts.expect(self._record.config, decides=is_sender)
+            self.max_cpu_share = None if counts.of_visit else WATCH_CPU_SHARE  # a failover must not pause
             self._queued = server_of
             self._visit_of = {visit.check: visit for visit in server_of if visit.domain}
             self._needs_get = {visit: needs for visit, needs in self._needs_get.items() if visit in server_of}
@@ -102,7 +109,7 @@ class SharedNameWatch(Loop):
                     visits.setdefault(server, []).append(visit)
             self._queues = {server: self._queues.get(server) or NameQueue() for server in visits}
             for server, queue in self._queues.items():
-                queue.expect(visits[server])
+                queue.expect(visits[server], quick=counts.of_visit)
         for visit in sorted(self._faults.to_repeat):
             if visit in server_of:
                 self._queues[server_of[visit]].hasten(visit)
@@ -125,10 +132,12 @@ class SharedNameWatch(Loop):
 
         def can_ask(visit: Visit) -> bool:
             """A drained server is asked only to see a repair."""
-            if visit in self.running or not (is_in_service(visit.task.address) or visit in faulty):
+            if visit in self.running:
                 return False
-            if last_pass(visit.task):
+            is_wanted = is_in_service(visit.task.address) or visit in faulty or self.counts.is_left(visit)
+            if is_wanted and last_pass(visit.task):
                 return True
+            self.counts.interrupt(visit)
             if self._is_up_only_elsewhere(visit.task):
                 faults.obstacles[visit] = Reason("no_passed_check")
             return False
@@ -138,7 +147,11 @@ class SharedNameWatch(Loop):
             if len(self.running) < limit and (visit := queue.take(now, slowdown, can_ask)):
                 monitor = self._record.config.monitors[visit.task.monitor]
                 needs_get = self._needs_get.get(visit, False)
-                request = ask_for_name(self._prober, visit.check, monitor, visit.endpoint, needs_get=needs_get)
+                has_failed = self.counts.has_just_failed(visit)
+                request = ask_for_name(
+                    self._prober, visit.check, monitor, visit.endpoint, needs_get=needs_get, has_failed=has_failed
+                )
+                self._asked_at[visit] = now
                 self.running[visit] = asyncio.create_task(request)
 
     def _is_up_only_elsewhere(self, task: Task) -> bool:
@@ -148,10 +161,12 @@ class SharedNameWatch(Loop):
 
     def _finish(self, visit: Visit, last_pass: Report | None, slowdown: int, now: float) -> None:
         faults = self._faults
+        asked_at = self._asked_at.pop(visit)
         try:
             result, cost, needs_get = self.running.pop(visit).result()
         except CannotProbe as error:
             faults.obstacles[visit] = reason_of(error)
+            self.counts.interrupt(visit)
             if reason_of(error).code in ("destination_denied", "no_route"):
                 faults.give_up(visit, now)
             return
@@ -164,10 +179,13 @@ class SharedNameWatch(Loop):
         if result.failure and last_pass.place != self._record.location:
             faults.obstacles[visit] = result.failure  # the cause may be this node's route to the server
             return
+        for repeat in self.counts.add(visit, result, asked_at, last_pass.checked):
+            if repeat.visit not in self.running:
+                self._queues[faults.server_of[repeat.visit]].repeat(repeat.visit, repeat.at, is_urgent=repeat.is_urgent)
         if self._may_be_of_server(visit, result, last_pass):
             return
         self._passed_at[visit] = last_pass.checked
-        if faults.record(visit, result, now):
+        if faults.record(visit, result, now) and not faults.has_left(visit):
             for peer in faults.peers(visit):
                 if peer.domain:
                     self._queues[faults.server_of[peer]].confirm(peer, now + CONFIRM_SECONDS)

@@ -14,6 +14,8 @@ from trunkline.node.loops.emptied_zones import EmptiedZones
 from trunkline.node.loops.expired_sign_ins import ExpiredSignIns
 from trunkline.node.loops.host_problems import HostProblems
 from trunkline.node.loops.installation_id import InstallationId
+from trunkline.node.loops.leaving_names import LeavingNames
+from trunkline.node.loops.left_names import LeftNameWatch
 from trunkline.node.loops.loop import Loop
 from trunkline.node.loops.observer_watch import ObserverWatch
 from trunkline.node.loops.overload import LostQueryWatch, lost_queries
@@ -73,7 +75,9 @@ def all_loops(
             watches.location_lines.last_addresses,
         ),
         watches.shared_names,
+        LeavingNames(watches.shared_names.counts, watches.name_record.faults, answers.state),
         PassedCheckWatch(monitoring.health, watches.name_record),
+        LeftNameWatch(watches.name_record.faults, answers.state),
         watches.stated_loads,
         QueryReadings(traffic.queries),
         DemandSteps(

@@ -17,6 +17,7 @@ from trunkline.node.publisher import Publisher
 from trunkline.node.revisions import Revisions
 from trunkline.reasons.reason import Reason
 from trunkline.results.problem_types import BRAKE
+from trunkline.snapshot.braking import hold_of
 from trunkline.snapshot.server_options import ServerIdentity
 from trunkline.snapshot.state import EngineState
 
@@ -86,7 +87,7 @@ class Answers:
         """Meets the other nodes at a start. If they know of no failover, the snapshot answers until the documents are
         published, which may have to wait for a health check."""
         await self._documents.meet_others()
-        has_failover = any(change.is_active_member for change in self._documents.unwritten.lasting)
+        has_failover = any(change.is_failover for change in self._documents.unwritten.lasting)
         if not has_failover and self.restart_state.is_snapshot_usable(self._documents.config.revision):
             self.publishing.answer_from_disk()
 
@@ -102,7 +103,7 @@ class Answers:
         self._on_update(update)
 
     def _note_brake(self) -> None:
-        if held := self.publisher.held:
+        if held := hold_of(self.state()):
             self._problems.report(BRAKE, Reason("brake_holds", cause=held.reason), log_update=False)
         else:
             self._problems.clear(BRAKE)

@@ -34,10 +34,39 @@ TEXTS = {
     ),
     "shared_name_fails": Text(
         "{causes:; }[; and {more} more]. Other addresses do not have this fault, but no users move, because "
-        "the shared check passes | repair the web site on that server. To let a name fail over alone, give it its own "
-        "checks: `trunkline unshare {name}`",
+        "the shared check passes | repair the web site on that server"
+        "[. To let the name leave such a server by itself, run `trunkline set domain {name} fail_over_alone=true`]",
         "{causes:；}[；另有 {more} 项]。其他地址没有此故障，但共用的健康检查仍然通过，因此用户不会被切走 | "
-        "请修复该服务器上的站点。如需让域名单独切换，请为其创建独立的健康检查：`trunkline unshare {name}`",
+        "请修复该服务器上的站点"
+        "[。如需让域名自动切离此类服务器，请运行 `trunkline set domain {name} fail_over_alone=true`]",
+    ),
+    "fault_name_failed_over": Text(
+        "[{names}: ]users are moved[ from {servers}]", "[{names}：]用户已切换[，不再解析到 {servers}]"
+    ),
+    "name_failed_over": Text(
+        "{causes:; }[; and {more} more]. Users get other servers | "
+        "repair {names} on {servers}; users then return by themselves",
+        "{causes:；}[；另有 {more} 项]。用户已解析到其他服务器 | 请修复 {servers} 上的 {names}，之后用户会自动切回",
+    ),
+    "names_failed_on": Text("{names} failed on {servers}: {cause}", "{names} 在 {servers} 上访问失败：{cause}"),
+    "name_avoids": Text(
+        "it has left {server}, where its page failed: {cause}", "已切离 {server}，其上的页面访问失败：{cause}"
+    ),
+    "name_has_left": Text("its checks pass, but this name has failed on it", "健康检查通过，但此域名在其上访问失败"),
+    "users_back_after": Text("Users are back after {length}. {cause}", "用户已在 {length}后切回。{cause}"),
+    "brake_holds_names": Text(
+        "moving {name}[ and {more:more name|more names}] from a server on which the page fails would exceed the limit "
+        "of {per_cent} %",
+        "将 {name}[ 及另外 {more} 个域名]从页面故障的服务器切走，会超出 {per_cent}% 的阈值",
+    ),
+    "gap_names_move_together": Text("`fail_over_alone` is off for {names}", "{names} 未开启 `fail_over_alone`"),
+    "because_of_names_move_together": Text(
+        "if the page of one name fails on a server that passes its checks, its users stay on that server",
+        "如果某个域名的页面在健康检查仍通过的服务器上故障，其用户不会被切走",
+    ),
+    "close_names_move_together": Text(
+        "switch it on. One node then sends each server up to 40 requests a minute for these names",
+        "请开启该设置。之后会有一个节点为这些域名向每台服务器发送请求，每分钟最多 40 个",
     ),
     "shared_name_answers": Text(
         "{names} answers {status} on {servers}[; {gate} may come from a sign-in gateway or a firewall]",

@@ -1,0 +1,134 @@
+"""Decides which addresses a name with `fail_over_alone` leaves, and when it returns. Times are monotonic.
+
+The requests for its home page are counted like health checks. Three consecutive failures take the name from an address,
+if another has served it meanwhile. Three good responses bring it back.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping, Set
+from dataclasses import dataclass, field
+from math import inf
+from typing import NamedTuple
+
+from trunkline.health.observation import Observation
+from trunkline.health.steadiness import CALM_TIME
+from trunkline.health.tally import NOT_CHECKED, Rules, Tally
+from trunkline.health.web.response import Response, as_reason
+from trunkline.health.web.symptoms import Baselines, Symptom
+from trunkline.health.web.visits import Visit
+from trunkline.results.checks import TaskState
+
+CONSECUTIVE = 3
+
+REPEAT_SECONDS = 5.0
+"""The least time between two failures that count. So a restart of under 10 seconds moves no users."""
+
+MAX_CALM_SECONDS = 8 * CALM_TIME
+"""The longest wait before a return. A page that has worked for so long after its return starts anew."""
+
+
+class Page(NamedTuple):
+    """A public name at one endpoint."""
+
+    endpoint: str
+    name: str
+
+
+@dataclass(slots=True)
+class PageCount:
+    """The latest results of one visit.
+
+    `calm` is how long it must work before the name returns. That is 0 after one outage, two minutes after a relapse,
+    and twice as long after each return that did not last. So a flapping application causes few writes and alerts.
+    """
+
+    tally: Tally = field(default_factory=Tally)
+    calm: float = 0.0
+    returned_at: float = -inf
+    worked_at: float = -inf
+    changed_at: float = -inf
+    """The first of the present failures, or the first good response after them."""
+
+    def add(self, observation: Observation, at: float) -> None:
+        """Counts the result of a request that began at this time."""
+        before = self.tally
+        was_down = self.is_down
+        if not observation.ok and before.failures and at < before.checked + REPEAT_SECONDS:
+            return
+        self.tally = before.add(observation, Rules(CONSECUTIVE, CONSECUTIVE, self.calm), at)
+        if self.tally.failures == 1 or (observation.ok and before.failures):
+            self.changed_at = at
+        if observation.ok:
+            self.worked_at = at
+        if was_down and not self.is_down:
+            self.returned_at = at
+        elif was_down and before.successes and not observation.ok:
+            self.calm = max(self.calm, CALM_TIME)
+        elif self.is_down and not was_down:
+            is_relapse = at < self.returned_at + MAX_CALM_SECONDS
+            self.calm = min(max(2 * self.calm, CALM_TIME), MAX_CALM_SECONDS) if is_relapse else 0.0
+
+    def interrupt(self) -> None:
+        """Restarts the count, after a request that says nothing or could not be made."""
+        if self.tally.failures or self.tally.successes:
+            self.tally = self.tally.interrupted(NOT_CHECKED)
+
+    @property
+    def is_down(self) -> bool:
+        """Whether it has failed, and has not yet worked for long enough."""
+        return self.tally.state is TaskState.ALERT
+
+    @property
+    def works(self) -> bool:
+        return self.tally.successes >= CONSECUTIVE and not self.is_down
+
+    @property
+    def fails(self) -> bool:
+        return self.tally.failures >= CONSECUTIVE
+
+    @property
+    def is_returning(self) -> bool:
+        """Whether only further good responses are missing for its return."""
+        return self.is_down and self.tally.successes > 0 and not self.calm
+
+    def has_served_during(self, failing: PageCount) -> bool:
+        """Whether this page worked both before and after the other's last failure but one."""
+        tally = self.tally
+        is_steady = not self.is_down or tally.checked >= tally.good_since + CALM_TIME
+        moment = failing.tally.checked - REPEAT_SECONDS
+        return is_steady and tally.successes >= CONSECUTIVE and tally.good_since <= moment <= tally.checked
+
+
+def observation_of(visit: Visit, response: Response, baselines: Baselines) -> Observation | None:
+    """How a response counts; None if it says nothing. A new 4xx may be meant only for this node, and what a web site
+    has always had is no failure."""
+    costly = {symptom: cause for symptom, cause in response.symptoms.items() if symptom.costs_page}
+    new = [symptom for symptom in costly if not baselines.was_always_so(visit, symptom)]
+    faults = [symptom for symptom in new if baselines.is_fault(visit, symptom)]
+    for symptom in faults:
+        if symptom is not Symptom.CLIENT_ERROR:
+            return Observation(False, as_reason(costly[symptom]))
+    if faults or response.fails:
+        return None
+    return Observation(True, as_reason(response.status or 0))
+
+
+def pages_to_leave(counts: Mapping[Page, PageCount], left: Set[Page], in_service: Collection[str]) -> set[Page]:
+    """The pages of one access domain for which it stays away from an endpoint. `in_service` has endpoints.
+
+    A page that is `left` stays so without a count, because a node that has just started has none.
+    """
+    staying = {page for page in left if page not in counts or not counts[page].works}
+    failing = {page for page, count in counts.items() if count.fails and page.endpoint in in_service}
+    used = set(in_service) - {page.endpoint for page in staying}
+    if used and used <= {page.endpoint for page in failing}:  # the replacements are no better
+        staying = set()
+        used = set(in_service)
+    working = used - {page.endpoint for page, count in counts.items() if count.tally.failures}
+
+    def has_replacement(page: Page) -> bool:
+        others = (counts.get(Page(endpoint, page.name)) for endpoint in working)
+        return any(other and other.has_served_during(counts[page]) for other in others)
+
+    return staying | set(filter(has_replacement, failing))

@@ -1,0 +1,182 @@
+"""Stores the addresses that names with `fail_over_alone` have left, so that all nodes answer alike."""
+
+from __future__ import annotations
+
+import asyncio
+from collections import Counter
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from math import inf
+
+from trunkline.documents.config import Config
+from trunkline.documents.node_documents import LeftAddress, LeftAddresses
+from trunkline.health.web.leaving import Page, PageCount, pages_to_leave
+from trunkline.health.web.name_faults import NameFaults
+from trunkline.health.web.shared_names import REQUEST_GAP, ROUND_SECONDS
+from trunkline.node.loops.loop import DerivedChange, Loop, Now, Outcome, watch_slowdown
+from trunkline.node.page_counts import PageCounts
+from trunkline.reasons.reason import Reason
+from trunkline.snapshot.advance import advance
+from trunkline.snapshot.braking import holds_names
+from trunkline.snapshot.state import EngineState
+from trunkline.snapshot.step import Inputs
+
+REASON = Reason("change_left_addresses")
+
+UNKNOWN_SECONDS = 120.0
+"""A name returns to a server that this node has not been able to ask for so long, because unknown is not down."""
+
+MANY_DOMAINS = 8
+"""While more access domains than this have left a server, there are at most two writes in a round of requests."""
+
+Records = dict[str, dict[Page, LeftAddress]]
+"""By the key of the access domain."""
+
+
+class LeavingNames(Loop):
+    """Only the node that sends alerts has counts, and so only that node decides."""
+
+    name = "leaving_names"
+    interval = 1.0
+    on_one_node = True
+
+    def __init__(self, counts: PageCounts, faults: NameFaults, published: Callable[[], EngineState]) -> None:
+        super().__init__()
+        self._counts = counts
+        self._faults = faults
+        self._published = published
+        self._unknown_since: dict[tuple[str, Page], float] = {}
+        self._written_at = -inf
+
+    def stand_by(self) -> None:
+        """The results of this node say nothing about what another one stores."""
+        self._unknown_since.clear()
+
+    async def step(self, now: Now) -> Outcome:
+        """Examines the names that fail on an address, or have left one."""
+        state = self._published()
+        config = state.config
+        if config is not self._counts.config or not self._counts.decides:
+            return Outcome()
+        obsolete = {key for key in config.left_addresses if not _has_field(key, config)}
+        stored = {key: _by_page(record) for key, record in config.left_addresses.items() if record.addresses}
+        self.slowdown = watch_slowdown(len(stored))
+        is_released = any(_is_released(key, left, config) for key, pages in stored.items() for left in pages.values())
+        if len(stored) > MANY_DOMAINS and not is_released and now.monotonic < self._written_at + self._half_round():
+            return Outcome()
+        wanted = self._wanted({key: pages for key, pages in stored.items() if key not in obsolete}, now)
+        wanted = await _within_brake(wanted, stored, state, now.monotonic)
+        put = _documents({key: pages for key, pages in wanted.items() if pages != stored.get(key, {})})
+        if not (put or obsolete):
+            return Outcome()
+
+        def note_write() -> None:
+            self._written_at = now.monotonic
+
+        deleted = [(LeftAddresses.kind, key) for key in sorted(obsolete)]
+        return Outcome(DerivedChange(config, REASON, put, deleted, is_urgent=bool(put)), on_written=note_write)
+
+    def _half_round(self) -> float:
+        return max(Counter(self._faults.server_of.values()).values(), default=0) * REQUEST_GAP / 2
+
+    def _wanted(self, stored: Records, now: Now) -> Records:
+        counts = self._counts
+        failing = (visit for visit, count in counts.of_visit.items() if count.fails)
+        keys = {peer.domain for visit in failing for peer in self._faults.peers(visit) if peer in counts.of_visit}
+        unknown = self._unknown_pages(stored)
+        self._unknown_since = {page: self._unknown_since.get(page, now.monotonic) for page in unknown}
+        expired = {page for page, since in self._unknown_since.items() if now.monotonic >= since + UNKNOWN_SECONDS}
+        last_alerts = self._last_alerts(stored)
+        wanted: Records = {}
+        for key in sorted(keys | stored.keys()):
+            visits = {counts.page_of(visit): visit for visit in counts.visits_of_domain.get(key, ())}
+            known = {page: count for page, visit in visits.items() if (count := counts.known_of(visit))}
+            in_service = {
+                page.endpoint for page, visit in visits.items() if self._faults.is_in_service(visit.task.address)
+            }
+            left = {page: entry for page, entry in stored.get(key, {}).items() if (key, page) not in expired}
+            wanted[key] = {}
+            for page in pages_to_leave(known, left.keys(), in_service):
+                if page in left:
+                    wanted[key][page] = left[page]
+                else:
+                    last_alert = last_alerts.get(self._faults.server_of[visits[page]])
+                    wanted[key][page] = _new_entry(page, known[page], last_alert, now)
+        return wanted
+
+    def _unknown_pages(self, stored: Records) -> Iterator[tuple[str, Page]]:
+        counts = self._counts
+        for key, pages in stored.items():
+            visits = counts.visits_of_domain.get(key, ())
+            known = {counts.page_of(visit) for visit in visits if counts.known_of(visit)}
+            yield from ((key, page) for page in pages.keys() - known)
+
+    def _last_alerts(self, stored: Records) -> dict[str, float]:
+        """The newest `alerted_at` of each server."""
+        times: dict[str, float] = {}
+        for key, pages in stored.items():
+            for visit in self._counts.visits_of_domain.get(key, ()):
+                if left := pages.get(self._counts.page_of(visit)):
+                    server = self._faults.server_of[visit]
+                    times[server] = max(left.alerted_at, times.get(server, -inf))
+        return times
+
+
+def _new_entry(page: Page, count: PageCount, last_alert: float | None, now: Now) -> LeftAddress:
+    """A round finds the names with one fault one after the other. So a failure belongs to the last alert about its
+    server, unless the name has worked there since. Before this node began to decide, it had only the slow round."""
+    offset = now.wall - now.monotonic
+    has_worked = count.worked_at > -inf
+    is_covered = last_alert is not None and offset + count.worked_at <= last_alert
+    return LeftAddress(
+        endpoint=page.endpoint,
+        name=page.name,
+        cause=count.tally.reason.as_json(),
+        worked_at=offset + (count.worked_at if has_worked else count.changed_at - ROUND_SECONDS),
+        failed_at=offset + count.changed_at,
+        alerted_at=last_alert if last_alert and is_covered else now.wall,
+    )
+
+
+async def _within_brake(wanted: Records, stored: Records, state: EngineState, monotonic: float) -> Records:
+    """The brake lets all new moves pass, or holds all. A hold ends with a release, and is judged anew with another
+    limit. Waiting does not end it."""
+    config = state.config
+    per_cent = config.settings.brake.per_cent
+    result = {key: dict(pages) for key, pages in wanted.items()}
+    unjudged = []
+    for key, pages in wanted.items():
+        for page, left in pages.items():
+            if _is_released(key, left, config):
+                result[key][page] = left.model_copy(update={"held_by": None})
+            elif page not in stored.get(key, ()) or left.held_by not in (None, per_cent):
+                result[key][page] = left.model_copy(update={"held_by": None})
+                unjudged.append((key, page))
+    if per_cent is None or not unjudged:
+        return result
+    after = config.changed(_documents({key: result[key] for key, _ in unjudged}), (), config.revision)
+    if await asyncio.to_thread(lambda: holds_names(advance(state, Inputs(config=after)), monotonic)):
+        for key, page in unjudged:
+            result[key][page] = result[key][page].model_copy(update={"held_by": per_cent})
+    return result
+
+
+def _is_released(key: str, left: LeftAddress, config: Config) -> bool:
+    if left.held_by is None:
+        return False
+    written = config.revisions.get((LeftAddresses.kind, key), inf)
+    return config.settings.brake.per_cent is None or config.brake_release_revision > written
+
+
+def _has_field(key: str, config: Config) -> bool:
+    return key in config.access_domains and config.access_domains[key].fail_over_alone
+
+
+def _by_page(record: LeftAddresses) -> dict[Page, LeftAddress]:
+    return {Page(left.endpoint, left.name): left for left in record.addresses}
+
+
+def _documents(records: Mapping[str, Mapping[Page, LeftAddress]]) -> Sequence[LeftAddresses]:
+    return [
+        LeftAddresses(name=key, addresses=tuple(pages[page] for page in sorted(pages)))
+        for key, pages in records.items()
+    ]

@@ -1,0 +1,113 @@
+"""Counts the responses for the names that may fail over alone, and says which requests to repeat."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from functools import cache
+from typing import NamedTuple
+
+from trunkline.documents.config import Config
+from trunkline.health.steadiness import CALM_TIME
+from trunkline.health.tally import Tally
+from trunkline.health.web.leaving import CONSECUTIVE, REPEAT_SECONDS, Page, PageCount, observation_of
+from trunkline.health.web.name_faults import NameFaults
+from trunkline.health.web.response import Response
+from trunkline.health.web.visits import Visit
+from trunkline.results.checks import TaskState
+from trunkline.steering.left import may_move_alone
+
+
+class Repeat(NamedTuple):
+    """A request out of turn. It `is_urgent` if a move waits for it."""
+
+    visit: Visit
+    at: float
+    is_urgent: bool
+
+
+class PageCounts:
+    """It is empty unless this node decides the moves of names. Its visits are those of `config`."""
+
+    def __init__(self, faults: NameFaults) -> None:
+        self.config = Config()
+        self.decides = False
+        self.of_visit: Mapping[Visit, PageCount] = {}
+        self.visits_of_domain: Mapping[str, Sequence[Visit]] = {}
+        self._faults = faults
+        self._passed_before_failure: dict[Visit, float] = {}
+
+    def expect(self, config: Config, *, decides: bool) -> None:
+        """Finds the visits to count. A page that is stored as left needs good responses before it counts as up."""
+        self.config = config
+        self.decides = decides
+        may_move = cache(lambda key: may_move_alone(config.access_domains[key], config))
+        counts = {}
+        by_domain: dict[str, list[Visit]] = {}
+        for visit in self._faults.server_of if decides else ():
+            if visit.domain and may_move(visit.domain):
+                by_domain.setdefault(visit.domain, []).append(visit)
+                counts[visit] = self.of_visit.get(visit) or PageCount()
+                if counts[visit].tally.state is TaskState.NO_DATA and self.is_left(visit):
+                    counts[visit].tally = Tally(TaskState.ALERT)
+        self.of_visit = counts
+        self.visits_of_domain = by_domain
+        self._passed_before_failure = {
+            visit: at for visit, at in self._passed_before_failure.items() if visit in counts
+        }
+
+    def page_of(self, visit: Visit) -> Page:
+        """The endpoint is the one that users get, even if the checks have another."""
+        return Page(self.config.addresses[visit.task.address].endpoint, visit.name)
+
+    def is_left(self, visit: Visit) -> bool:
+        """Whether a failure of this visit is stored."""
+        stored = self.config.left_addresses.get(visit.domain)
+        return bool(stored and any((left.endpoint, left.name) == self.page_of(visit) for left in stored.addresses))
+
+    def has_just_failed(self, visit: Visit) -> bool:
+        return visit in self.of_visit and self.of_visit[visit].tally.failures > 0
+
+    def known_of(self, visit: Visit) -> PageCount | None:
+        """The count of a visit. If this node cannot make it, as without IPv6, the server's other address stands in."""
+        faults = self._faults
+        if visit not in faults.obstacles:
+            return self.of_visit[visit]
+        of_server = (peer for peer in faults.peers(visit) if faults.server_of[peer] == faults.server_of[visit])
+        return next((self.of_visit.get(peer) for peer in of_server if peer not in faults.obstacles), None)
+
+    def interrupt(self, visit: Visit) -> None:
+        """Notes that a visit has no result."""
+        if count := self.of_visit.get(visit):
+            count.interrupt()
+
+    def add(self, visit: Visit, response: Response, asked_at: float, passed_at: float) -> Sequence[Repeat]:
+        """Counts a response. `passed_at` is the time of the last passed check of the address.
+
+        The deciding failure counts only if a check has passed since the first. Otherwise the whole server may be dead,
+        and its names would leave one by one before its checks have noticed.
+        """
+        count = self.of_visit.get(visit)
+        observation = observation_of(visit, response, self._faults.baselines) if count else None
+        if not (count and observation):
+            self.interrupt(visit)
+            return ()
+        if not count.tally.failures:
+            self._passed_before_failure[visit] = passed_at
+        is_deciding = not observation.ok and count.tally.failures == CONSECUTIVE - 1
+        if is_deciding and passed_at == self._passed_before_failure[visit]:
+            return [Repeat(visit, asked_at + REPEAT_SECONDS, is_urgent=False)]
+        count.add(observation, asked_at)
+        return list(self._repeats_after(visit, asked_at))
+
+    def _repeats_after(self, visit: Visit, now: float) -> Iterator[Repeat]:
+        """For two minutes after a page has failed or recovered, all servers are asked for it: a deployment may be on
+        its way to them. A fault that lasts longer is left to the round."""
+        count = self.of_visit[visit]
+        if count.is_returning:
+            yield Repeat(visit, now, is_urgent=True)
+        is_suspected = 0 < count.tally.failures <= CONSECUTIVE and not self.is_left(visit)
+        if is_suspected or now < count.changed_at + CALM_TIME:
+            for peer in filter(self.of_visit.__contains__, self._faults.peers(visit)):
+                of_peer = self.of_visit[peer]
+                at = max(now, of_peer.tally.checked + REPEAT_SECONDS)
+                yield Repeat(peer, at, is_urgent=is_suspected and not of_peer.fails)
