@@ -1,8 +1,8 @@
-"""Finds the names that users type and that no monitor asks for, and how often nodes ask each server for them."""
+"""Finds the names that users type and whose home page no monitor asks for, and how often nodes ask for them."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from functools import cache
 from typing import NamedTuple
 
@@ -46,15 +46,26 @@ class NameCheck(NamedTuple):
         return self.name, self.domain.rpartition("/")[0]
 
 
+class WebTask(NamedTuple):
+    """A web check of an address. All its checks together ask for these `hosts`, and for the `home_pages` of some."""
+
+    task: Task
+    hosts: set[str]
+    home_pages: set[str]
+
+
 def name_checks(config: Config) -> dict[str, list[NameCheck]]:
-    """The checks of all enabled access domains, by the name of the server."""
+    """The checks of all enabled access domains, by the name of the server. One without `public_names` stands for
+    itself if a check asks for it."""
     tasks_of = cache(lambda pools: list(web_tasks(pools, config)))
     checks: dict[str, list[NameCheck]] = {}
+    all_hosts = _hosts_of(monitor for monitor in config.monitors.values() if isinstance(monitor, WebMonitor))
     for domain in config.access_domains.values():
-        for name in permitted_names(domain, config) if domain.enabled and domain.public_names else ():
+        is_known = domain.public_names or domain.name in all_hosts
+        for name in permitted_names(domain, config) if domain.enabled and is_known else ():
             host = host_for(name)
-            for task, checked_hosts in tasks_of(domain.settings.pool_names):
-                if host and host not in checked_hosts:
+            for task, hosts, home_pages in tasks_of(domain.settings.pool_names):
+                if host and host not in home_pages and (domain.public_names or host in hosts):
                     server = config.servers.of(task.address)
                     checks.setdefault(server.name, []).append(NameCheck(name, domain.key, task))
     return {server: sorted(of_server) for server, of_server in checks.items()}
@@ -70,19 +81,25 @@ def permitted_names(domain: AccessDomain, config: Config) -> list[str]:
     """The public names that are web sites. One team must not cause requests for the names of another, nor messages
     about them."""
     accepted = config.of_kind(AcceptedGap.kind)
-    sites = [name for name in domain.public_names if name_for(f"{NO_WEB_SITE}:{name}") not in accepted]
+    names = domain.public_names or (domain.name,)
+    sites = [name for name in names if name_for(f"{NO_WEB_SITE}:{name}") not in accepted]
     team = config.team_of(domain)
     return [name for name in sites if not team or config.name_owners.team_of(name) in (None, team)]
 
 
-def web_tasks(pool_names: tuple[str, ...], config: Config) -> Iterator[tuple[Task, set[str]]]:
-    """One web check of each address in these pools, over HTTPS if it has one, and the hosts that its checks ask for."""
+def web_tasks(pool_names: tuple[str, ...], config: Config) -> Iterator[WebTask]:
+    """One web check of each address in these pools, over HTTPS if it has one."""
     pools = (config.pools[name] for name in pool_names)
     for name in {member.address for pool in pools if pool.enabled for member in pool.addresses}:
         address = config.addresses[name]
         if address.enabled and not address.flatten and (monitors := dict(_web_monitors(address, config))):
-            hosts = {monitor.host.partition(":")[0] for monitor in monitors.values() if monitor.host}
-            yield max(monitors.items(), key=_likeness_to_users)[0], hosts
+            task, _ = max(monitors.items(), key=_likeness_to_users)
+            of_home_pages = (monitor for monitor in monitors.values() if monitor.path == "/")
+            yield WebTask(task, _hosts_of(monitors.values()), _hosts_of(of_home_pages))
+
+
+def _hosts_of(monitors: Iterable[WebMonitor]) -> set[str]:
+    return {monitor.host.partition(":")[0] for monitor in monitors if monitor.host}
 
 
 def _likeness_to_users(check: tuple[Task, WebMonitor]) -> tuple[bool, bool]:

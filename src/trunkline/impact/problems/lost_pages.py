@@ -140,7 +140,7 @@ def find_lost_pages(faults: NameFaults, state: EngineState, now: float, wall: fl
         if not fault.takes_page or at_any_location in found:
             continue
         address = visit.task.address
-        if not visit.domain and address in asked(visit.name):  # the check lacks a host, so that request knows better
+        if not visit.domain and address in asked(visit.name):  # the request for the home page knows better
             continue
         of_name = [visit.domain] if visit.domain else keys_of_check(visit.name, address)
         keys = [key for key in of_name if address in answered(key)]

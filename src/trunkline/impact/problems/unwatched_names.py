@@ -36,9 +36,9 @@ def unwatched_domains(config: Config) -> Iterator[AccessDomain]:
     tasks_of = cache(lambda pool_names: list(web_tasks(pool_names, config)))
     users: Counter[str] = Counter()
     for pool_names, count in Counter(domain.settings.pool_names for domain in enabled).items():
-        users.update({task.address: count for task, _ in tasks_of(pool_names)})
+        users.update({task.address: count for task, *_ in tasks_of(pool_names)})
     for domain in (domain for domain in enabled if not domain.public_names):
-        checked = [hosts for task, hosts in tasks_of(domain.settings.pool_names) if users[task.address] > 1]
+        checked = [hosts for task, hosts, _ in tasks_of(domain.settings.pool_names) if users[task.address] > 1]
         if checked:
             own_hosts = set(map(host_for, (domain.name, *likely_names(domain.name, config))))
             if any(own_hosts.isdisjoint(hosts) for hosts in checked):
@@ -49,7 +49,7 @@ def where_asked(domains: Iterable[AccessDomain], config: Config) -> Reason:
     """With which protocols and ports nodes ask for the shared names of these access domains."""
     pool_names = tuple({name for domain in domains for name in domain.settings.pool_names})
     ways = set()
-    for task, _ in web_tasks(pool_names, config):
+    for task, *_ in web_tasks(pool_names, config):
         protocol = "HTTPS" if isinstance(config.monitors[task.monitor], HttpsMonitor) else "HTTP"
         ways.add((protocol, task.port))
     if not ways:
