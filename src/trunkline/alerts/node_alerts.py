@@ -49,7 +49,8 @@ def node_alert(
 
 def with_users(alert: Alert, earlier: Alert | None, incident: LoggedIncident | None) -> Alert:
     """Links the alert about a problem to its incident. The alert about a repair says how long it has lasted."""
-    users = AffectedUsers.of(incident) if incident else earlier and earlier.users
+    known_users = earlier.users if earlier else None
+    users = AffectedUsers.of(incident) if incident else known_users
     if users and alert.reasons and alert.event is Event.NODE_RECOVERED and not alert.is_unchecked:
         body = Reason("users_back_after", length=duration(alert.at - users.start), cause=alert.reasons.body)
         alert = alert.saying(replace(alert.reasons, body=body))

@@ -12,10 +12,18 @@ from trunkline.documents.monitors.http import WebMonitor
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.monitors.requests import CheckCost
 from trunkline.health.observation import Task
-from trunkline.health.web.shared_names import MAX_BYTES_PER_SECOND, REQUEST_GAP, ROUND_SECONDS, NameCheck, name_checks
+from trunkline.health.web.shared_names import (
+    MAX_BYTES_PER_SECOND,
+    QUICK_ROUND_SECONDS,
+    REQUEST_GAP,
+    ROUND_SECONDS,
+    NameCheck,
+    name_checks,
+)
 from trunkline.health.web.unexpected_status import MAX_NAMED, named_servers
-from trunkline.reasons.durations import DAY
+from trunkline.reasons.durations import DAY, duration
 from trunkline.reasons.reason import Reason
+from trunkline.steering.left import may_move_alone
 
 Costs = Mapping[Task, CheckCost]
 """What one check of each task costs, as far as that is known. The tasks have no `ip`."""
@@ -45,6 +53,8 @@ class ServerPrice:
     loads: Sequence[CheckLoad]
     names: Sequence[NameCheck]
     nodes: int
+    quick_names: int = 0
+    """How many of the `names` have the quick round."""
 
     @property
     def web_loads(self) -> list[CheckLoad]:
@@ -77,9 +87,10 @@ class ServerPrice:
     @property
     def _name_rate(self) -> float:
         others = self.nodes - 1
-        rounds_of_sender = 1 / max(ROUND_SECONDS, self.round_seconds)
+        wanted = self.quick_names / QUICK_ROUND_SECONDS + (len(self.names) - self.quick_names) / ROUND_SECONDS
+        of_sender = min(wanted, len(self.names) / self.round_seconds) if self.names else 0.0
         rounds_of_others = others / max(ROUND_SECONDS, others * self.round_seconds)
-        return len(self.names) * (rounds_of_sender + rounds_of_others)
+        return of_sender + len(self.names) * rounds_of_others
 
 
 def tasks_by_server(config: Config, addresses: Iterable[str]) -> dict[str, list[Task]]:
@@ -109,7 +120,9 @@ def server_prices(
             monitor = config.monitors[task.monitor]
             cost = costs.get(task) or cost_on_server.get(task.monitor) or cost_of_monitor.get(task.monitor, _UNMEASURED)
             loads.append(CheckLoad(task, monitor, len(monitor.places or locations) / monitor.interval, cost))
-        prices.append(ServerPrice(server, loads, names.get(server, ()), max(1, len(config.nodes))))
+        checks = names.get(server, ())
+        quick_names = sum(may_move_alone(config.access_domains[check.domain], config) for check in checks)
+        prices.append(ServerPrice(server, loads, checks, max(1, len(config.nodes)), quick_names))
     return prices
 
 
@@ -122,7 +135,10 @@ def price_notes(prices: Sequence[ServerPrice]) -> tuple[Reason, ...]:
     notes = [price_sentence(group) for group in ranked[:MAX_NAMED]]
     if cheaper := sum(map(len, ranked[MAX_NAMED:])):
         notes.append(Reason("price_of_cheaper", count=cheaper))
-    if seconds := max((price.round_seconds for price in prices), default=0):
+    seconds = max((price.round_seconds for price in prices), default=0)
+    if any(price.quick_names for price in prices):
+        notes.append(Reason("price_of_moving_names", length=duration(max(seconds, QUICK_ROUND_SECONDS))))
+    elif seconds:
         notes.append(Reason("price_of_names", minutes=ceil(max(seconds, ROUND_SECONDS) / 60)))
     return tuple(notes)
 

@@ -110,4 +110,4 @@ class PageCounts:
             for peer in filter(self.of_visit.__contains__, self._faults.peers(visit)):
                 of_peer = self.of_visit[peer]
                 at = max(now, of_peer.tally.checked + REPEAT_SECONDS)
-                yield Repeat(peer, at, is_urgent=is_suspected and not of_peer.fails)
+                yield Repeat(peer, at, is_urgent=count.is_returning if of_peer.fails else is_suspected)

@@ -16,7 +16,7 @@ AVOID_UNSTEADY: Mapping[str, bool] = {"avoid_unsteady": True}
 ADVISED_THRESHOLD = 400
 """That of the advised check, with `all_down: responding`. A proxy answers 404 when its application has gone."""
 
-EXTRAS = frozenset({"server", "public_names", "same_host_only", *AVOID_UNSTEADY})
+EXTRAS = frozenset({"server", "public_names", "fail_over_alone", "same_host_only", *AVOID_UNSTEADY})
 """These fields are left out while a node of an earlier release refuses them. The printed failover time still holds."""
 
 
@@ -28,9 +28,11 @@ def fields_too_new(error: TrunklineError) -> frozenset[str]:
 
 def notes_on_left_out(fields: Set[str]) -> Iterator[Reason]:
     """What the operator must know if these EXTRAS were refused."""
-    if of_monitor := fields - {"server", "public_names"}:
+    if of_monitor := fields - {"server", "public_names", "fail_over_alone"}:
         yield Reason("extras_left_out", fields=tuple(sorted(of_monitor)))
     if "server" in fields:
         yield Reason("server_left_out")
     if "public_names" in fields:
         yield Reason("public_names_left_out")
+    if "fail_over_alone" in fields:
+        yield Reason("fail_over_alone_left_out")

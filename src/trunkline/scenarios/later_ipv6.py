@@ -15,7 +15,7 @@ from trunkline.documents.sites import find_site
 from trunkline.scenarios.scenario import Scenario
 from trunkline.scenarios.server_scenario import ServerScenario
 
-_INHERITED = ("public_names", "alert_mode", "alert_groups", "alert_events")
+_INHERITED = ("public_names", "fail_over_alone", "alert_mode", "alert_groups", "alert_events")
 
 
 def beside_ipv4(

@@ -27,6 +27,8 @@ def sharing_domains(
         raise DocumentError([scenario.problem("pools_of", Reason("name_without_servers", name=model))])
     if "ttl" in scenario.model_fields_set:
         models = [domain.model_copy(update={"ttl": scenario.ttl}) for domain in models]
+    if scenario.check:
+        models = [domain.model_copy(update={"fail_over_alone": True}) for domain in models]
     if isinstance(scenario, ServerScenario) and scenario.all_down:
         first, *others = sorted(models, key=lambda domain: domain.type)  # AAAA beside A keeps its empty answer
         models = [first.model_copy(update={"all_down": scenario.all_down}), *others]

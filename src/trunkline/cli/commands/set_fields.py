@@ -36,7 +36,7 @@ def set_fields(
         ),
     ],
     with_shared: Annotated[
-        bool, typer.Option("--with-shared", help="Set a name's ttl also for all names that share one of its pools.")
+        bool, typer.Option("--with-shared", help="Set ttl or fail_over_alone also for all names that share a pool.")
     ] = False,
     dry_run: DryRun = False,
     reason: Reason = "",
@@ -57,8 +57,10 @@ def set_fields(
         raise typer.BadParameter("the name is missing: write trunkline set settings global FIELD=VALUE")
     patch = read_assignments(assignments)
     if with_shared:
-        if kind != "access_domain" or patch.keys() != {"ttl"} or patch["ttl"] is None:
-            raise typer.BadParameter("--with-shared sets only a TTL: trunkline set domain NAME ttl=30 --with-shared")
+        if kind != "access_domain" or patch.keys() - {"ttl", "fail_over_alone"} or None in patch.values():
+            raise typer.BadParameter(
+                "--with-shared sets only a TTL or fail_over_alone: trunkline set domain NAME ttl=30 --with-shared"
+            )
         edit = {"keys": _sharing_pools(client, name), **patch}
         make_plan = partial(client.plan_edit, edit)
         write = partial(client.edit_many, edit)

@@ -211,14 +211,16 @@ class FormDialog:
         return SavedForm(document.key, changes)
 
     def _changes_of_other_types(self, document: Document) -> Iterator[DocumentEdit]:
-        """Users type the same names for A and AAAA, so a change of `public_names` is made in both."""
+        """Users type the same names for A and AAAA, so a change of them or of their failover is made in both."""
         id = DocumentId.of(document)
         before = self._draft.document(self._state, id)
         if not (isinstance(document, AccessDomain) and isinstance(before, AccessDomain)):
             return
-        for other_id in id.other_types() if document.public_names != before.public_names else ():
+        values = {field: getattr(document, field) for field in ("public_names", "fail_over_alone")}
+        edited = {field: value for field, value in values.items() if value != getattr(before, field)}
+        for other_id in id.other_types() if edited else ():
             if other := self._draft.document(self._state, other_id):
-                changed = other.model_copy(update={"public_names": document.public_names})
+                changed = other.model_copy(update=edited)
                 yield DocumentEdit(self._draft.original(self._state, other_id), changed)
 
     async def _plan(self) -> Plan | None:

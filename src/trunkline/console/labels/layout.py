@@ -151,6 +151,7 @@ ACCESS_DOMAIN = Layout(
             "clients that exceed the capacity of an address get the next available one",
             choices={None: "As in the settings", True: "On", False: "Off"},
         ),
+        Field("fail_over_alone", "Leave a server on which only this name fails"),
         Field("parent_lines", "Try wider lines before the default line", applies=uses_lines),
         Field(
             "all_down",

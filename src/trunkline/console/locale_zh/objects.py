@@ -127,6 +127,7 @@ WORDS = {
     "When an earlier one recovers": "靠前的成员恢复后",
     "Return to it": "切回",
     "Stay with the current one": "保持当前成员",
+    "Leave a server on which only this name fails": "仅此域名在某台服务器上故障时，单独切离该服务器",
     "Try wider lines before the default line": "先尝试上级线路，再用全局默认线路",
     "Answer if all pools are down": "地址池全部不可用时返回",
     "All addresses, although they are down": "全部地址（不论健康状态）",

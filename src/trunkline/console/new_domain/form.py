@@ -10,7 +10,7 @@ from nicegui import ui
 
 from trunkline.client.harm import without_trial
 from trunkline.console.console_state import ConsoleState, DocumentId
-from trunkline.console.drafts.draft import Draft, members
+from trunkline.console.drafts.draft import DocumentEdit, Draft, members
 from trunkline.console.drafts.session import apply_draft
 from trunkline.console.forms.dialog import PREVIEW_DELAY
 from trunkline.console.i18n import Translator
@@ -134,7 +134,7 @@ class NewDomainForm:
                 raise
             if "all_down" in refused:
                 self._lacks_responding = True
-                self._own_pools.withdraw_responding()
+            self._own_pools.withdraw(refused)
             draft = await self._draft(without=refused)
             await self._ctx.call(self._ctx.client.plan, draft.documents())
         return draft
@@ -146,7 +146,7 @@ class NewDomainForm:
             self._check.suggest_request(monitors[0])
 
     async def _draft(self, without: Collection[str] = ()) -> Draft:
-        """All objects to create, `without` these fields of the monitor. Raises TrunklineError."""
+        """All objects to create, `without` these fields. Raises TrunklineError."""
         placement = await self._names.placement()
         new_zone = placement.new_zone
         domain = {"name": placement.name, "type": self._names.type.value, "zone": placement.zone}
@@ -165,7 +165,9 @@ class NewDomainForm:
         ttl = {"ttl": self._check.timing.ttl} if self._check.has_choice else {}
         if "status_threshold" in check and not self._lacks_responding:
             domain["all_down"] = "responding"
-        return await self._scenario_inputs.draft(ttl | domain, check) | new_zone
+        draft = await self._scenario_inputs.draft(ttl | domain, check) | new_zone
+        moves_alone = "status_threshold" in check and "fail_over_alone" not in without
+        return _failing_over_alone(draft) if moves_alone else draft
 
     def _set_keeps_check(self, keeps_check: bool) -> None:
         self._keeps_check = keeps_check
@@ -272,3 +274,11 @@ SHOW_FIRST_ERROR = """setTimeout(() => {
 
 def _domains_of(draft: Draft) -> list[AccessDomain]:
     return [document for document in draft.documents() if isinstance(document, AccessDomain)]
+
+
+def _failing_over_alone(draft: Draft) -> Draft:
+    """Gives the new access domains of a web site the field that `--check` gives them."""
+    for document in draft.documents():
+        if isinstance(document, AccessDomain):
+            draft = draft.with_change(DocumentEdit(None, document.model_copy(update={"fail_over_alone": True})))
+    return draft

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Set
 from functools import partial
 from itertools import count
 
@@ -22,6 +22,8 @@ from trunkline.scenarios.within import TIMINGS, USUAL_CHOICE
 
 KIND = "access_domain"
 
+ADVISED: Mapping[str, Json] = {"all_down": "responding", "fail_over_alone": True}
+
 
 class OwnPools:
     """The inputs for policy and pools. `values` is the content of the form."""
@@ -31,7 +33,7 @@ class OwnPools:
         self._suggested_ttl = TIMINGS[USUAL_CHOICE].ttl
         self.values: dict[str, Json] = {"enabled": False, "policy": "source_nearest", "type": "A"}
         self.values["ttl"] = self._suggested_ttl
-        self.values["all_down"] = "responding"
+        self.values |= ADVISED
         self._related = RelatedDocuments(ctx.state, Draft())
         create = partial(create_related, ctx, ctx.state, self._related, self.values)
         with ui.element("div") as self.box:
@@ -45,11 +47,12 @@ class OwnPools:
             self.controls.draw()
         self._suggested_ttl = ttl
 
-    def withdraw_responding(self) -> None:
-        """Returns to the default of `all_down`, which a node of an earlier release accepts."""
-        if self.values.get("all_down") == "responding":
-            del self.values["all_down"]
-            self.controls.draw()
+    def withdraw(self, refused: Set[str]) -> None:
+        """Returns to the defaults of the advised fields that a node of an earlier release has refused."""
+        for field in refused & ADVISED.keys():
+            if self.values.get(field) == ADVISED[field]:
+                del self.values[field]
+                self.controls.draw()
 
     def _created(self) -> Draft:
         return self._related.created_for(references(KIND, self.values), Draft())

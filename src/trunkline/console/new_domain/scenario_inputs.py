@@ -186,7 +186,9 @@ class ScenarioInputs:
 
 def left_out_notes(result: ScenarioSetUp) -> list[Reason]:
     """The notes on fields that a scenario has left out for an older node, in a form that can be translated."""
-    return [note for note in notes_on_left_out({"server", "public_names"}) if str(note) in result.notes]
+    return [
+        note for note in notes_on_left_out({"server", "public_names", "fail_over_alone"}) if str(note) in result.notes
+    ]
 
 
 def parse_input(schema: Schema, text: str) -> Json:

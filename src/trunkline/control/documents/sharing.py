@@ -59,7 +59,9 @@ def share(request: Share, failing: Container[str]) -> ConfigChange:
                 left.append(Problem(typed_name(name, present), "", Reason("copy_left", cause=cause)))
             elif copies:
                 public_names = _public_names(name, users_of_host, present)
-                stating = [domain.model_copy(update={"public_names": public_names}) for domain in copies]
+                moves_alone = any(domain.fail_over_alone for domain in (*copies, *originals))
+                fields = {"public_names": public_names, "fail_over_alone": moves_alone}
+                stating = [domain.model_copy(update=fields) for domain in copies]
                 changed += _repointed([*stating, *_states_of(copies, present)], comparison.originals)
         unwatched = _unwatched(names, originals, present, of_any_team=bool(request.names))
         named = [_with_likely_names(domain, present) for domain in unwatched]

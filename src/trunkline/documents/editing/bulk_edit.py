@@ -32,6 +32,7 @@ class BulkEdit(Part):
     by_name: StrictBool = Field(False, description="true: if one access domain of a name matches the filters, all do")
     ttl: Annotated[int, Field(strict=True, ge=1, le=86_400)] | None = Field(None, description="the new TTL in seconds")
     enabled: StrictBool | None = Field(None, description="true enables them, false disables them")
+    fail_over_alone: StrictBool | None = Field(None, description="the new value of that field")
     pool: PoolReplacement | None = Field(None, description="a pool to replace or to remove")
 
 
@@ -41,7 +42,7 @@ def edited(domains: Iterable[AccessDomain], edit: BulkEdit) -> Iterator[AccessDo
     @cache
     def changed_fields(settings: SharedSettings) -> dict[str, Any]:
         pools = _with_pool_replaced(settings, edit.pool) if edit.pool else None
-        requested = {"ttl": edit.ttl, "enabled": edit.enabled, "pools": pools}
+        requested = {"ttl": edit.ttl, "enabled": edit.enabled, "fail_over_alone": edit.fail_over_alone, "pools": pools}
         return {
             name: value for name, value in requested.items() if value is not None and value != getattr(settings, name)
         }

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Set
+from collections import Counter
+from collections.abc import Iterable, Set
 from itertools import islice
 
 from trunkline.documents.access_domain import AccessDomain
@@ -11,14 +12,16 @@ from trunkline.documents.editing.sharing import MAX_NAMES
 from trunkline.documents.monitors.host import host_for
 from trunkline.documents.monitors.http import HttpsMonitor, WebMonitor
 from trunkline.documents.values.ip_text import is_address
-from trunkline.health.web.shared_names import NO_WEB_SITE
+from trunkline.health.web.shared_names import NO_WEB_SITE, name_checks
 from trunkline.health.web.symptoms import Symptom
 from trunkline.health.web.unexpected_status import named_servers
 from trunkline.impact.gaps.installation import Finding, Findings, Installation, Unknown, set_command
 from trunkline.impact.problems.unwatched_names import likely_names, unwatched_domains
+from trunkline.impact.typed_names import typed_name
 from trunkline.reasons.reason import Reason
 from trunkline.reasons.shell import shell_arguments
 from trunkline.results.doctor import FieldChange
+from trunkline.steering.left import could_move_alone
 
 
 def fails_everywhere(installation: Installation) -> Findings:
@@ -47,17 +50,36 @@ def unwatched_names(installation: Installation) -> Findings:
     """Names on shared pools that lack `public_names`. Those on the same pools are one gap."""
     config = installation.config
     domains = unwatched_domains(config)
-    by_pools: dict[frozenset[str], list[str]] = {}
-    for name in sorted({domain.name for domain in islice(domains, MAX_NAMES)}):
-        pools = frozenset(pool.name for pool in config.pools_of(config.domains_named(name)))
-        by_pools.setdefault(pools, []).append(name)
-    for names in by_pools.values():
+    for names in _by_pools(islice(domains, MAX_NAMES), config):
         summary = Reason("gap_unwatched_names", names=named_servers(names))
         remedy = Reason("close_unwatched_names", name=likely_names(names[0], config)[0])
         command = f"trunkline share --pools-of {shell_arguments(names[0])} {shell_arguments(*names)}"
         yield Finding(names[0], summary, remedy, [command])
     if next(domains, None):
         yield Unknown(Reason("unchecked_unwatched_names", count=MAX_NAMES))
+
+
+def names_move_together(installation: Installation) -> Findings:
+    """Watched names with several servers that lack `fail_over_alone`. Those on the same pools are one gap."""
+    config = installation.config
+    server_counts = Counter(
+        key for checks in name_checks(config).values() for key in {check.domain for check in checks}
+    )
+    domains = (config.access_domains[key] for key, count in server_counts.items() if count > 1)
+    for names in _by_pools((domain for domain in domains if could_move_alone(domain, config)), config):
+        typed = [typed_name(name, config) for name in names]
+        summary = Reason("gap_names_move_together", names=named_servers(typed))
+        command = set_command("domain", names[0], fail_over_alone=True)
+        yield Finding(names[0], summary, Reason("close_names_move_together"), [f"{command} --with-shared"])
+
+
+def _by_pools(domains: Iterable[AccessDomain], config: Config) -> Iterable[list[str]]:
+    """The names of these access domains, in groups that have the same pools."""
+    groups: dict[frozenset[str], list[str]] = {}
+    for name in sorted({domain.name for domain in domains}):
+        pools = frozenset(pool.name for pool in config.pools_of(config.domains_named(name)))
+        groups.setdefault(pools, []).append(name)
+    return groups.values()
 
 
 def check_of_other_name(installation: Installation) -> Findings:
@@ -95,4 +117,5 @@ def possible_gaps(installation: Installation) -> Set[str]:
     """The gaps that can be accepted before this node has found them, because another node may ask sooner."""
     symptoms = [symptom for symptom in Symptom if symptom.may_be_meant]
     of_symptoms = {symptom.gap_of(name) for name in installation.sites.names for symptom in symptoms}
-    return of_symptoms | {f"{NO_WEB_SITE}:{name}" for name in installation.config.domains_of_public_name}
+    names = *installation.config.domains_of_public_name, *installation.sites.names
+    return of_symptoms | {f"{NO_WEB_SITE}:{name}" for name in names}

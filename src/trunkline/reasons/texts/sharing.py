@@ -4,19 +4,15 @@ from trunkline.reasons.texts import Text
 
 TEXTS = {
     "shares_checks": Text(
-        "no checks are added: users move with the checks of {name} | if an application can fail on one server alone, "
-        "and must then leave it, give it its own checks with `trunkline unshare NAME`",
-        "不会新增检查：用户随 {name} 的检查结果切换 | 如果某个应用可能只在一台服务器上故障且必须随之切换，"
-        "请用 `trunkline unshare NAME` 为该应用设置独立检查",
+        "no checks are added: users move with the checks of {name}", "不会新增检查：用户随 {name} 的检查结果切换"
     ),
     "more_names_need_pools": Text(
         "several names need the pools of an existing one | create the first name alone, and the others with --pools-of",
         "多个域名需要共用已有域名的地址池 | 请先单独创建第一个域名，再用 --pools-of 创建其余域名",
     ),
     "names_share_check": Text(
-        "the users of all names move with one check[, which asks for {host}] | `trunkline unshare NAME` gives a name "
-        "its own",
-        "所有域名的用户都随同一项检查切换[，该检查请求的域名是 {host}] | 可用 `trunkline unshare NAME` 设置独立检查",
+        "the users of all names move with one check[, which asks for {host}]",
+        "所有域名的用户都随同一项检查切换[，该检查请求的域名是 {host}]",
     ),
     "one_of_names_exists": Text(
         "{name} exists already | leave it out, or give the other names its pools with --pools-of",
@@ -34,6 +30,11 @@ TEXTS = {
         "with the checks of {name} and this TTL, users do not move within {within} s | leave it out, or use "
         "--servers-of for own checks",
         "按 {name} 的检查和此 TTL，用户无法在 {within} 秒内切换 | 请去掉该选项，或用 --servers-of 创建独立检查",
+    ),
+    "fail_over_alone_left_out": Text(
+        "`fail_over_alone` is off, because a node is too old for it | after you have upgraded all nodes, "
+        "`trunkline doctor` has the command that switches it on",
+        "有节点版本过旧，因此未开启 `fail_over_alone` | 升级所有节点后，`trunkline doctor` 会给出开启它的命令",
     ),
     "public_names_left_out": Text(
         "the names have no `public_names`, because a node is too old for it | set it after you have upgraded all "
