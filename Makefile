@@ -159,6 +159,8 @@ ifdef HALF_DEAD
 	@$(BIN)/python -m tests.simulation.half_dead $(OPTIONS)
 else ifdef ACTIVE_MEMBERS
 	@$(BIN)/python -m tests.simulation.active_members $(if $(STORIES),--stories $(STORIES)) $(if $(FIRST),--first $(FIRST)) $(if $(filter-out 0,$(SEED)),--seed $(SEED)) $(OPTIONS)
+else ifdef SINGLE_NAMES
+	@$(BIN)/python -m tests.simulation.single_names $(if $(STORIES),--stories $(STORIES)) $(if $(FIRST),--first $(FIRST)) $(if $(filter-out 0,$(SEED)),--seed $(SEED)) $(OPTIONS)
 else ifdef MISTAKES
 	@$(BIN)/python -m tests.simulation.mistakes $(if $(STORIES),--stories $(STORIES)) $(if $(FIRST),--first $(FIRST))
 else

@@ -25,7 +25,7 @@ LOGS = Path("build/outages")
 
 STOP_SIGNALS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
 
-WORLD_FEATURES = ("is_plain", "has_cdn", "has_redirect", "has_rate_limit", "changes_certificates")
+WORLD_FEATURES = ("is_plain", "has_cdn", "has_redirect", "has_rate_limit", "changes_certificates", "sharing_names")
 
 WATCHED_BEYOND = 5
 """Seconds for which users are watched after the promised time."""

@@ -50,7 +50,8 @@ INVITATION = re.compile(r"trunkline join (\S+)")
 @dataclass(frozen=True)
 class Layout:
     """What an installation consists of. It has twenty names with HTTPS, IPv4 and IPv6. If it `is_plain`, it has one
-    name with HTTP and IPv4, which other name servers and older releases can have too."""
+    name with HTTP and IPv4, which other name servers and older releases can have too. With `sharing_names`, it has that
+    many, which all share one check of a page that no application serves."""
 
     is_plain: bool = False
     node_count: int = 2
@@ -61,6 +62,7 @@ class Layout:
     has_rate_limit: bool = False
     has_standby_monitor: bool = False
     changes_certificates: bool = False
+    sharing_names: int = 0
 
     @property
     def needs_trunkline(self):
@@ -93,7 +95,8 @@ class Installation:
         self._world = world
         self._layout = layout
         self._programs = programs
-        self._address_count = len(SERVERS) * len(world.names - SHARING.keys()) * len(world.record_types)
+        checked_names = 1 if layout.sharing_names else len(world.names - SHARING.keys())
+        self._address_count = len(SERVERS) * checked_names * len(world.record_types)
         self._carriers = list(AGENTS) if layout.has_agents else []
         can_join = all(map(_can_join, (programs.primary, programs.replica, programs.agents)))
         if can_join:
@@ -264,6 +267,11 @@ class Installation:
             self.command("ns1", "scenario", "multi-isp", STEERED_NAME, *options)
             return
         servers += [f"--{carrier}={ipv6_of(address)}" for carrier, address in SERVERS.items()]
+        if self._layout.sharing_names:
+            options = [*zone, *servers, "--check", f"https://{NAME}/health", "--within", f"{within}s", "--enable"]
+            self.command("ns1", "scenario", "multi-isp", STEERED_NAME, *options)
+            self.command("ns1", "scenario", "multi-isp", *self._world.names[1:], "--pools-of", NAME, "--enable")
+            return
         has_advised_options = all(_scenario_has("--all-down", self._program_of(node)) for node in nodes)
         advised = ["--status-threshold", "400", "--all-down", "responding"] if has_advised_options else []
         takes_url = has_advised_options and _scenario_has("--check", self._programs.primary)

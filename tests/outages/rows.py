@@ -20,7 +20,7 @@ from tests.outages.cdn import LIFETIME
 from tests.outages.installation import Layout
 from tests.outages.ipv6 import give_address, take_address
 from tests.outages.users import PERIOD, REQUESTS, USERS_PER_CARRIER
-from tests.outages.world import PATIENCE, SHOP, ZONE, NotReadyError, wait_until
+from tests.outages.world import OTHER_DOMAIN, PATIENCE, SHOP, ZONE, NotReadyError, wait_until
 
 PLAIN = Layout(is_plain=True)
 """For the rows of other name servers, and for those whose loads and rates are chosen for one name."""
@@ -173,6 +173,19 @@ def refuse_checks(mark, carriers, moves=None, **fields):
 
 def break_shop(world, _):
     (world.folder / "server-mobile" / f"broken-{SHOP}").touch()
+
+
+def names_fail(description, names, count, seconds, *, powered_off=()):
+    """Of so many names that share one check, these answer 502 on Mobile's server."""
+
+    def act(world, _):
+        for name in names:
+            (world.folder / "server-mobile" / f"broken-{name}").touch()
+        for machine in powered_off:
+            world.power_off(machine)
+
+    step = Step(act, MOBILE_MOVES, seconds=seconds + 5, served_after=seconds, hit=lambda habit: habit.name in names)
+    return at_30_seconds(description, step, layout=Layout(sharing_names=count), needs_going_live=True)
 
 
 def lose_ipv6(*machines):
@@ -453,6 +466,10 @@ ROWS = {
         "a server answers 502 for the name with own checks",
         Step(break_shop, MOBILE_MOVES, hit=lambda habit: habit.name == SHOP),
     ),
+    "name-of-3": names_fail("one of three shared names fails on a server", [SHOP], 3, 60),
+    "name-of-20": names_fail("one of twenty does", [SHOP], 20, 120),
+    "names-of-20": names_fail("three of twenty do", [NAME, SHOP, OTHER_DOMAIN], 20, 120),
+    "name-no-primary": names_fail("one of twenty does, and the primary is lost", [SHOP], 20, 120, powered_off=["ns1"]),
     "502": Row("a server answers 502 for the users' name", (Step(answer_502, MOBILE_MOVES),)),
     "404": of_going_live("a server's site turns to 404", Step(answer_404, MOBILE_MOVES)),
     "403": of_going_live("a server's firewall refuses the checks", refuse_checks("firewall", ["mobile"], MOBILE_MOVES)),

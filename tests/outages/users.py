@@ -9,7 +9,7 @@ import socket
 import ssl
 import time
 from contextlib import closing, suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from ipaddress import ip_address
 from threading import Event, Thread
 
@@ -185,6 +185,8 @@ def start_users(world, stack, ttl, chance):
     stack.callback(stopped.set)
     fetch_timeout = FETCH_TIMEOUT_WITH_LOSS if world.has_loss else FETCH_TIMEOUT
     habits = [Habit()] * USERS_PER_CARRIER if world.is_plain else HABITS
+    if OTHER_DOMAIN not in world.names:
+        habits = [replace(habit, name=NAME) if habit.name == OTHER_DOMAIN else habit for habit in habits]
     everyone = []
     for carrier in USERS:
         first = time.monotonic() + PERIOD + chance.uniform(0, spacing)

@@ -82,6 +82,7 @@ http {{
     {listen_plain} listen 443 ssl; listen [::]:443 ssl; server_name {names};
     ssl_certificate {certificate}; ssl_certificate_key {certificate};
     if (-f {folder}/broken) {{ return 502; }}
+    if ($uri = /health) {{ return 200 "well"; }}
     if (-f {folder}/broken-$host) {{ return 502; }}
     if (-f {folder}/missing) {{ return 404; }}
     if (-f {folder}/firewall) {{ rewrite ^ /guarded last; }}
@@ -99,7 +100,15 @@ http {{
 """
 """Nothing listens at the port of the second back end."""
 
-FAILURE_MARKS = ("broken", f"broken-{SHOP}", "half-broken", "unlucky-checks", "missing", "firewall", "strict-limit")
+FAILURE_MARKS = (
+    "broken",
+    *(f"broken-{name}" for name in (NAME, SHOP, OTHER_DOMAIN)),
+    "half-broken",
+    "unlucky-checks",
+    "missing",
+    "firewall",
+    "strict-limit",
+)
 """The files that make a server fail while they exist."""
 
 CERTIFICATE_FILES = ("first.pem", "others.pem")
@@ -223,10 +232,20 @@ class World:
     """
 
     def __init__(
-        self, folder, stack, node_count, *, is_plain, has_cdn, has_redirect, has_rate_limit, changes_certificates
+        self,
+        folder,
+        stack,
+        node_count,
+        *,
+        is_plain,
+        has_cdn,
+        has_redirect,
+        has_rate_limit,
+        changes_certificates,
+        sharing_names,
     ):
         self.is_plain = is_plain
-        self.names = [NAME] if is_plain else list(STEERED_NAMES)
+        self.names = [NAME] if is_plain else list(STEERED_NAMES)[: sharing_names or None]
         self.record_types = ["A"] if is_plain else ["A", "AAAA"]
         self.folder = folder
         self.has_redirect = has_redirect

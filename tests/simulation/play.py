@@ -110,10 +110,10 @@ class Record:
 def play(story, log=None):
     """`log` is called with each line that a member logs."""
     with TemporaryDirectory(prefix="simulation-", dir=MEMORY_FOLDER) as folder:
-        return _Stage(story, Path(folder), log).play()
+        return Stage(story, Path(folder), log).play()
 
 
-class _Stage:
+class Stage:
     def __init__(self, story, folder, log):
         self._story = story
         self._installation = story.installation

@@ -1,0 +1,223 @@
+"""Plays the failures of single names on whole nodes, and finds the pages that users then load.
+
+Three servers, one on each carrier, have all names. Their health check is a page that no application serves.
+"""
+
+import asyncio
+import socket
+from bisect import bisect_right
+from collections import defaultdict
+from contextlib import ExitStack, contextmanager
+from dataclasses import dataclass, field
+from functools import cache
+from itertools import product
+from math import inf
+from pathlib import Path
+from tempfile import TemporaryDirectory
+from typing import NamedTuple
+from unittest.mock import patch
+
+import dns.message
+
+from tests.simulation import configuration
+from tests.simulation.active_members import PrimaryStore, run_with_primary
+from tests.simulation.installation import CARRIERS, Installation, on, server_of
+from tests.simulation.members import HealthNode
+from tests.simulation.play import MEMORY_FOLDER, Stage
+from tests.simulation.story import Story
+from tests.support import given
+from trunkline.checks.prober import NetworkProber
+from trunkline.control.incidents import list_incidents
+from trunkline.documents.monitors.requests import HttpReply, SeenCertificate
+from trunkline.errors import CannotProbe
+from trunkline.health.observation import Observation
+from trunkline.node.node import Node
+from trunkline.reasons.durations import DAY
+from trunkline.reasons.reason import Reason
+from trunkline.scenarios.within import TIMINGS
+from trunkline.store.document_codec import edit_of
+
+TIMING = TIMINGS[30]
+LOOPS = ("shared_names", "leaving_names", "left_names", "passed_checks", "blind_spots", "active_members")
+ONE_NODE = Installation((on("mobile", "ns1"),))
+TWO_NODES = Installation((on("mobile", "ns1"), on("telecom", "ns2")))
+IPV6 = {carrier: f"2001:db8::{number}" for number, carrier in enumerate(CARRIERS, 1)}
+
+
+def name_of(number):
+    return f"app{number}.example.com"
+
+
+class Failure(NamedTuple):
+    """What a carrier's server gives for some names: a status, `silence`, `untrusted` or `challenge`."""
+
+    carrier: str
+    begins: float
+    ends: float = inf
+    response: int | str = 502
+    names: range = range(1)
+    only_for_nodes: bool = False
+
+
+@dataclass(frozen=True)
+class NameStory:
+    """`faults` are those of machines. `writes` has the operator's documents by time. All names get the `fields`."""
+
+    failures: tuple[Failure, ...]
+    faults: tuple = ()
+    writes: dict = field(default_factory=dict)
+    fields: dict = field(default_factory=dict)
+    installation: Installation = ONE_NODE
+    name_count: int = 3
+    types: tuple[str, ...] = ("A",)
+    nodes_have_ipv6: bool = True
+    seconds: float = 240
+    seed: int = 0
+
+    def failure_at(self, time, number, carrier):
+        of_page = (one for one in self.failures if one.carrier == carrier and number in one.names)
+        return next((one for one in of_page if one.begins <= time < one.ends), None)
+
+
+def play_names(story, log=None):
+    with TemporaryDirectory(prefix="simulation-", dir=MEMORY_FOLDER) as folder:
+        stage = NameStage(story, Path(folder), log)
+        stage.messages = stage.play().messages
+    assert not stage._record.errors, stage._record.errors
+    return stage
+
+
+@cache
+def _query(number, record_type):
+    return dns.message.make_query(name_of(number), record_type).to_wire()
+
+
+class NameStage(Stage):
+    """`answers` has the times and the servers of the three carriers' users, by node, name and record type."""
+
+    def __init__(self, story, folder, log):
+        super().__init__(Story(story.installation, story.faults, story.seconds, story.seed), folder, log)
+        self.story = story
+        self.answers = defaultdict(list)
+        self.requests = defaultdict(int)
+        self._stores = {name: PrimaryStore() for name in self._stores}
+        self._carrier_of = {self._addresses.of[server_of(carrier)]: carrier for carrier in CARRIERS}
+        self._carrier_of |= {ip: carrier for carrier, ip in IPV6.items()}
+
+    # What users get
+
+    def servers_at(self, time, number=0, record_type="A", node=None):
+        """The answers of that node, or else of the first that runs and has answered."""
+        running = (name for name in self._stores if self._story.world_at(time).runs(name))
+        history = self.answers[node or next(running), number, record_type]
+        return history[max(0, bisect_right(history, time, key=lambda answer: answer[0]) - 1)][1]
+
+    def lost_requests(self):
+        """The times of the failed ones. Each name has users on each carrier behind caches of three ages, who load a
+        page every second."""
+        story = self.story
+        numbers = {number for failure in story.failures for number in failure.names}
+        phases = range(0, TIMING.ttl, TIMING.ttl // 3)
+        lost = []
+        for number, record_type, phase in product(numbers, story.types, phases):
+            for asked in range(phase, int(story.seconds) - TIMING.ttl, TIMING.ttl):
+                servers = self.servers_at(asked, number, record_type)
+                for server, time in product(servers, range(asked, asked + TIMING.ttl)):
+                    failure = story.failure_at(time, number, server)
+                    if failure and not failure.only_for_nodes:
+                        lost.append(time)
+        return lost
+
+    @property
+    def moved_names(self):
+        return {number for (_, number, _), history in self.answers.items() if len(history) > 1}
+
+    def _note_answers(self, node):
+        for number, record_type in product(range(self.story.name_count), self.story.types):
+            servers = tuple(self._server_for(node.engine, number, record_type, carrier) for carrier in CARRIERS)
+            history = self.answers[node.place, number, record_type]
+            if self._is_recording and (not history or history[-1][1] != servers):
+                history.append((self._timeline.now, servers))
+
+    def _server_for(self, engine, number, record_type, carrier):
+        response = engine.answer(_query(number, record_type), self._addresses.of[f"users-{carrier}-beijing"], tcp=True)
+        family, size = (socket.AF_INET, 4) if record_type == "A" else (socket.AF_INET6, 16)
+        return self._carrier_of.get(socket.inet_ntop(family, response[-size:]))
+
+    def _note_displays(self):
+        """Keeps what the last node shows at the end."""
+        for name in filter(self._network.world.runs, self._stores):
+            process = self._network.processes[name]
+            self._timeline.enter(process)
+            self.node = node = process.node
+            self.problems = node.problem_lister.list(node.problem_sources).problems
+            self.incidents = list_incidents(node.alerting.incidents, name=None, since=None, until=None, limit=100)
+
+    # The installation
+
+    def _servers(self, installation, addresses):
+        yield given.monitor(protocol="https", host=name_of(0), path="/health", **TIMING.monitor_fields())
+        for ip, carrier in self._carrier_of.items():
+            record_type = "AAAA" if ":" in ip else "A"
+            if record_type in self.story.types:
+                yield given.address(f"{carrier} {record_type}", ip, monitors=["web"], server=f"{carrier}-1")
+
+    def _steering(self, installation):
+        for record_type in self.story.types:
+            version = "IPv4" if record_type == "A" else "IPv6"
+            members = [f"{carrier} {record_type}" for carrier in CARRIERS]
+            yield from (given.pool(member, [member], type=version) for member in members)
+            yield given.pool(f"all {record_type}", members, policy="sequence", type=version)
+            pools = [{"pool": f"{carrier} {record_type}", "lines": [carrier]} for carrier in CARRIERS]
+            pools.append({"pool": f"all {record_type}", "lines": ["default"]})
+            fields = {"policy": "source_nearest", "ttl": TIMING.ttl, "fail_over_alone": True} | self.story.fields
+            for name in map(name_of, range(self.story.name_count)):
+                yield given.domain(name, pools, type=record_type, public_names=[name], **fields)
+
+    async def _check(self, monitor, endpoint, port, ip=""):
+        if ":" in endpoint and not self.story.nodes_have_ipv6:
+            raise CannotProbe(Reason("no_route", address=endpoint))
+        carrier = self._carrier_of.get(endpoint)
+        failure = None
+        if monitor.path == "/":
+            self.requests[carrier] += 1
+            number = int(monitor.host.partition(".")[0].removeprefix("app"))
+            failure = self.story.failure_at(self._timeline.now, number, carrier)
+        response = failure.response if failure else 200
+        await asyncio.sleep(monitor.timeout if response == "silence" else 0.05)
+        if server_of(carrier) in self._network.world.stopped:
+            return Observation(False, Reason("refused"))
+        if response == "silence":
+            return Observation(False, Reason("no_answer", seconds=monitor.timeout))
+        refusal = Reason("certificate_self_signed") if response == "untrusted" else None
+        headers = {"cf-mitigated": "challenge"} if response == "challenge" else {}
+        status = {"untrusted": 200, "challenge": 503}.get(response, response)
+        certificate = SeenCertificate(80 * DAY, 90 * DAY, refusal=refusal)
+        result = monitor.judge(HttpReply(status, 0.05, headers, certificate=certificate))
+        if result.says_nothing:
+            raise CannotProbe(result.reason)
+        return Observation(result.ok, result.reason)
+
+    def _write_at_primary(self, documents):
+        """A function among the documents gets the configuration, and returns a document."""
+        process = self._network.processes["ns1"]
+        edits = [edit_of(one(process.node.stored) if callable(one) else one) for one in documents]
+        process.create_task(self._stores["ns1"].write(edits, by="the operator", why="", at=0.0))
+
+    @contextmanager
+    def _replacements(self):
+        def all_loops(node):
+            health_loops(node)  # stops the samplers
+            return [loop for loop in Node._all_loops(node) if loop.name in LOOPS]
+
+        health_loops = HealthNode._all_loops
+        for time, documents in self.story.writes.items():
+            self._timeline.world.call_later(time, self._write_at_primary, documents)
+        with ExitStack() as stack:
+            stack.enter_context(super()._replacements())
+            stack.enter_context(patch.object(configuration, "_servers", self._servers))
+            stack.enter_context(patch.object(configuration, "_steering", self._steering))
+            stack.enter_context(patch.object(HealthNode, "_all_loops", all_loops))
+            stack.enter_context(patch.object(NetworkProber, "check", self._check))
+            stack.enter_context(patch("tests.simulation.play.run_node", run_with_primary))
+            yield

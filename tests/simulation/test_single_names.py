@@ -1,0 +1,169 @@
+"""A name leaves a server alone: whole nodes on a virtual clock. Only the page of the first name fails, unless a test
+says otherwise. The answers are those for Mobile, Telecom and Unicom."""
+
+from dataclasses import replace
+
+import pytest
+
+from tests.simulation.installation import CARRIERS
+from tests.simulation.name_stage import TWO_NODES, Failure, NameStory, play_names
+from tests.simulation.story import loses_power, stops
+from tests.support import given
+from trunkline.control.status import brake_status, statuses
+from trunkline.documents.node_documents import BrakeRelease
+from trunkline.documents.settings import Brake
+
+pytestmark = pytest.mark.slow
+
+BOTH = "A", "AAAA"
+MOVED = "telecom", "telecom", "unicom"
+CRASH = Failure("mobile", 30)
+
+
+def play(*failures, seconds=100, **fields):
+    return play_names(NameStory(failures, seconds=seconds, **fields))
+
+
+def titles(stage):
+    return [message.title for message in stage.messages]
+
+
+def brake(per_cent):
+    return lambda config: config.settings.model_copy(update={"brake": Brake(per_cent=per_cent, window=120)})
+
+
+def edited_server(**fields):
+    return lambda config: config.addresses["mobile A"].model_copy(update=fields)
+
+
+@pytest.mark.parametrize(("response", "by"), [(502, 60), ("untrusted", 60), ("silence", 80)])
+def test_only_the_failing_name_leaves(response, by):
+    stage = play(CRASH._replace(response=response))
+    assert (stage.servers_at(by), stage.moved_names) == (MOVED, {0})
+
+
+@pytest.mark.parametrize(
+    "story",
+    [
+        pytest.param(NameStory(tuple(Failure(carrier, 30, 80) for carrier in CARRIERS)), id="all servers fail"),
+        pytest.param(NameStory(tuple(Failure("mobile", at, at + 9.9) for at in range(30, 120, 17))), id="restarts"),
+        *(
+            pytest.param(NameStory((CRASH._replace(response=response),)), id=str(response))
+            for response in (403, 404, 429, "challenge")
+        ),
+        pytest.param(NameStory((CRASH,), fields={"fail_over_alone": False}), id="without the field"),
+        pytest.param(
+            NameStory((CRASH,), fields={"policy": "sequence", "sequence_mode": "non_preemptive"}), id="non-preemptive"
+        ),
+        pytest.param(NameStory((CRASH,), writes={10: [given.override("mobile A", "up")]}), id="override"),
+        pytest.param(NameStory((CRASH,), writes={10: [edited_server(mode="manual")]}), id="manual"),
+    ],
+)
+def test_nobody_moves(story):
+    stage = play_names(replace(story, seconds=130))
+    assert (stage.moved_names, stage.messages) == (set(), [])
+
+
+def test_everybody_gets_the_usual_server_once_the_failure_has_reached_all():
+    stage = play(CRASH, Failure("telecom", 70), Failure("unicom", 100), seconds=300)
+    assert [stage.servers_at(time) for time in (65, 95, 125)] == [MOVED, ("unicom",) * 3, CARRIERS]
+    assert not any(title.startswith("resolved") for title in titles(stage))
+    assert [problem.severity for problem in stage.problems] == ["critical"]
+
+
+@pytest.mark.parametrize(
+    ("fields", "by"),
+    [
+        ({"writes": {70: [given.override(f"{carrier} A", "drain") for carrier in CARRIERS[1:]]}}, 70.1),
+        ({"faults": tuple(stops(f"server-{carrier}").at(70, 100) for carrier in CARRIERS[1:])}, 85),
+    ],
+)
+def test_a_name_returns_at_once_if_the_other_servers_are_out(fields, by):
+    stage = play(CRASH, **fields)
+    assert (stage.servers_at(69), stage.servers_at(by)) == (MOVED, ("mobile",) * 3)
+    assert "failover:name_failed_over" not in [problem.id for problem in stage.problems]
+
+
+def test_a_dead_server_causes_no_move_of_a_single_name():
+    stage = play(faults=(stops("server-mobile").at(30, 40),))
+    assert not stage.node.stored.left_addresses
+
+
+def test_all_nodes_show_a_move_as_one_failover():
+    stage = play(CRASH, installation=TWO_NODES, types=BOTH, seconds=800)
+    assert stage.node.place == "ns2"
+    assert [stage.servers_at(65, 0, record_type, "ns2") for record_type in BOTH] == [MOVED, MOVED]
+    (problem,) = stage.problems
+    (incident,) = stage.incidents
+    assert (problem.kind, problem.incident) == ("failover", incident.id)
+    assert problem.summary.startswith("app0.example.com failed on mobile-1: HTTP 502. Users get other servers")
+    assert incident.cause == "failure of app0.example.com on mobile-1"
+    assert {timeline.line for timeline in incident.timelines} == {"mobile", "default"}
+    assert "has left" in statuses(stage.node, "access_domain")["app0.example.com/A"].because
+    assert titles(stage) == ["app0.example.com: users are moved from mobile-1"]
+
+
+def test_a_repair_ends_the_alert_and_the_incident():
+    stage = play(CRASH._replace(ends=90), types=BOTH, seconds=150)
+    (incident,) = stage.incidents
+    assert (stage.servers_at(105), stage.problems) == (CARRIERS, ())
+    assert incident.ended
+    alerts = [alert for message in stage.messages for alert in message.alerts]
+    assert [(alert["state"], alert["incident"]) for alert in alerts] == [
+        ("failing", incident.id),
+        ("resolved", incident.id),
+    ]
+    assert stage.messages[1].body.startswith("Users are back after ")
+
+
+def test_a_tolerated_failure_does_not_hide_that_of_another_name():
+    stage = play(CRASH, Failure("mobile", 400, names=range(1, 2)), seconds=500)
+    assert len(stage.messages) == 2
+    assert "app1.example.com" in stage.messages[1].title
+
+
+def test_a_restart_neither_ends_a_move_nor_repeats_its_alert():
+    stage = play(CRASH, faults=(stops("ns1").at(80, 5),), seconds=300)
+    assert [servers for _, servers in stage.answers["ns1", 0, "A"]] == [CARRIERS, MOVED]
+    assert len(stage.messages) == 1
+
+
+def test_a_replica_moves_a_name_without_the_primary_which_asks_first_when_it_returns():
+    stage = play(CRASH, installation=TWO_NODES, faults=(loses_power("ns1").at(30, 100),), seconds=200)
+    assert stage.servers_at(100, node="ns2") == MOVED
+    assert stage.servers_at(130.5, node="ns1") == MOVED
+    assert [len(stage.answers[node, 0, "A"]) for node in ("ns1", "ns2")] == [2, 2]
+
+
+def test_ipv6_follows_ipv4_if_the_node_has_no_ipv6():
+    stage = play(CRASH._replace(ends=220), types=BOTH, nodes_have_ipv6=False, seconds=250)
+    assert [stage.servers_at(time, 0, "AAAA") for time in (60, 219, 250)] == [MOVED, MOVED, CARRIERS]
+
+
+def test_a_name_returns_to_a_server_that_cannot_be_asked():
+    stage = play(CRASH._replace(ends=70), Failure("mobile", 70, response=429), seconds=220)
+    assert [stage.servers_at(time) for time in (180, 210)] == [MOVED, CARRIERS]
+    assert titles(stage)[-1].startswith("closed without a repair")
+
+
+@pytest.mark.parametrize("write", [BrakeRelease(at=0), brake(90), brake(None)])
+def test_the_brake_holds_a_move_until_the_operator_lets_it_pass(write):
+    stage = play(CRASH, writes={10: [brake(10)], 200: [write]}, seconds=210)
+    assert [stage.servers_at(time) for time in (199, 205)] == [CARRIERS, MOVED]
+    assert not brake_status(stage.node).held
+
+
+def test_the_brake_counts_names_and_servers_together():
+    """Of 12 answers, Unicom's server has 3, and the first name has 2 on Mobile's."""
+    for page_fails, server_fails, held in ((20, 60, "unicom A"), (50, 20, "mobile A")):
+        faults = (stops("server-unicom").at(server_fails, 100),)
+        stage = play(Failure("mobile", page_fails), faults=faults, writes={10: [brake(30)]})
+        assert brake_status(stage.node).addresses == (held,)
+
+
+def test_the_failure_of_many_names_causes_few_writes_and_one_message():
+    stage = play(Failure("mobile", 100, names=range(60)), name_count=60, seconds=800)
+    assert len(stage.moved_names) == 60
+    assert stage.node.stored.revision < 25
+    assert (len(stage.messages), len(stage.incidents)) == (1, 1)
+    assert max(stage.requests.values()) <= 800 / 1.5 + 1
