@@ -46,7 +46,7 @@ class PageCounts:
         for visit in self._faults.server_of if decides else ():
             if visit.domain and may_move(visit.domain):
                 by_domain.setdefault(visit.domain, []).append(visit)
-                counts[visit] = self.of_visit.get(visit) or PageCount()
+                counts[visit] = self.of_visit.get(visit) or PageCount(worked_at=self._faults.worked_at(visit))
                 if counts[visit].tally.state is TaskState.NO_DATA and self.is_left(visit):
                     counts[visit].tally = Tally(TaskState.ALERT)
         self.of_visit = counts

@@ -325,3 +325,37 @@ def test_several_names_with_addresses_must_be_new_and_have_a_zone(run, names, er
     done = run(*shlex.split(f"scenario nearest-site {names} {SITES}"))
     assert done.exit_code == 3
     assert error in done.output
+
+
+def moving_alone(gtm):
+    return [body["name"].partition(".")[0] for body in gtm.list("access_domain").body if body.get("fail_over_alone")]
+
+
+@pytest.mark.slow
+def test_the_advised_check_lets_further_names_fail_over_alone(do, gtm):
+    do(f"scenario multi-isp www.example.com {ZONE} {BOTH} --check https://www.example.com/ --enable")
+    assert "about every 15 s" in do("scenario custom pay.example.com --pools-of www.example.com --enable")
+    assert moving_alone(gtm) == ["pay", "pay", "www", "www"]
+
+
+@pytest.mark.slow
+@pytest.mark.usefixtures("www")
+def test_doctor_has_one_command_that_lets_existing_names_fail_over_alone(do, gtm):
+    def commands():
+        return [command for gap in gtm.doctor().gaps if gap.code == "names_move_together" for command in gap.commands]
+
+    do("scenario custom pay.example.com --pools-of www.example.com --enable")
+    assert moving_alone(gtm) == []
+    (command,) = commands()
+    do(command.removeprefix("trunkline "))
+    assert (moving_alone(gtm), commands()) == (["pay", "pay", "www", "www"], [])
+
+
+@pytest.mark.slow
+def test_beside_an_older_node_a_scenario_leaves_fail_over_alone_out(tmp_path):
+    with running_node(tmp_path, *DENIED) as process, process.client() as client:
+        announce_node_without(client, "access_domain/fail_over_alone")
+        parameters = {"name": "www.example.com", "zone": "example.com", "mobile": ["203.0.113.1"]}
+        result = client.set_up("multi_isp", parameters | {"check": "https://www.example.com/health"})
+        assert moving_alone(client) == []
+    assert any(note.startswith("`fail_over_alone` is off") for note in result.notes)

@@ -267,6 +267,23 @@ async def test_names_are_judged_with_the_authority_of_the_monitor(company: Compa
     assert f"get no page: standby-1, for {PAY}: browsers refuse" in message
 
 
+@pytest.mark.slow
+async def test_the_home_page_of_the_checked_name_is_watched_beside_a_check_of_another_page(company: Company) -> None:
+    company.configure([], path="/health")
+    await company.after(0.2)
+    company.statuses = {(server, "www.example.com"): 502 for server in ("primary", "standby")}
+    assert (await company.after(7.5))[FAILS].startswith("users of www.example.com get no page")
+
+
+@pytest.mark.slow
+async def test_a_check_that_has_lost_its_page_is_a_warning_while_the_home_page_works(company: Company) -> None:
+    company.configure([], path="/health")
+    await company.after(0.2)
+    company.reasons = dict.fromkeys(("primary", "standby"), Reason("http_ok", status=404, milliseconds=1))
+    assert list(await company.after(3)) == ["unexpected_status"]
+    assert company.critical == [False]
+
+
 async def test_a_short_failure_is_not_reported(company: Company) -> None:
     company.statuses["standby", PAY] = 502
     await company.after(1.5)

@@ -223,6 +223,11 @@ class NameFaults:
     def has_fault(self, visit: Visit) -> bool:
         return any((visit, problem_type) in self.faults for problem_type in _types_of(visit))
 
+    def worked_at(self, visit: Visit) -> float:
+        """The last time at which the visit had no fault that costs the page, as far as is known."""
+        faults = (self.faults.get((visit, problem_type)) for problem_type in _types_of(visit))
+        return min((fault.absent_at for fault in faults if fault and fault.costs_page), default=self._known_at[visit])
+
     def peers(self, visit: Visit) -> list[Visit]:
         """All visits of the same site."""
         site = visit.site

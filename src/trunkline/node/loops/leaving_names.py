@@ -11,7 +11,7 @@ from trunkline.documents.config import Config
 from trunkline.documents.node_documents import LeftAddress, LeftAddresses
 from trunkline.health.web.leaving import Page, PageCount, pages_to_leave
 from trunkline.health.web.name_faults import NameFaults
-from trunkline.health.web.shared_names import REQUEST_GAP, ROUND_SECONDS
+from trunkline.health.web.shared_names import REQUEST_GAP
 from trunkline.node.loops.loop import DerivedChange, Loop, Now, Outcome, watch_slowdown
 from trunkline.node.page_counts import PageCounts
 from trunkline.reasons.reason import Reason
@@ -123,7 +123,7 @@ class LeavingNames(Loop):
 
 def _new_entry(page: Page, count: PageCount, last_alert: float | None, now: Now) -> LeftAddress:
     """A round finds the names with one fault one after the other. So a failure belongs to the last alert about its
-    server, unless the name has worked there since. Before this node began to decide, it had only the slow round."""
+    server, unless the name has worked there since. A fault from before a restart has no such time."""
     offset = now.wall - now.monotonic
     has_worked = count.worked_at > -inf
     is_covered = last_alert is not None and offset + count.worked_at <= last_alert
@@ -131,7 +131,7 @@ def _new_entry(page: Page, count: PageCount, last_alert: float | None, now: Now)
         endpoint=page.endpoint,
         name=page.name,
         cause=count.tally.reason.as_json(),
-        worked_at=offset + (count.worked_at if has_worked else count.changed_at - ROUND_SECONDS),
+        worked_at=offset + (count.worked_at if has_worked else count.changed_at),
         failed_at=offset + count.changed_at,
         alerted_at=last_alert if last_alert and is_covered else now.wall,
     )

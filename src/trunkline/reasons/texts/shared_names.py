@@ -45,8 +45,8 @@ TEXTS = {
     ),
     "name_failed_over": Text(
         "{causes:; }[; and {more} more]. Users get other servers | "
-        "repair {names} on {servers}; users then return by themselves",
-        "{causes:；}[；另有 {more} 项]。用户已解析到其他服务器 | 请修复 {servers} 上的 {names}，之后用户会自动切回",
+        "repair {names}; users then return to {servers} by themselves",
+        "{causes:；}[；另有 {more} 项]。用户已解析到其他服务器 | 请修复 {names}，之后用户会自动切回 {servers}",
     ),
     "names_failed_on": Text("{names} failed on {servers}: {cause}", "{names} 在 {servers} 上访问失败：{cause}"),
     "name_avoids": Text(
