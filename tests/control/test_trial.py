@@ -457,3 +457,11 @@ async def test_the_warning_says_which_name_was_left_out_at_which_endpoint(compan
     async with company({(NEW, PAY): 429, (other, WWW): "no route"}) as (node, _):
         warning = str((await plan(node, [*MOVED, address("second", other)])).warnings[0])
         assert f"Left out: monitor web at {other}; {PAY} at {NEW}" in warning
+
+
+@pytest.mark.parametrize(("status", "is_harm"), [(502, True), (200, False)])
+async def test_a_server_that_returns_is_tried_for_the_names_that_have_left_it(company, status, is_harm):
+    disabled = given.address("first", FIRST, monitors=["web"], enabled=False)
+    moving = given.domain(PAY, ["Web"], public_names=[PAY], fail_over_alone=True)
+    async with company({(FIRST, PAY): status}, disabled, moving, given.left_addresses(FIRST, f"{PAY}/A")) as (node, _):
+        assert bool((await plan(node, [address("first", FIRST)])).harm) == is_harm

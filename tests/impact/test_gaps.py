@@ -267,7 +267,12 @@ CLOSED_ELSEWHERE: list[tuple[str, tuple[Plant, ...], str]] = [
             put(
                 *(given.address(name, "192.0.2.77", server="big", capacity=9, monitors=[MONITOR]) for name in "ab"),
                 *(given.pool(name, [name, SERVER]) for name in "ab"),
-                *(given.domain(f"{name}.{ZONE}", [name], ttl=10, public_names=[f"{name}.{ZONE}"]) for name in "ab"),
+                *(
+                    given.domain(
+                        f"{name}.{ZONE}", [name], ttl=10, public_names=[f"{name}.{ZONE}"], fail_over_alone=True
+                    )
+                    for name in "ab"
+                ),
             ),
         ),
         "trunkline share --pools-of",
@@ -276,10 +281,15 @@ CLOSED_ELSEWHERE: list[tuple[str, tuple[Plant, ...], str]] = [
     ("no_web_site:pay.example.com", (facts(sites=SiteSurvey(never_served=[PAY_FAILS])),), "doctor --accept"),
     (f"unwatched_names:pay.{ZONE}", (patch("access_domain", DOMAIN, name=f"pay.{ZONE}"),), "trunkline share"),
     (
+        f"names_move_together:pay.{ZONE}",
+        (patch("access_domain", DOMAIN, name=f"pay.{ZONE}", public_names=["pay.example.com"]),),
+        "fail_over_alone=true --with-shared",
+    ),
+    (
         f"check_of_other_name:{MONITOR}",
         (
             patch("monitor", MONITOR, host="old.example.com:8080"),
-            patch("access_domain", DOMAIN, public_names=["api.example.com", "pay.example.com"]),
+            patch("access_domain", DOMAIN, public_names=["api.example.com", "pay.example.com"], fail_over_alone=True),
             facts(sites=SiteSurvey(working={"pay.example.com"})),
         ),
         "pay.example.com:8080",
@@ -503,7 +513,7 @@ def accepted(id: str) -> Plant:
 
 def test_an_acceptance_covers_one_gap_or_a_whole_rule() -> None:
     names = [f"{'x' * 60}.{'y' * 60}.{number}.{ZONE}" for number in range(MAX_GAPS + 2)]
-    slow = put(*(given.domain(name, ["all"], ttl=600, public_names=[name]) for name in names))
+    slow = put(*(given.domain(name, ["all"], ttl=600, public_names=[name], fail_over_alone=True) for name in names))
     first = f"slow_failover:{names[0]}/A"
     checkup = examine(planted(ALL_SERVERS, slow, accepted(first)))
     assert (len(checkup.gaps), checkup.shortened) == (MAX_GAPS, ("slow_failover",))

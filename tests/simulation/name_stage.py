@@ -171,6 +171,8 @@ class NameStage(Stage):
             pools = [{"pool": f"{carrier} {record_type}", "lines": [carrier]} for carrier in CARRIERS]
             pools.append({"pool": f"all {record_type}", "lines": ["default"]})
             fields = {"policy": "source_nearest", "ttl": TIMING.ttl, "fail_over_alone": True} | self.story.fields
+            if record_type == "AAAA":
+                fields["all_down"] = "empty"
             for name in map(name_of, range(self.story.name_count)):
                 yield given.domain(name, pools, type=record_type, public_names=[name], **fields)
 

@@ -100,7 +100,7 @@ def test_all_nodes_show_a_move_as_one_failover():
     assert incident.cause == "failure of app0.example.com on mobile-1"
     assert {timeline.line for timeline in incident.timelines} == {"mobile", "default"}
     assert "has left" in statuses(stage.node, "access_domain")["app0.example.com/A"].because
-    assert titles(stage) == ["app0.example.com: users are moved from mobile-1"]
+    assert titles(stage) == ["app0.example.com: users are kept away from mobile-1"]
 
 
 def test_a_repair_ends_the_alert_and_the_incident():
@@ -140,8 +140,21 @@ def test_ipv6_follows_ipv4_if_the_node_has_no_ipv6():
     assert [stage.servers_at(time, 0, "AAAA") for time in (60, 219, 250)] == [MOVED, MOVED, CARRIERS]
 
 
-def test_a_name_returns_to_a_server_that_cannot_be_asked():
-    stage = play(CRASH._replace(ends=70), Failure("mobile", 70, response=429), seconds=220)
+def test_users_get_ipv4_if_no_other_server_has_ipv6():
+    stage = play(CRASH, types=BOTH, writes={5: [given.override(f"{name} AAAA", "drain") for name in CARRIERS[1:]]})
+    assert [stage.servers_at(65, 0, record_type) for record_type in BOTH] == [MOVED, (None,) * 3]
+    assert stage.problems[0].summary.startswith("no working server for app0.example.com over IPv6")
+
+
+def test_a_name_leaves_soon_after_a_replacement_is_back():
+    faults = tuple(stops(f"server-{carrier}").at(70, 330) for carrier in CARRIERS[1:])
+    stage = play(Failure("mobile", 90, names=range(19, 20)), faults=faults, name_count=20, types=BOTH, seconds=490)
+    assert stage.servers_at(490, 19) == MOVED
+
+
+@pytest.mark.parametrize("status", [403, 429])
+def test_a_name_returns_to_a_server_that_cannot_be_asked(status):
+    stage = play(CRASH._replace(ends=70), Failure("mobile", 70, response=status), seconds=220)
     assert [stage.servers_at(time) for time in (180, 210)] == [MOVED, CARRIERS]
     assert titles(stage)[-1].startswith("closed without a repair")
 
@@ -167,3 +180,10 @@ def test_the_failure_of_many_names_causes_few_writes_and_one_message():
     assert stage.node.stored.revision < 25
     assert (len(stage.messages), len(stage.incidents)) == (1, 1)
     assert max(stage.requests.values()) <= 800 / 1.5 + 1
+
+
+def test_many_failures_on_one_server_do_not_delay_a_move_from_another():
+    """The round begins with app99, and half of it takes 150 s."""
+    failures = Failure("mobile", 0, names=range(93, 100)), Failure("telecom", 70, names=range(99, 100))
+    stage = play(*failures, name_count=200, seconds=150)
+    assert stage.servers_at(150, 99) == ("unicom",) * 3

@@ -4,14 +4,7 @@ import pytest
 
 from tests.support import given
 from tests.support.sites import KEY, Sites, carrier_domain, percent_on, sites
-from trunkline.documents.node_documents import LeftAddress, LeftAddresses
 from trunkline.documents.staged import with_urgent_changes
-
-
-def left(endpoint, key="gtm.example.com/A", **fields):
-    times = {"worked_at": 0, "failed_at": 0, "alerted_at": 0}
-    failure = LeftAddress(endpoint=endpoint, name="pay.example.com", cause={"code": "hung_up"}, **times, **fields)
-    return LeftAddresses(name=key, addresses=(failure,))
 
 
 def company(*more, first="a", endpoint="192.0.2.1", **fields):
@@ -33,7 +26,7 @@ def company(*more, first="a", endpoint="192.0.2.1", **fields):
     ],
 )
 def test_a_name_avoids_the_machine_while_it_has_another(fields, down, expected):
-    choices = given.state(company(left("192.0.2.1"), **fields), down).compiled.choices
+    choices = given.state(company(given.left_addresses("192.0.2.1"), **fields), down).compiled.choices
     answers = {key: [choice.endpoints for choice in by_view.values()] for key, by_view in choices.items()}
     usual = fields.get("endpoint", "192.0.2.1")
     assert answers == {"gtm.example.com/A": [(expected,)], "other.example.com/A": [(usual,)]}
@@ -41,12 +34,12 @@ def test_a_name_avoids_the_machine_while_it_has_another(fields, down, expected):
 
 def test_a_move_passes_a_staged_rollout():
     answered = company()
-    newest = answered.changed([left("192.0.2.1"), given.pool("all", ["a", "b"])], (), 2)
+    newest = answered.changed([given.left_addresses("192.0.2.1"), given.pool("all", ["a", "b"])], (), 2)
     assert given.choice(with_urgent_changes(answered, newest)).endpoints == ("192.0.2.2",)
 
 
 def test_spill_over_avoids_the_server_for_that_name():
     servers = list(sites({"mobile": 80, "telecom": 500, "unicom": 500}))
-    failure = left(given.config(*servers).addresses["telecom"].endpoint, KEY)
+    failure = given.left_addresses(given.config(*servers).addresses["telecom"].endpoint, KEY)
     compiled = Sites.of(servers, carrier_domain(fail_over_alone=True), failure).compile({KEY: {"mobile": 100}})
     assert percent_on(compiled, "mobile") == {"mobile": 80, "unicom": 20}

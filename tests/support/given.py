@@ -13,7 +13,7 @@ from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.documents.document import Document
 from trunkline.documents.monitors.monitor import Monitor
-from trunkline.documents.node_documents import ActiveMember, LastGood, list_name
+from trunkline.documents.node_documents import ActiveMember, LastGood, LeftAddress, LeftAddresses, list_name
 from trunkline.documents.pool import Address, Override, Pool
 from trunkline.documents.reading.read import read_texts
 from trunkline.documents.role import Role
@@ -88,6 +88,12 @@ def active_member(owner: AccessDomain | Pool, member: str) -> ActiveMember:
 
 def last_good(*names: str, key: str = "gtm.example.com/A") -> LastGood:
     return LastGood(name=key, addresses=names)
+
+
+def left_addresses(endpoint: str, key: str = "gtm.example.com/A") -> LeftAddresses:
+    times = {"worked_at": 0, "failed_at": 0, "alerted_at": 0}
+    failure = LeftAddress(endpoint=endpoint, name=key.partition("/")[0], cause={"code": "hung_up"}, **times)
+    return LeftAddresses(name=key, addresses=(failure,))
 
 
 def limits(**numbers: int) -> Settings:

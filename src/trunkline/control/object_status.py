@@ -205,6 +205,7 @@ def access_domain(node: Node, key: str) -> DomainStatus:
         failover=domain_failover(domain, config, older_agents=node.watches.pace.older_agents),
         team=config.team_of(domain),
         typed_names=typed_names(domain.name, config),
+        left_addresses=tuple(sorted({page.address for page in node.lost_pages.left_by_domain.get(key, ())})),
     )
 
 

@@ -7,6 +7,7 @@ from functools import cache
 from typing import NamedTuple
 
 from trunkline.documents.config import Config
+from trunkline.documents.monitors.http import GATE_STATUSES
 from trunkline.health.steadiness import CALM_TIME
 from trunkline.health.tally import Tally
 from trunkline.health.web.leaving import CONSECUTIVE, REPEAT_SECONDS, Page, PageCount, observation_of
@@ -71,7 +72,7 @@ class PageCounts:
         """The count of a visit. If this node cannot make it, as without IPv6, the server's other address stands in."""
         faults = self._faults
         if visit not in faults.obstacles:
-            return self.of_visit[visit]
+            return None if self.of_visit[visit].is_turned_away else self.of_visit[visit]
         of_server = (peer for peer in faults.peers(visit) if faults.server_of[peer] == faults.server_of[visit])
         return next((self.of_visit.get(peer) for peer in of_server if peer not in faults.obstacles), None)
 
@@ -87,9 +88,12 @@ class PageCounts:
         and its names would leave one by one before its checks have noticed.
         """
         count = self.of_visit.get(visit)
-        observation = observation_of(visit, response, self._faults.baselines) if count else None
-        if not (count and observation):
-            self.interrupt(visit)
+        if count is None:
+            return ()
+        observation = observation_of(visit, response, self._faults.baselines)
+        count.is_turned_away = observation is None and response.status in GATE_STATUSES
+        if observation is None:
+            count.interrupt()
             return ()
         if not count.tally.failures:
             self._passed_before_failure[visit] = passed_at
@@ -103,11 +107,15 @@ class PageCounts:
         """For two minutes after a page has failed or recovered, all servers are asked for it: a deployment may be on
         its way to them. A fault that lasts longer is left to the round."""
         count = self.of_visit[visit]
+        peers = list(filter(self.of_visit.__contains__, self._faults.peers(visit)))
+        is_needed = any(self.of_visit[peer].fails and not self.is_left(peer) for peer in peers)
+        if is_needed and count.tally.successes == 1:  # it has just become a possible replacement
+            count.changed_at = now
         if count.is_returning:
             yield Repeat(visit, now, is_urgent=True)
         is_suspected = 0 < count.tally.failures <= CONSECUTIVE and not self.is_left(visit)
         if is_suspected or now < count.changed_at + CALM_TIME:
-            for peer in filter(self.of_visit.__contains__, self._faults.peers(visit)):
+            for peer in peers:
                 of_peer = self.of_visit[peer]
                 at = max(now, of_peer.tally.checked + REPEAT_SECONDS)
                 yield Repeat(peer, at, is_urgent=count.is_returning if of_peer.fails else is_suspected)

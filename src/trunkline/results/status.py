@@ -346,6 +346,7 @@ class DomainStatus:
     name is not among the 10,000 with the most queries. `typed_names` are the names that its users type.
 
     `available` is also false while some users get a server that passes its checks, but no longer serves their page.
+    `left_addresses` are those that it avoids because of `fail_over_alone`.
     """
 
     name: str
@@ -365,6 +366,7 @@ class DomainStatus:
     sticky: bool = False
     team: str | None = None
     typed_names: tuple[str, ...] = ()
+    left_addresses: tuple[str, ...] = ()
 
     @property
     def state(self) -> str:

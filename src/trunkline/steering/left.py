@@ -25,6 +25,11 @@ def could_move_alone(domain: AccessDomain, config: Config) -> bool:
     return not (domain.fail_over_alone or has_non_preemptive_list(domain, config))
 
 
+def falls_back_to_ipv4(domain: AccessDomain) -> bool:
+    """Whether clients without an IPv6 server get an empty answer, and so use the servers of the name's A record."""
+    return domain.type == "AAAA" and domain.all_down == "empty"
+
+
 def stored_failures(domain: AccessDomain, config: Config) -> Sequence[tuple[str, LeftAddress]]:
     """The stored failures of an access domain, each with the name of its address. An operator who forces an address up,
     or manages it by hand, overrules them."""
@@ -53,6 +58,6 @@ def for_name(domain: AccessDomain, config: Config, real: Availability) -> Availa
     addresses = {address.name: real.addresses[address.name] for address in config.addresses_of([domain])}
     addresses |= {name: LEFT for name in left if addresses[name].anywhere.available or addresses[name].tolerated}
     pools = {pool.name: pool_status(pool, config, addresses) for pool in config.pools_of([domain])}
-    if not any(status.is_available_everywhere for status in pools.values()):
+    if not falls_back_to_ipv4(domain) and not any(status.is_available_everywhere for status in pools.values()):
         return real
     return replace(real, addresses=addresses, pools=pools)

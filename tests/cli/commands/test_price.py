@@ -20,6 +20,6 @@ def test_the_price_is_said_before_checks_are_created_and_shown_while_they_run(ru
         eventually(lambda: price in output_of("show address 127.0.0.1"))
         assert "price_traffic" in output_of("show address 127.0.0.1 --json")
         share = "scenario health-check-only pay.example.com --pools-of www.example.com --enable"
-        assert "each shared name about every 5 minutes" in output_of(share)
+        assert "each name's home page about every 5 minutes" in output_of(share)
         assert "about 2 requests/s" in output_of("unshare pay.example.com --dry-run")
         assert "about 2 requests/s" in output_of("unshare pay.example.com")

@@ -549,9 +549,8 @@ async def test_a_wildcard_is_found_also_with_a_damaged_file_and_a_server_that_re
 async def test_requests_have_nothing_that_the_monitor_sends(company: Company) -> None:
     company.configure([PAY], path="/?key=secret", headers={"X-Key": "secret"}, method="POST", request_body="secret")
     await company.after(1)
-    (head,) = {head for _, head in company.requests}
-    assert head.startswith("HEAD / HTTP/1.1")
-    assert "secret" not in head
+    assert {head.splitlines()[0] for _, head in company.requests} == {"HEAD / HTTP/1.1"}
+    assert "secret" not in str(company.requests)
 
 
 @pytest.mark.parametrize("names", [[], ["www.example.com"], [PAY]])

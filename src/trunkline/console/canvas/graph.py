@@ -6,7 +6,7 @@ It has a card for each line and each document. The cards are arranged in columns
 from __future__ import annotations
 
 from collections.abc import Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import lru_cache
 
 from trunkline.console.canvas.answers import chosen_pools, shown_answers
@@ -18,6 +18,7 @@ from trunkline.console.parts.state import (
     ALL_DOWN,
     DEGRADED,
     DOWN,
+    NO_PAGE,
     UNKNOWN,
     UP,
     State,
@@ -31,7 +32,7 @@ from trunkline.documents.monitors.monitor import Monitor, PortMonitor
 from trunkline.documents.pool import Address, Pool
 from trunkline.policies import find_policy
 from trunkline.reasons.causes import DEAD_ENDS
-from trunkline.reasons.reason import several
+from trunkline.reasons.reason import Reason, several
 from trunkline.results.status import AddressStatus, DomainStatus, LineStatus, MonitorStatus
 
 MAX_SHARE_ROWS = 3
@@ -105,7 +106,10 @@ def _build_graph(t: Translator, state: ConsoleState, id: DocumentId, draft: Draf
     def card(id: DocumentId) -> Card:
         document = state.documents[id]
         full_note = (t("full"),) if id in full_addresses else ()
-        return _card(t, document, (*_facts(t, document, domain), *full_note), state, draft)
+        shared = _card(t, document, (*_facts(t, document, domain), *full_note), state, draft)
+        if shared.state is UP and _is_left(document, row):
+            return replace(shared, state=NO_PAGE, reason=t.reason(Reason("name_has_left")))
+        return shared
 
     shares = (share for answer in row.answers for share in answer.shares)
     full_addresses = {DocumentId("address", share.address) for share in shares if share.full}
@@ -128,6 +132,13 @@ def _build_graph(t: Translator, state: ConsoleState, id: DocumentId, draft: Draf
         columns=(lines, (card(id),), tuple(pools.values()), tuple(addresses.values()), monitors),
         edges=(line_edges, pool_edges, tuple(address_edges), monitor_edges),
     )
+
+
+def _is_left(document: Document, row: DomainStatus) -> bool:
+    """Whether the name has left this address, or all addresses of this pool. They are up for other names."""
+    if isinstance(document, Pool):
+        return bool(document.addresses) and all(ref.address in row.left_addresses for ref in document.addresses)
+    return isinstance(document, Address) and document.name in row.left_addresses
 
 
 def in_order_of_pools(answers: Iterable[LineStatus], domain: AccessDomain) -> list[LineStatus]:

@@ -49,6 +49,8 @@ class PageCount:
     worked_at: float = -inf
     changed_at: float = -inf
     """The first of the present failures, or the first good response after them."""
+    is_turned_away: bool = False
+    """Whether the last response may have come from a firewall, which leaves the page unknown."""
 
     def add(self, observation: Observation, at: float) -> None:
         """Counts the result of a request that began at this time."""
@@ -122,7 +124,7 @@ def pages_to_leave(counts: Mapping[Page, PageCount], left: Set[Page], in_service
     staying = {page for page in left if page not in counts or not counts[page].works}
     failing = {page for page, count in counts.items() if count.fails and page.endpoint in in_service}
     used = set(in_service) - {page.endpoint for page in staying}
-    if used and used <= {page.endpoint for page in failing}:  # the replacements are no better
+    if used <= {page.endpoint for page in failing}:  # no replacement is better
         staying = set()
         used = set(in_service)
     working = used - {page.endpoint for page, count in counts.items() if count.tally.failures}

@@ -97,7 +97,7 @@ class NameFaults:
         self.ending: dict[FaultKey, NameFault] = {}
         self.to_repeat: set[Visit] = set()
         """The visits of shared names that should be made out of turn, because a fault may have ended."""
-        self.left: Set[tuple[str, str]] = frozenset()
+        self._left: Set[tuple[str, str]] = frozenset()
         """The keys of access domains, each with an address that it has left. That failover has its own problem."""
         self.was_repaired: dict[str, bool] = {}
         """By the code of a problem: whether its faults that ended last were repaired."""
@@ -233,8 +233,15 @@ class NameFaults:
         site = visit.site
         return [peer for peer in self.visits_of_name.get(visit.name, ()) if peer.site == site]
 
+    def note_left(self, left: Set[tuple[str, str]]) -> None:
+        """Sets the addresses that names have left. One that gets its users back is asked at once: it may still fail."""
+        if returned := self._left - left:
+            visits = (visit for visit in self.server_of if (visit.domain, visit.task.address) in returned)
+            self.to_repeat.update(visit for visit in visits if visit not in self.results)
+        self._left = left
+
     def has_left(self, visit: Visit) -> bool:
-        return (visit.domain, visit.task.address) in self.left
+        return (visit.domain, visit.task.address) in self._left
 
     def is_in_view(self, visit: Visit) -> bool:
         """Whether users get the server, and results can be expected."""

@@ -132,7 +132,7 @@ def find_lost_pages(faults: NameFaults, state: EngineState, now: float, wall: fl
     answered = cache(lambda key: _answered_addresses(key, state))
     keys_of_check = cache(lambda name, address: _keys_with_name(name, address, config))
     covered = cache(faults.covered)
-    asked = cache(lambda name: {visit.task.address for visit in faults.visits_of_name[name] if visit.domain})
+    asked = cache(lambda name: _asked_for_home_page(name, faults))
     pages = []
     found: set[tuple[object, ...]] = set()
     for (visit, problem_type), fault in faults.faults.items():
@@ -155,6 +155,11 @@ def find_lost_pages(faults: NameFaults, state: EngineState, now: float, wall: fl
                 LostPage(key, visit, problem_type, as_reason(fault.cause), subject, began, server) for key in keys
             ]
     return LostPages(pages).within(state)
+
+
+def _asked_for_home_page(name: str, faults: NameFaults) -> set[str]:
+    visits = faults.visits_of_name[name]
+    return {visit.task.address for visit in visits if visit.domain and visit not in faults.obstacles}
 
 
 def may_be_lost_still(pages: Iterable[LostPage], faults: NameFaults, state: EngineState, now: float) -> bool:

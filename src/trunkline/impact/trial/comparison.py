@@ -17,6 +17,7 @@ from typing import NamedTuple
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.monitors.host import host_for
 from trunkline.documents.monitors.http import WebMonitor
+from trunkline.documents.node_documents import LeftAddresses
 from trunkline.documents.pool import Address
 from trunkline.health.assignment import addresses_with_changed_checks
 from trunkline.health.status import Health
@@ -36,6 +37,7 @@ from trunkline.results.checks import TaskState
 from trunkline.snapshot.advance import advance, settle
 from trunkline.snapshot.state import EngineState
 from trunkline.snapshot.step import Inputs, Step
+from trunkline.steering.left import left_by
 
 MAX_ORIGINS = 3
 """With how many of the present servers a page is compared."""
@@ -75,7 +77,7 @@ class Comparison:
         self._added = self._added_checks(concerned)
         queries = [*transition.keys, *(change.query for change in transition.indirect)]
         has_checks = self._old.config.monitors or self._new.config.monitors
-        self._first_moves = self._moves_to(transition.after.state, queries if has_checks else ())
+        self._first_moves = self._moves_to(_with_names_returned(transition), queries if has_checks else ())
         # `find_pages` derives the rest from the results of the checks.
         self._tried: dict[Request, Response] = {}
         self._tried_addresses: list[str] = []
@@ -417,6 +419,22 @@ class Comparison:
     def _response_to(self, request: Request) -> Response | None:
         result = self._results.get(request)
         return result if isinstance(result, Response) else None
+
+
+def _with_names_returned(transition: Transition) -> EngineState:
+    """The state after a change, as if no name had left the servers that it puts back into service. So their pages are
+    tried, and a release that breaks one name stops at its first server."""
+    after = transition.after.state
+    config = after.config
+    before = transition.before.state
+    records = []
+    for key in filter(config.left_addresses.__contains__, transition.keys):
+        left = left_by(config.access_domains[key], config) if key in config.access_domains else ()
+        was_out = (name for name in left if name in before.config.addresses and not _is_in_service(name, before))
+        if returning := {config.addresses[name].endpoint for name in was_out if _is_in_service(name, after)}:
+            others = tuple(entry for entry in config.left_addresses[key].addresses if entry.endpoint not in returning)
+            records.append(LeftAddresses(name=key, addresses=others))
+    return advance(after, Inputs(config=config.changed(records, (), config.revision))).state if records else after
 
 
 def _is_in_service(address: str, state: EngineState) -> bool:

@@ -19,14 +19,15 @@ from trunkline.snapshot.advance import advance
 from trunkline.snapshot.braking import holds_names
 from trunkline.snapshot.state import EngineState
 from trunkline.snapshot.step import Inputs
+from trunkline.steering.left import falls_back_to_ipv4
 
 REASON = Reason("change_left_addresses")
 
 UNKNOWN_SECONDS = 120.0
 """A name returns to a server that this node has not been able to ask for so long, because unknown is not down."""
 
-MANY_DOMAINS = 8
-"""While more access domains than this have left a server, there are at most two writes in a round of requests."""
+MANY_NAMES = 4
+"""While more names than this have left an endpoint, it causes at most two writes in a round of requests."""
 
 Records = dict[str, dict[Page, LeftAddress]]
 """By the key of the access domain."""
@@ -60,10 +61,9 @@ class LeavingNames(Loop):
         obsolete = {key for key in config.left_addresses if not _has_field(key, config)}
         stored = {key: _by_page(record) for key, record in config.left_addresses.items() if record.addresses}
         self.slowdown = watch_slowdown(len(stored))
-        is_released = any(_is_released(key, left, config) for key, pages in stored.items() for left in pages.values())
-        if len(stored) > MANY_DOMAINS and not is_released and now.monotonic < self._written_at + self._half_round():
-            return Outcome()
         wanted = self._wanted({key: pages for key, pages in stored.items() if key not in obsolete}, now)
+        if _can_wait(wanted, stored, config) and now.monotonic < self._written_at + self._half_round():
+            return Outcome()
         wanted = await _within_brake(wanted, stored, state, now.monotonic)
         put = _documents({key: pages for key, pages in wanted.items() if pages != stored.get(key, {})})
         if not (put or obsolete):
@@ -88,20 +88,27 @@ class LeavingNames(Loop):
         last_alerts = self._last_alerts(stored)
         wanted: Records = {}
         for key in sorted(keys | stored.keys()):
-            visits = {counts.page_of(visit): visit for visit in counts.visits_of_domain.get(key, ())}
-            known = {page: count for page, visit in visits.items() if (count := counts.known_of(visit))}
-            in_service = {
-                page.endpoint for page, visit in visits.items() if self._faults.is_in_service(visit.task.address)
-            }
-            left = {page: entry for page, entry in stored.get(key, {}).items() if (key, page) not in expired}
-            wanted[key] = {}
-            for page in pages_to_leave(known, left.keys(), in_service):
-                if page in left:
-                    wanted[key][page] = left[page]
-                else:
-                    last_alert = last_alerts.get(self._faults.server_of[visits[page]])
-                    wanted[key][page] = _new_entry(page, known[page], last_alert, now)
+            compared = _compared_with(key, counts.config)
+            left = {page for other in compared for page in stored.get(other, ()) if (other, page) not in expired}
+            to_leave = self._pages_to_leave(compared, left)
+            wanted[key] = {page: entry for page, entry in stored.get(key, {}).items() if page in to_leave}
+            for visit in counts.visits_of_domain.get(key, ()):
+                page = counts.page_of(visit)
+                count = counts.known_of(visit)
+                if count and page in to_leave and page not in wanted[key]:
+                    wanted[key][page] = _new_entry(page, count, last_alerts.get(self._faults.server_of[visit]), now)
         return wanted
+
+    def _pages_to_leave(self, keys: Sequence[str], left: set[Page]) -> set[Page]:
+        known = {}
+        in_service = set()
+        for visit in (visit for key in keys for visit in self._counts.visits_of_domain.get(key, ())):
+            page = self._counts.page_of(visit)
+            if count := self._counts.known_of(visit):
+                known[page] = count
+            if self._faults.is_in_service(visit.task.address):
+                in_service.add(page.endpoint)
+        return pages_to_leave(known, left, in_service) if in_service else left
 
     def _unknown_pages(self, stored: Records) -> Iterator[tuple[str, Page]]:
         counts = self._counts
@@ -119,6 +126,20 @@ class LeavingNames(Loop):
                     server = self._faults.server_of[visit]
                     times[server] = max(left.alerted_at, times.get(server, -inf))
         return times
+
+
+def _compared_with(key: str, config: Config) -> Sequence[str]:
+    """The access domains whose addresses the users of this one can get."""
+    domain = config.access_domains[key]
+    return (key, f"{domain.name}/A") if falls_back_to_ipv4(domain) else (key,)
+
+
+def _can_wait(wanted: Records, stored: Records, config: Config) -> bool:
+    """Whether all changes are at endpoints that many names have left, and no operator waits for a release."""
+    changed = {page.endpoint for key, pages in wanted.items() for page in pages.keys() ^ stored.get(key, {}).keys()}
+    name_counts = Counter(page.endpoint for pages in stored.values() for page in pages)
+    is_released = any(_is_released(key, left, config) for key, pages in stored.items() for left in pages.values())
+    return bool(changed) and not is_released and all(name_counts[endpoint] > MANY_NAMES for endpoint in changed)
 
 
 def _new_entry(page: Page, count: PageCount, last_alert: float | None, now: Now) -> LeftAddress:

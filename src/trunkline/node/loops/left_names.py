@@ -36,7 +36,7 @@ class LeftNameWatch(Loop):
         pages = await off_loop(lambda: left_pages_of(state), len(state.config.left_addresses))
         former = self._pages
         self._pages = pages
-        self._faults.left = {(page.key, page.address) for page in pages}
+        self._faults.note_left({(page.key, page.address) for page in pages})
         if former and not pages:
             self._faults.was_repaired[NAME_FAILED_OVER.code] = all(map(self._works, former))
         if not pages:

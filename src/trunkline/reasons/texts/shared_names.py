@@ -41,12 +41,12 @@ TEXTS = {
         "[。如需让域名自动切离此类服务器，请运行 `trunkline set domain {name} fail_over_alone=true`]",
     ),
     "fault_name_failed_over": Text(
-        "[{names}: ]users are moved[ from {servers}]", "[{names}：]用户已切换[，不再解析到 {servers}]"
+        "[{names}: ]users are kept away[ from {servers}]", "[{names}：]用户已避开故障服务器[ {servers}]"
     ),
     "name_failed_over": Text(
         "{causes:; }[; and {more} more]. Users get other servers | "
-        "repair {names}; users then return to {servers} by themselves",
-        "{causes:；}[；另有 {more} 项]。用户已解析到其他服务器 | 请修复 {names}，之后用户会自动切回 {servers}",
+        "repair {names}; nodes then use {servers} again by themselves",
+        "{causes:；}[；另有 {more} 项]。用户已解析到其他服务器 | 请修复 {names}，之后节点会自动恢复使用 {servers}",
     ),
     "names_failed_on": Text("{names} failed on {servers}: {cause}", "{names} 在 {servers} 上访问失败：{cause}"),
     "name_avoids": Text(
