@@ -60,6 +60,7 @@ PARTS = {
     "signatures": Part("signatures"),
     "references": Part("references"),
     "zone": Part("zone"),
+    "zone_file": Part("zone-file"),
     "history": Part("history"),
     "detours": Part("detours", f"{PINGS} --cities {CITIES}", has_own_machine=True, files=(PINGS, CITIES)),
 }
