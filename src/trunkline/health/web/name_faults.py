@@ -298,7 +298,8 @@ class NameFaults:
         """Reports the confirmed faults of a type, if the first of them has waited for `delay` seconds.
 
         A round finds the names with one fault one after the other. So a fault belongs to an earlier alert about the
-        same server and cause, unless the name has worked since that alert.
+        same server and cause, unless the name has worked since that alert. That also holds if the first names have
+        failed over meanwhile.
         """
         for key, of_monitor in self.covered().items():
             self.faults[key].alert = self.faults[key].alert or self.faults[of_monitor].alert
@@ -307,6 +308,8 @@ class NameFaults:
         waited = now - min((at for at in confirmations if at is not None), default=inf)
         if waited < delay + (GATHER_SECONDS if None in confirmations else 0):
             return
+        moved = ((visit, fault) for (visit, of), fault in self.ending.items() if of is problem_type)
+        faults += [(self.server_of.get(visit, ""), fault) for visit, fault in moved if self.has_left(visit)]
         faults.sort(key=lambda pair: pair[1].alerted_at)
         last_reported = {(server, fault.cause): fault for server, fault in faults if fault.alert}
         for server, fault in faults:
