@@ -129,6 +129,7 @@ def test_the_tutorial_takes_at_most_ten_clicks_on_an_empty_node(page: Page, t: T
             assert len(client.history()) == writes_before + 1
             assert not client.get("access_domain", f"{NAME}/A").body["enabled"]
             assert client.get("access_domain", f"{NAME}/A").body["all_down"] == "responding"
+            assert client.get("access_domain", f"{NAME}/A").body["fail_over_alone"]
             assert client.get("monitor", "www check").body["status_threshold"] == 400
             expect(page.locator(".chip.state-ok")).to_have_count(3)
             button(page, t("Enable {name}", name=NAME)).click()
@@ -320,7 +321,11 @@ def test_an_empty_access_domain_gets_its_zone_pools_and_a_monitor_in_one_write(
         ]
         (reference,) = client.get("address", "127.0.1.1").body["monitors"]
         monitor = client.get("monitor", reference["monitor"])
-        assert (monitor.body["port"], monitor.body["host"], monitor.body["interval"]) == (8080, "www.example.org", 1)
+        assert (monitor.body["port"], monitor.body["host"], monitor.body["interval"]) == (
+            8080,
+            "www.example.org:8080",
+            1,
+        )
         assert client.get("access_domain", "www.example.org/A").body["ttl"] == 4
         assert monitor.revision == client.get("zone", "example.org").revision
 

@@ -64,7 +64,7 @@ async def read_monitors(ctx: PageContext, row: DomainStatus) -> list[Monitor]:
 
 def checked_hosts(monitors: Iterable[Monitor]) -> list[str]:
     """The names that these monitors ask for."""
-    hosts = (monitor.host for monitor in monitors if isinstance(monitor, WebMonitor))
+    hosts = ((monitor.host or "").partition(":")[0] for monitor in monitors if isinstance(monitor, WebMonitor))
     return list(dict.fromkeys(host for host in hosts if host))
 
 

@@ -125,19 +125,19 @@ class NewDomainForm:
         While a node of an earlier release is in the cluster, the objects get nothing that this node refuses.
         """
         await self._suggest_check()
-        try:
-            draft = await self._draft()
-            await self._ctx.call(self._ctx.client.plan, draft.documents())
-        except TrunklineError as error:
-            refused = fields_too_new(error) & {*EXTRAS, "retry_interval", "all_down"}
-            if not refused:
-                raise
-            if "all_down" in refused:
-                self._lacks_responding = True
-            self._own_pools.withdraw(refused)
-            draft = await self._draft(without=refused)
-            await self._ctx.call(self._ctx.client.plan, draft.documents())
-        return draft
+        left_out: set[str] = set()
+        while True:
+            try:
+                draft = await self._draft(without=left_out)
+                await self._ctx.call(self._ctx.client.plan, draft.documents())
+                return draft
+            except TrunklineError as error:
+                refused = fields_too_new(error) & {*EXTRAS, "retry_interval", "all_down"}
+                if refused <= left_out:
+                    raise
+                left_out |= refused
+                self._lacks_responding |= "all_down" in refused
+                self._own_pools.withdraw(refused)
 
     async def _suggest_check(self) -> None:
         name = self._scenario_inputs.servers_of
