@@ -183,7 +183,7 @@ secondaries: install ## compare other name servers' copies of zones with the nod
 	$(BIN)/python -m tests.secondaries --seed $(SEED) --changes $(or $(CHANGES),300)
 
 previews: install ## compare the previews of random changes with what happens
-	@PYTHONHASHSEED=0 $(BIN)/python -m tests.previews$(if $(PAGES),.pages)$(if $(SERVERS),.servers) --seed $(SEED) $(if $(CHANGES),--changes $(CHANGES))
+	@PYTHONHASHSEED=0 $(BIN)/python -m tests.previews$(if $(PAGES),.pages)$(if $(SERVERS),.servers)$(if $(DRAINS),.drains) --seed $(SEED) $(if $(CHANGES),--changes $(CHANGES))
 
 FUZZ_SECONDS ?= 60
 fuzz: install ## fuzz the engine

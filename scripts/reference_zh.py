@@ -209,6 +209,10 @@ TEXTS = {
     "it starts again at the same time of day in time_zone, and lasts equally long; default: only once": "在 time_zone 时区的同一时刻再次开始，持续时间相同；默认：只执行一次",
     "needed with repeat: an IANA name, such as Europe/Berlin or UTC": "设置 repeat 时必填：IANA 时区名称，例如 Europe/Berlin 或 UTC",
     "with repeat: the start of the next occurrence; set by the node": "用于 repeat：下一次的开始时间；由节点填写",
+    "as in an override; its drain has the tag site-maintenance": "与强制状态的同名字段相同；其摘除带有标签 site-maintenance",
+    "true: it was ordered for the whole site, so servers that join the site take it over. The tag site implies that": (
+        "true：针对整个站点，之后加入该站点的服务器会继承。标签 site 隐含此意"
+    ),
     "as in an override": "与强制状态的同名字段相同",
     # silences
     "Temporarily stops the alerts about one address, whose name the silence has. Answers do not change. An alert is still sent for an outage, or for a failing server that is in answers.": "暂时静默同名地址的告警，解析结果不受影响。发生服务中断，或异常的服务器仍在解析结果中时，仍会发送告警。",

@@ -20,8 +20,8 @@ from trunkline.results.status import AddressStatus
 
 @pytest.fixture
 def served(gtm: Client) -> None:
-    """Two access domains over two addresses, of TTL 20 and 50."""
-    both = [address("a", "127.9.0.1"), address("b", "127.9.0.2")]
+    """Two access domains over two addresses, of TTL 20 and 50. The node remembers TTLs, so no other file has these."""
+    both = [address("a", "127.124.1.1"), address("b", "127.124.1.2")]
     short = domain("short.example.com", ["P"], ttl=20, policy="sequence")
     long = domain("long.example.com", ["P"], ttl=50, policy="sequence")
     gtm.apply([zone(), *both, pool("P", ["a", "b"], policy="sequence"), short, long])
@@ -61,7 +61,7 @@ def test_clearing_an_override_can_be_planned(gtm: Client) -> None:
         ("override", "a", "deleted")
     ]
     moved = {(answer.access_domain, *answer.before, *answer.after) for answer in planned.answers}
-    assert moved == {(f"{name}.example.com/A", "127.9.0.2", "127.9.0.1") for name in ("short", "long")}
+    assert moved == {(f"{name}.example.com/A", "127.124.1.2", "127.124.1.1") for name in ("short", "long")}
     assert read(gtm)["state"] == "down"
     with pytest.raises(StillReferenced, match="pool P"):
         gtm.plan_deletion("address", "a")

@@ -21,13 +21,14 @@ from trunkline.cli.options import DURATION_EXAMPLES, read_duration
 from trunkline.cli.output import Output, count, first_names, with_count
 from trunkline.cli.spaced_names import address_names
 from trunkline.client import Client
+from trunkline.client.drains import apply_orders
 from trunkline.documents.values.ip_text import is_address
 from trunkline.errors import DocumentError, NotFound, NotReady, Problem, TrunklineError
 from trunkline.reasons.reason import reason_of, text
 from trunkline.reasons.shell import shell_arguments, shell_word
 
 if TYPE_CHECKING:
-    from trunkline.client.documents import Documents
+    from trunkline.documents.document import Document
     from trunkline.documents.pool import Override
     from trunkline.results.documents import ApplyResult, Plan
     from trunkline.results.servers import ServerStatus, SiteServers
@@ -82,11 +83,13 @@ def put_overrides(
     *,
     alert: bool = False,
     tag: str | None = None,
+    for_site: bool = False,
 ) -> ApplyResult:
     """Writes the overrides of these addresses in one revision."""
     now = client.node_time()
     overrides = (_override_document(name, state, reason, duration, now) for name in addresses)
-    documents = [override.model_copy(update={"alert": alert, "tag": tag}) for override in overrides]
+    options = {"alert": alert, "tag": tag, "for_site": for_site}
+    documents = [override.model_copy(update=options) for override in overrides]
     return apply_feature(client, documents, reason, "drains with a tag") if tag else client.apply(documents, why=reason)
 
 
@@ -104,12 +107,12 @@ def _override_document(address: str, state: str, reason: str, duration: str | No
 
 
 def apply_feature(
-    client: Client, documents: Documents, reason: str, feature: str, expected: int | None = None
+    client: Client, documents: Sequence[Document], reason: str, feature: str, expected: int | None = None
 ) -> ApplyResult:
     """Writes documents that a command has made. If the node does not know their section or a field, the error says
     that the node is too old for `feature`."""
     try:
-        return client.apply(documents, why=reason, expected=expected)
+        return apply_orders(client, documents, why=reason, expected=expected)
     except DocumentError as error:
         messages = (problem.message for problem in error.problems)
         if not any(message.startswith(("unknown section", "unknown field")) for message in messages):
@@ -170,7 +173,7 @@ class Selection:
             for name in names:
                 self._texts_of.setdefault(name, []).append((position, given))
         self.names = list(self._texts_of)
-        self.has_sites = bool(sites)
+        self.sites = list(sites.values())
         self.is_large = len(servers) + len(names_by_text) > MAX_LISTED
         self.has_long_arguments = len(names_by_text) > MAX_LISTED
         options = (f"--site {shell_word(text)}" for text in sites)

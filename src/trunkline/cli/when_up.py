@@ -35,21 +35,33 @@ _CheckId = tuple[str, str, int | None, str]
 
 
 def plan_when_up(
-    client: Client, selection: Selection, make_plan: Callable[[], Plan], seconds: float, *, refuse_harm: bool
+    client: Client,
+    selection: Selection,
+    plan: Plan,
+    make_plan: Callable[[], Plan],
+    seconds: float,
+    *,
+    refuse_harm: bool,
 ) -> Plan:
-    """Waits until the drained addresses are up, and returns the plan of that moment. Ends the command if they are not
-    up after `seconds`. With `refuse_harm` it waits as long for a harmless plan, because a site may start late."""
+    """Waits until the addresses that `plan` puts back are up, and returns the plan of that moment. Ends the command if
+    they are not up after `seconds`. With `refuse_harm` it waits as long for a harmless plan, because a site may start
+    late."""
     deadline = time.monotonic() + seconds
-    names = _checked_addresses(client, selection)
+    returning = _returning(plan)
+    names = _checked_addresses(client, selection, returning)
     known = {(_id_of(task), check.at) for task in _last_checks(client, names) for check in task.checks}
+    voted: set[_CheckId] = set()
     next_notice = 0.0
     while True:
         is_last_try = time.monotonic() >= deadline
         pause = POLL_INTERVAL
-        obstacles = selection.grouped(_obstacles(client, names, known))
+        obstacles = selection.grouped(_obstacles(client, names, known, voted))
         causes = selection.first_lines(f"{title}: {cause}" for title, cause in obstacles)
         if not causes:
             plan = make_plan()
+            if _returning(plan) - returning:  # their other drains have ended meanwhile
+                rest = max(0, round(deadline - time.monotonic()))
+                return plan_when_up(client, selection, plan, make_plan, rest, refuse_harm=refuse_harm)
             if is_last_try or not (refuse_harm and plan.harm):
                 return plan
             causes = [f"{selection.title(names)}: {group.because}" for group in plan.harm.groups]
@@ -64,14 +76,19 @@ def plan_when_up(
         time.sleep(max(0.0, min(pause, deadline - time.monotonic())))
 
 
-def _checked_addresses(client: Client, selection: Selection) -> list[str]:
-    """The drained addresses that checks can bring back. Names the others, and raises a usage error if none is left."""
-    drained = [status for status in statuses_of(client, selection.names).values() if status.override]
+def _returning(plan: Plan) -> set[str]:
+    """The addresses whose last drain ends."""
+    return {change.key for change in plan.documents if change.kind == "override" and change.what == "deleted"}
+
+
+def _checked_addresses(client: Client, selection: Selection, returning: Set[str]) -> list[str]:
+    """The returning addresses that have checks. Names the others, and raises a usage error if none is left."""
+    drained = [status for status in statuses_of(client, selection.names).values() if status.name in returning]
     skipped = {status.name: "no monitor" for status in drained if status.health == "ok_no_monitor"}
     skipped |= {status.name: "disabled" for status in drained if not status.enabled}
     for title, cause in selection.grouped(skipped.items()):
         print_error(f"warning: --when-up cannot wait for {title}: {cause}")
-    if len(skipped) == len(drained):
+    if drained and len(skipped) == len(drained):
         raise typer.BadParameter("--when-up needs an enabled address with a monitor: change that, or leave it out")
     return [status.name for status in drained if status.name not in skipped]
 
@@ -85,8 +102,11 @@ def _id_of(task: CheckedTask) -> _CheckId:
     return task.address, task.monitor, task.port, task.place
 
 
-def _obstacles(client: Client, names: Sequence[str], known: Set[tuple[_CheckId, float]]) -> Iterator[tuple[str, str]]:
-    """The addresses that are not up, each with the cause. Results are told from the `known` ones without any clock."""
+def _obstacles(
+    client: Client, names: Sequence[str], known: Set[tuple[_CheckId, float]], voted: set[_CheckId]
+) -> Iterator[tuple[str, str]]:
+    """The addresses that are not up, each with the cause. Results are told from the `known` ones without any clock.
+    It adds to `voted`, because on a lossy path the last check of some address has always failed."""
     renewed = set()
     for task in _last_checks(client, names):
         if sum((_id_of(task), check.at) not in known for check in task.checks) == NEW_CHECKS:
@@ -95,27 +115,37 @@ def _obstacles(client: Client, names: Sequence[str], known: Set[tuple[_CheckId, 
     for name in names:
         if name not in statuses or statuses[name].override is None:
             raise Conflict(Reason("drain_ended_early", name=name))
-        if cause := why_not_up(statuses[name], renewed):
+        voted.update(new_votes(statuses[name], renewed))
+        if cause := why_not_up(statuses[name], voted):
             yield name, cause
 
 
-def why_not_up(status: AddressStatus, renewed: Set[_CheckId]) -> str | None:
+def new_votes(status: AddressStatus, renewed: Set[_CheckId]) -> Iterator[_CheckId]:
+    """The checks whose state follows from new results. One that has only begun to fail still has its former state."""
+    for task in status.tasks:
+        for report in task.places:
+            id = status.name, task.monitor, task.port, report.place
+            if id in renewed and (report.state == "alert" or not report.last_failed):
+                yield id
+
+
+def why_not_up(status: AddressStatus, voted: Set[_CheckId]) -> str | None:
     """None if all monitors find the address up for all lines. With less, the end of its drain would cause an alert."""
     for task in status.tasks:
-        if cause := _why_not_passed(status.name, task, renewed):
+        if cause := _why_not_passed(status.name, task, voted):
             return cause
     return None if status.health == "ok" and not status.lines else status.because
 
 
-def _why_not_passed(address: str, task: TaskStatus, renewed: Set[_CheckId]) -> str | None:
-    """A location that finds the server down may be outvoted. One whose checks have only begun to fail has not voted."""
+def _why_not_passed(address: str, task: TaskStatus, voted: Set[_CheckId]) -> str | None:
+    """The verdict of the node decides, as soon as each location has voted."""
     reports = [report for report in task.places if report.counts and report.reason.code not in CANNOT_CHECK]
-    for report in reports:
-        if report.unsteady or (report.last_failed and report.state != "alert"):
-            return f"{report.result} (from {report.place})"
     if task.state != "ok":
         return task.detail
     if not reports:
         return f"no location runs the monitor {task.monitor}: {task.detail}"
-    awaited = [report.place for report in reports if (address, task.monitor, task.port, report.place) not in renewed]
-    return f"fewer than {NEW_CHECKS} new checks from {', '.join(awaited)}" if awaited else None
+    awaited = [report for report in reports if (address, task.monitor, task.port, report.place) not in voted]
+    if failing := next((report for report in awaited if report.last_failed), None):
+        return f"{failing.result} (from {failing.place})"
+    places = ", ".join(report.place for report in awaited)
+    return f"fewer than {NEW_CHECKS} new checks from {places}" if awaited else None

@@ -1,4 +1,4 @@
-"""The preview of planned maintenance, which the command line and the console share."""
+"""What the command line and the console share of drains: previews, and the orders of sites."""
 
 from __future__ import annotations
 
@@ -9,15 +9,23 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from trunkline.client.documents import DocumentClient
 from trunkline.documents.drains.drain_tags import SITE_TAG, given_tag
+from trunkline.errors import DocumentError, NotFound
+from trunkline.reasons.reason import Reason
+from trunkline.reasons.shell import shell_arguments, shell_word
 
 if TYPE_CHECKING:
     from trunkline.client import Client
+    from trunkline.documents.document import Document
     from trunkline.documents.maintenance import Maintenance, Occurrence
-    from trunkline.results.documents import Plan
+    from trunkline.documents.pool import Drain
+    from trunkline.results.documents import ApplyResult, Plan
+    from trunkline.results.servers import SiteServers
 
 
 COMPARED_OCCURRENCES = 370
 """How many occurrences of a series are checked for an overlap with other maintenance: a year, for a daily series."""
+
+MAX_NAMED_DRAINS = 3
 
 
 class DrainPreview(NamedTuple):
@@ -52,14 +60,67 @@ def _harmed(plan: Plan) -> list[tuple[object, ...]]:
     return [(plan.harm.digest, group.effect, group.count, group.partly, group.lines) for group in plan.harm.groups]
 
 
-def drain_of_site(client: Client, names: Sequence[str]) -> tuple[list[str], str | None]:
-    """The addresses and tag of what putting a site back ends: its own drain, or else the newest if all are out."""
-    overrides = {row.name: row.override for row in client.address_statuses(names) if row.override}
-    tags = {tag for drain in overrides.values() for tag in (drain.tag, *(other.tag for other in drain.others))}
-    if SITE_TAG in tags or len(overrides) < len(names):
-        return list(names), SITE_TAG
-    newest = max(overrides.values(), key=lambda override: override.since)
-    return [name for name in names if overrides[name].reason == newest.reason], given_tag(newest.tag)
+def apply_orders(
+    client: DocumentClient, orders: Sequence[Document], *, why: str, expected: int | None = None
+) -> ApplyResult:
+    """Writes drains, maintenance or silences. A node that does not know the field `for_site` gets them without it."""
+    try:
+        return client.apply(orders, why=why, expected=expected)
+    except DocumentError as error:
+        if not any(problem.field.endswith("for_site") for problem in error.problems):
+            raise
+    unmarked = [order.model_copy(update={"for_site": False}) for order in orders]
+    return client.apply(unmarked, why=why, expected=expected)
+
+
+def drain_of_site(
+    client: Client, names: Sequence[str], sites: Collection[SiteServers], tag: str | None = None
+) -> tuple[list[str], Drain]:
+    """What putting sites back ends, with its addresses. Without a `tag`, that is the caller's only drain of them, or
+    else the one with the tag `site`. Raises NotFound, which lists the other drains."""
+    from trunkline.documents.pool import Override  # slow to import
+    from trunkline.documents.reading.newer import read_known_fields
+
+    wanted = set(names)
+    bodies = [body for body in client.list(Override.kind).body if body["name"] in wanted]
+    overrides = [read_known_fields(Override, body) for body in bodies]
+    now = client.node_time()
+    drains = [(override.name, drain) for override in overrides for drain in override.drains if drain.ends > now]
+    caller = client.me().name
+    own_tags = {drain.tag for _, drain in drains if drain.is_of_site and drain.by == caller}
+    is_only_own = not tag and len(own_tags) == 1 and SITE_TAG not in own_tags
+    tag = own_tags.pop() if is_only_own else tag or SITE_TAG
+    with_tag = {name: drain for name, drain in drains if drain.is_of_site and drain.tag == tag}
+    if meant := {name: drain for name, drain in with_tag.items() if drain.by == caller or not is_only_own}:
+        return list(meant), next(iter(meant.values()))
+    remaining = list(dict.fromkeys(_remaining_drain(name, drain, sites) for name, drain in drains))
+    named = tuple(remaining[:MAX_NAMED_DRAINS])
+    more = len(remaining) - len(named) or None
+    raise NotFound(Reason("no_drain_of_site", drains=named or None, more=more))
+
+
+def _remaining_drain(address: str, drain: Drain, sites: Collection[SiteServers]) -> Reason:
+    places = ((site.name, server) for site in sites for server, names in site.servers.items() if address in names)
+    site, server = next(places, ("", address))
+    tag = given_tag(drain.tag)
+    option = f"--tag {shell_word(tag)}" if tag else "--untagged"
+    target = f"--site {shell_word(site)}" if site and drain.is_of_site else shell_arguments(server)
+    return Reason("drain_remains", by=drain.by, why=drain.reason, command=f"trunkline undrain {option} {target}")
+
+
+def maintenance_of_site(client: Client, names: Sequence[str]) -> list[str]:
+    """The addresses whose maintenance is that of their site. Raises NotFound.
+
+    Older releases do not store `for_site`, so the caller's own plan for all of them counts too.
+    """
+    wanted = set(names)
+    plans = [planned for planned in planned_maintenance(client) if planned.name in wanted]
+    if of_site := [planned.name for planned in plans if planned.for_site]:
+        return of_site
+    is_one_plan = len(plans) == len(wanted) and len({(planned.schedule, planned.by) for planned in plans}) == 1
+    if is_one_plan and plans[0].by == client.me().name:
+        return list(names)
+    raise NotFound(Reason("no_maintenance_of_site"))
 
 
 def planned_maintenance(client: DocumentClient) -> list[Maintenance]:

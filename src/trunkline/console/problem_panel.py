@@ -333,8 +333,9 @@ async def _site_of(ctx: PageContext, addresses: Sequence[str]) -> str | None:
 async def _put_back(ctx: PageContext, problem: ListedProblem) -> None:
     addresses = await _addresses_of(ctx, problem)
     override = await ctx.call(ctx.client.get, "override", addresses[0])
-    if override.body.get("tag") == SITE_TAG and (site := await _site_of(ctx, addresses)):
-        await put_site_back(ctx, site)
+    tag = override.body.get("tag")
+    if (tag == SITE_TAG or override.body.get("for_site")) and (site := await _site_of(ctx, addresses)):
+        await put_site_back(ctx, site, tag)
     else:
         await put_back(ctx, *addresses)
 

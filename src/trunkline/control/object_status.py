@@ -31,6 +31,7 @@ from trunkline.health.web.unexpected_status import find_unexpected, warning_of
 from trunkline.health.web.visits import reports_of_up
 from trunkline.impact.analyses import dead_ends_of, domain_statuses_of, once_per_state
 from trunkline.impact.typed_names import typed_names
+from trunkline.node.cluster import DrainProgress
 from trunkline.node.node import Node
 from trunkline.reasons.check_results import CANNOT_CHECK
 from trunkline.reasons.reason import Reason
@@ -296,17 +297,20 @@ def _override_everywhere(node: Node, name: str) -> OverrideStatus | None:
         return status
     ways = other_ways(published.compiled.config, published.availability.resolutions)
     gaps = (*_gaps_of_needed_addresses(published, name, ways.sharing(name)), *ways.gaps(name))
-    progress = node.cluster.drain_progress(name, status.since)
-    if progress is None or status.drained_at is None:
+    if status.drained_at is None:
         return replace(status, gaps=gaps)
+    longest_ttl = round(status.drained_at - status.since)
+    former = node.answers.publisher.former_ttls.of(published.config.addresses[name])
+    own_progress = DrainProgress(max(status.drained_at, former.expires), ())
+    progress = node.cluster.drain_progress(name, status.since) or own_progress
     kinds = {gap.kind for gap in progress.gaps}
     drained_at: float | None = progress.expires
     if GapKind.ANSWERED in kinds:
         drained_at = None
     elif GapKind.WAITING in kinds:
-        longest_ttl = status.drained_at - status.since
-        drained_at = time.time() + longest_ttl
-    return replace(status, drained_at=drained_at, gaps=(*progress.gaps, *gaps))
+        drained_at = max(time.time() + longest_ttl, former.expires)
+    former_ttl = former.ttl if former.ttl > longest_ttl and former.expires > status.drained_at else None
+    return replace(status, drained_at=drained_at, gaps=(*progress.gaps, *gaps), former_ttl=former_ttl)
 
 
 def _gaps_of_needed_addresses(published: EngineState, name: str, sharing: Set[str]) -> Iterator[DrainGap]:

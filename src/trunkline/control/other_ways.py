@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
+import time
 from collections import defaultdict, deque
 from collections.abc import Iterator, Mapping, Sequence
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
+from trunkline.documents.drains.overlapping_drains import drains_of
 from trunkline.documents.pool import Address
+from trunkline.documents.sites import Site
 from trunkline.documents.zones.zone import Zone
 from trunkline.health.resolution import Resolutions
 from trunkline.reasons.reason import Reason
@@ -32,6 +35,7 @@ class OtherWays:
             for target in self._targets(address):
                 self._addresses[target].append(address.name)
         self._gaps: dict[str, tuple[DrainGap, ...]] = {}
+        self._left_out: dict[Site, list[str]] = {}
 
     def is_for(self, config: Config, resolutions: Resolutions) -> bool:
         """Whether it was made from these objects."""
@@ -41,7 +45,7 @@ class OtherWays:
         """What a drain of this address leaves in the answers."""
         if name not in self._gaps:
             self._gaps[name] = tuple(self._find_gaps(name))
-        return self._gaps[name]
+        return *self._gaps[name], *self._gaps_of_site(name)
 
     def sharing(self, name: str) -> set[str]:
         """The other addresses that lead to the server of this one."""
@@ -77,6 +81,21 @@ class OtherWays:
             more = len(large) - len(named) or None
             reason = Reason("drain_zones_not_searched", endpoint=address.endpoint, zones=named, more=more)
             yield DrainGap.of(GapKind.RECORDS, reason)
+
+    def _gaps_of_site(self, name: str) -> Iterator[DrainGap]:
+        """The drain of a site leaves out the machines that may be elsewhere, but they may as well be at the site."""
+        config = self._config
+        is_of_site = any(drain.is_of_site for drain in drains_of(config.overrides.get(name), time.time()).values())
+        site = config.sites.site_of.get(config.servers.of(name)) if is_of_site else None
+        if site is None:
+            return
+        if site not in self._left_out:
+            shared = config.sites.shared[site]
+            self._left_out[site] = [server.name for server in shared if any(map(self._is_in_use, server.types))]
+        if servers := self._left_out[site]:
+            named = tuple(servers[:MAX_NAMED_RECORDS])
+            more = len(servers) - len(named) or None
+            yield DrainGap.of(GapKind.UNCERTAIN, Reason("drain_left_out", site=site.name, names=named, more=more))
 
     def _of_other_version(self, address: Address) -> list[str]:
         """The addresses with which the same names answer for the other IP version, and which may be the same machine

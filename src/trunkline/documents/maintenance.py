@@ -11,7 +11,7 @@ from zoneinfo import ZoneInfo
 from pydantic import AwareDatetime, Field, StringConstraints, model_validator
 
 from trunkline.documents.document import Document, Name
-from trunkline.documents.drains.drain_tags import given_tag
+from trunkline.documents.drains.drain_tags import SITE_MAINTENANCE_TAG, given_tag
 from trunkline.documents.pool import Drain, Override
 from trunkline.documents.reading.text_length import REASON, SHORT_TEXT
 from trunkline.documents.values.time_zones import find_time_zone
@@ -57,6 +57,7 @@ class Maintenance(Document):
         None, description="with repeat: the start of the next occurrence; set by the node"
     )
     alert: bool = Field(False, description="as in an override")
+    for_site: bool = Field(False, description="as in an override; its drain has the tag site-maintenance")
     by: Annotated[str, SHORT_TEXT] = Field(
         "", description="the author, always set from the token; at most 500 characters"
     )
@@ -82,6 +83,11 @@ class Maintenance(Document):
     def schedule(self) -> tuple[float, float, Repeat | None, str]:
         """The values that determine all occurrences."""
         return self.starts.timestamp(), self.duration, self.repeat, self.time_zone
+
+    @property
+    def drain_tag(self) -> str | None:
+        """The tag of its drains."""
+        return SITE_MAINTENANCE_TAG if self.for_site else None
 
     @property
     def zone(self) -> ZoneInfo | None:
@@ -119,18 +125,19 @@ class Maintenance(Document):
 
         Returns None if no occurrence is due. Also returns None if the `existing` override keeps the address out for
         at least as long, because the end of the maintenance must not bring back a server that is out for another
-        reason. Drains with a tag do not count for that, because they may end early: they continue beside this one.
+        reason. Drains with other tags do not count, because they may end early: they continue beside this one.
         """
         occurrence = next(self.occurrences(now), None)
         if occurrence is None or occurrence.starts > now:
             return None
         ends = occurrence.ends
-        untagged = existing.drain_with(None) if existing else None
-        if untagged and untagged.ends >= ends:
+        replaced = existing.drain_with(self.drain_tag) if existing else None
+        if replaced and replaced.ends >= ends:
             return None
         drain = Override(
             name=self.name, state="drain", reason=self.reason, by=self.by, since=now, expires=ends, alert=self.alert
         )
+        drain = drain.model_copy(update={"tag": self.drain_tag, "for_site": self.for_site})
         return drain.beside(existing, now)
 
     def has_started(self, override: Override) -> bool:
@@ -139,7 +146,8 @@ class Maintenance(Document):
 
     def is_cause_of(self, drain: Drain) -> bool:
         """Whether the drain is that of an occurrence of this series."""
-        return bool(self.repeat and not given_tag(drain.tag) and drain.expires and drain.reason == self.reason)
+        has_same_tag = given_tag(drain.tag) == self.drain_tag
+        return bool(self.repeat and has_same_tag and drain.expires and drain.reason == self.reason)
 
     def _occurrence_at(self, starts: float) -> Occurrence:
         return Occurrence(within_calendar(starts), within_calendar(starts + self.duration))

@@ -9,6 +9,7 @@ from typing import Annotated, ClassVar, Literal, Self
 from pydantic import AfterValidator, Field, StringConstraints, ValidationInfo, field_validator, model_validator
 
 from trunkline.documents.document import Document, Name, Part
+from trunkline.documents.drains.drain_tags import SITE_TAG
 from trunkline.documents.host import shown_endpoint
 from trunkline.documents.reading.text_length import REASON, SHORT_TEXT
 from trunkline.documents.reference import (
@@ -134,6 +135,12 @@ class Drain(Part):
     )
     expires: Seconds | None = Field(None, description="as in an override")
     alert: bool = Field(False, description="as in an override")
+    for_site: bool = Field(False, description="as in an override")
+
+    @property
+    def is_of_site(self) -> bool:
+        """Whether it was ordered for a whole site."""
+        return self.for_site or self.tag == SITE_TAG
 
     @property
     def ends(self) -> float:
@@ -167,6 +174,11 @@ class Override(Document):
     tag: Name | None = Field(
         None, description="only for a drain: it replaces only the drain with the same tag, and the others continue"
     )
+    for_site: bool = Field(
+        False,
+        description="true: it was ordered for the whole site, so servers that join the site take it over. The tag "
+        "site implies that",
+    )
     others: tuple[Drain, ...] = Field((), description="the drains with other tags, which end no later; set by the node")
 
     @model_validator(mode="after")
@@ -187,7 +199,9 @@ class Override(Document):
         if self.state == "up":
             return ()
         alert = self.alert or self.state == "down"
-        first = Drain.model_construct(tag=self.tag, reason=self.reason, by=self.by, expires=self.expires, alert=alert)
+        first = Drain.model_construct(
+            tag=self.tag, reason=self.reason, by=self.by, expires=self.expires, alert=alert, for_site=self.for_site
+        )
         return first, *self.others
 
     def drain_with(self, tag: str | None) -> Drain | None:

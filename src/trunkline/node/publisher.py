@@ -21,6 +21,7 @@ from trunkline.health.resolution import NOTHING_RESOLVED
 from trunkline.lines.table import LineTable
 from trunkline.node.disk.state_file import HealthChange
 from trunkline.node.engine_update import EngineUpdate
+from trunkline.node.former_ttls import FormerTtls
 from trunkline.runtime.observers import Observers
 from trunkline.runtime.supervise import uninterrupted
 from trunkline.runtime.threads import wait_for_operations
@@ -85,6 +86,7 @@ class Publisher:
         self._observers = observers or Observers()
         self.published = EngineState.empty(table, identity)
         self.engine = engine
+        self.former_ttls = FormerTtls()
         self._notify = notify
         self._log_update = log_update
         self._record = record
@@ -143,7 +145,9 @@ class Publisher:
             )
             step = advance(self.published, inputs, anew=replace_all)
             step = with_moves_noted(step, time.monotonic())
-            return self._send(step)
+            self._send(step)
+            self.former_ttls.note(config, time.time())
+            return step
 
         step = await asyncio.to_thread(publish)
         is_first = not step.before.config.revision

@@ -87,6 +87,10 @@ class DrainWatch:
         others = tuple(sorted(self._node.stored.nodes.keys() - {self._node.place}))
         if progress is None and others:
             return DrainProgress(0.0, (DrainGap.of(GapKind.WAITING, Reason("drain_unconfirmed", nodes=others)),))
+        drain = self._drains.get(name)
+        if progress and drain and drain.ttl is None:  # it was still in the answers that were examined last
+            reason = Reason("drain_unconfirmed", nodes=(self._node.place,))
+            return DrainProgress(0.0, (DrainGap.of(GapKind.WAITING, reason),))
         return progress
 
     async def run(self) -> None:
@@ -122,7 +126,9 @@ class DrainWatch:
                 drain = _Drain(since, arrived=now)
             if drain.ttl is None and ttl is not None:
                 is_from_earlier_process = self._examined is None
-                drain.expires = max(drain.expires, (min(since, now) if is_from_earlier_process else now) + ttl)
+                left_at = min(since, now) if is_from_earlier_process else now
+                former = self._node.answers.publisher.former_ttls.of(published.config.addresses[name])
+                drain.expires = max(drain.expires, left_at + ttl, former.expires)
             drain.ttl = ttl
             drains[name] = drain
         self._drains = drains

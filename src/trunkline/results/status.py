@@ -131,6 +131,7 @@ class OverrideStatus:
     `still_answered` names the access domains that keep answering with the address, because nothing better is available.
     `drained_at` is when a drained address has expired from resolvers. It is None while some clients still get the
     address. `gaps` has the nodes and names to which a drain does not apply. `others` are the drains with other tags.
+    `former_ttl` is the TTL of earlier answers, if they stay in caches for longer than those with the present TTL.
     """
 
     state: str
@@ -143,6 +144,7 @@ class OverrideStatus:
     gaps: tuple[DrainGap, ...] = ()
     tag: str | None = None
     others: tuple[OtherDrain, ...] = ()
+    former_ttl: int | None = None
 
     @property
     def is_complete(self) -> bool:

@@ -65,13 +65,18 @@ def test_a_simulation_says_that_the_brake_may_let_the_first_answers_change(run: 
     assert "the first answers may still change" in output
 
 
+@pytest.fixture
+def new_server(gtm: Client) -> None:
+    """The shared node remembers the TTLs that other tests have given the tutorial's servers."""
+    gtm.apply([address("server-new", "127.124.0.1"), pool("Telecom", ["server-telecom", "server-new"])])
+
+
+@pytest.mark.usefixtures("new_server")
 def test_a_drain_shows_when_caches_expire(run: Run) -> None:
     began = time.monotonic()
-    output = run("drain", "server-telecom", "--reason", "new disks", "--for", "2h").stdout
+    output = run("drain", "server-new", "--reason", "new disks", "--for", "2h").stdout
     took = time.monotonic() - began
-    (seconds,) = re.findall(
-        r"server-telecom is no longer in any answer; it expires from caches in (\d+) s, at ", output
-    )
+    (seconds,) = re.findall(r"server-new is no longer in any answer; it expires from caches in (\d+) s, at ", output)
     assert 59 - took <= int(seconds) <= 60
     assert (
         "; browsers may need 60 s more; some routers keep answers for 10 minutes or more\nthe drain ends at" in output
@@ -98,6 +103,7 @@ def test_all_addresses_of_a_pool_are_drained_and_released_together(run: Run, gtm
     ("options", "seconds", "ending"),
     [((), 120, ", and so has the time for browsers"), (("--browser-cache", "0s"), 60, "")],
 )
+@pytest.mark.usefixtures("new_server")
 def test_a_drain_can_wait_until_the_ttl_has_passed(
     run: Run, gtm: Client, monkeypatch: pytest.MonkeyPatch, options: tuple[str, ...], seconds: int, ending: str
 ) -> None:
@@ -106,12 +112,12 @@ def test_a_drain_can_wait_until_the_ttl_has_passed(
     began = time.time()
     monkeypatch.setattr(drain.time, "time", lambda: began + sum(slept))
     started = time.monotonic()
-    ended = run("drain", "server-telecom", "--reason", "new disks", "--wait", *options)
+    ended = run("drain", "server-new", "--reason", "new disks", "--wait", *options)
     took = time.monotonic() - started  # the clock of the node is real
     output = ended.stdout.splitlines()[-1]
     routers = "some routers keep answers for 10 minutes or more"
-    assert output == f"server-telecom is no longer in any answer; the TTL has passed{ending}; {routers}"
-    assert ended.output.count("trunkline undrain server-telecom") == 1
+    assert output == f"server-new is no longer in any answer; the TTL has passed{ending}; {routers}"
+    assert ended.output.count("trunkline undrain server-new") == 1
     countdown = re.findall(r"in (\d+) s, including (\d+) s", ended.stderr)
     assert bool(countdown) == bool(ending)
     assert all(int(total) >= int(part) for total, part in countdown)
@@ -217,7 +223,7 @@ def test_a_failed_command_has_a_code_and_a_message(run: Run, code: int, typed: s
 
 
 def test_an_address_with_a_similar_name_is_not_affected(run: Run, gtm: Client) -> None:
-    gtm.apply([address("server-telecom-2", "127.7.7.7"), zone("example.net"), domain("x.example.net")])
+    gtm.apply([address("server-telecom-2", "127.124.0.2"), zone("example.net"), domain("x.example.net")])
     output = run("drain", "server-telecom-2", "--reason", "x").stdout
     assert "\nserver-telecom-2 is no longer in any answer; the TTL has passed; " in output
 

@@ -53,7 +53,8 @@ def test_the_checks_of_the_former_release_end_no_drain(run, gtm, responses):
 
 
 @pytest.mark.slow
-def test_only_the_drain_with_the_tag_ends(run, gtm, responses):
+def test_only_the_drain_with_the_tag_ends_and_what_stays_out_is_not_waited_for(run, gtm, responses):
+    responses[WWW] = 502
     run("drain", "a", "--tag", "ci", "--reason", "deployment")
     result = run("undrain", "a", "--tag", "ci", "--when-up")
     assert (result.exit_code, drained(gtm)) == (0, ["a"])
@@ -112,7 +113,7 @@ def status_with(*reports):
         pytest.param({}, True, True, id="passes"),
         pytest.param({}, False, False, id="has only old checks"),
         pytest.param({"last_failed": True}, True, False, id="begins to fail"),
-        pytest.param({"unsteady": True}, True, False, id="finds it unsteady"),
+        pytest.param({"unsteady": True}, True, True, id="alone finds it unsteady"),
         pytest.param({"last_failed": True, "state": "alert"}, True, True, id="is outvoted"),
         pytest.param({"counts": False}, False, True, id="is silent"),
         pytest.param({"reason": Reason("cannot_check", cause=text("no route"))}, False, True, id="cannot check"),
@@ -121,7 +122,8 @@ def status_with(*reports):
 def test_each_reporting_location_is_heard(agent, has_new_checks, is_up):
     status = status_with(PASSED, replace(PASSED, place="agent", **agent))
     renewed = {("a", "web", 80, place) for place in (["ns1", "agent"] if has_new_checks else ["ns1"])}
-    assert (when_up.why_not_up(status, renewed) is None) == is_up
+    voted = set(when_up.new_votes(status, renewed))
+    assert (when_up.why_not_up(status, voted) is None) == is_up
 
 
 def test_an_address_is_not_up_without_reports_or_while_it_is_down_for_a_line():

@@ -7,6 +7,7 @@ import pytest
 
 from tests.support import given
 from trunkline.cli import servers
+from trunkline.cli.commands import drain
 from trunkline.cli.node_client import NodeClient
 from trunkline.documents.monitors.monitor import Location
 
@@ -166,8 +167,66 @@ def test_the_drain_of_a_site_and_that_of_a_server_do_not_end_each_other(do, gtm)
     do("undrain --site frankfurt", 4)
     assert [body["reason"] for body in gtm.list("override").body] == ["disk"]
     do("drain frankfurt-1 frankfurt-2 --reason 'the rest'")
-    do("undrain --site frankfurt")
+    assert "(disk) ends with `trunkline undrain --untagged frankfurt-0`" in do("undrain --site frankfurt", 4)
+    do("drain --site frankfurt --reason power")
+    do("undrain frankfurt-0")
+    assert len(drained(gtm)) == 3
+    assert "(power)" in do("undrain frankfurt-0")
+    assert len(drained(gtm)) == 2
+
+
+@pytest.mark.parametrize("option", ["", "--tag ci"])
+def test_a_machine_leaves_and_returns_with_the_site_that_it_joins(do, gtm, option):
+    install(gtm, 1)
+    do("drain frankfurt-0 --reason disk --tag alice")
+    do(f"drain --site frankfurt --reason power {option}")
+    assert "holds for its new servers too" in do("server add second 127.96.1.1 --site frankfurt")
+    assert len(drained(gtm)) == 2
+    assert "(power)" in do("undrain --site frankfurt")
+    assert "--tag alice frankfurt-0" in do("undrain --site frankfurt", 4)
     assert drained(gtm) == {"n0 frankfurt"}
+
+
+def test_the_tagged_drain_of_a_colleague_ends_only_by_its_tag(do, run, gtm):
+    install(gtm, 1)
+    token = run("token", "create", "colleague", "--role", "operator").stdout.strip()
+    do("drain --site frankfurt --reason power --tag night", TRUNKLINE_TOKEN=token)
+    command = do("undrain --site frankfurt", 4).split("`")[1]
+    assert "ordered by colleague (power)" in do(command.removeprefix("trunkline "))
+    do("token revoke colleague")
+
+
+def test_machines_that_move_to_a_site_get_its_orders_and_keep_their_own(do, gtm):
+    install(gtm, 1)
+    gtm.apply([given.address("a", team="shop"), given.pool("p", ["a"], team="shop"), given.override("a", "drain")])
+    do("drain --site frankfurt --reason power")
+    do("drain --site frankfurt --reason cooling --at 1h --for 1h")
+    do("set pool p site=frankfurt")
+    do("undrain a")
+    assert [gtm.get(kind, "a").body["reason"] for kind in ("override", "maintenance")] == ["power", "cooling"]
+    pool = given.pool("q", ["b"], site="frankfurt", team="video")
+    other_team = gtm.apply([given.address("b", "192.0.2.2", team="video"), pool])
+    assert any("but not its new servers" in warning.message for warning in other_team.warnings)
+    assert "b" not in drained(gtm)
+
+
+def test_the_successor_of_a_drained_machine_gets_users_with_a_warning(do, gtm):
+    pool = given.pool("p", ["a"], site="frankfurt")
+    gtm.apply([given.zone(), given.address("a"), pool, given.domain(pools=["p"], policy="proximity")])
+    do("drain a --reason broken")
+    assert "is drained, which does not hold for second" in do("server add second 127.96.1.1 --site frankfurt")
+    assert drained(gtm) == {"a"}
+
+
+def test_the_wait_for_a_site_is_uncertain_while_a_machine_is_left_out(do, gtm, monkeypatch):
+    monkeypatch.setattr(drain, "CACHE_MARGIN", -86_400)
+    members = {"frankfurt": ["a", "both"], "germany": ["b", "both"]}
+    pools = [given.pool(site, names, site=site) for site, names in members.items()]
+    gtm.apply(
+        [given.zone(), *given.addresses("a", "b", "both"), *pools, given.domain(pools=members, policy="proximity")]
+    )
+    assert "still lead to both" in do("drain --site frankfurt --reason power --wait", 15)
+    do("drain both --site frankfurt --reason power --wait")
 
 
 def test_a_retired_site_leaves_its_standby_to_other_names(do, gtm):

@@ -11,7 +11,7 @@ import httpx
 
 from tests.previews import stage
 from tests.previews.resolver import SUBNETS, line_table
-from tests.previews.scene import Question
+from tests.previews.scene import Answer, Question
 from tests.previews.servers.model import Part
 from tests.support.waiting import wait_until
 
@@ -28,12 +28,24 @@ class Stage(stage.Stage):
     def send(self, request: httpx.Request) -> httpx.Response:
         return self.runner.run(self._client.send(request))
 
-    def token_of(self, team: str) -> str:
-        body = {"name": team, "role": "operator", "teams": [team]}
+    def token_of(self, name: str, *, in_team: bool = True) -> str:
+        body = {"name": name, "role": "operator", "teams": [name] if in_team else []}
         return self.runner.run(super().send("POST /tokens", body)).raise_for_status().json()["secret"]
 
     def settle(self) -> None:
         self.runner.run(wait_until(lambda: self._node.answering is self._node.stored))
+
+    def finish_loops(self, *woken: str) -> None:
+        for loop in self._is_busy:
+            if loop.name in woken:
+                loop.due.set()
+        self.runner.run(wait_until(self._is_settled))
+
+    def answers(self, questions: list[Question]) -> list[Answer]:
+        return list(self._resolver.answers(set(), questions).values())
+
+    def name_at(self, ip: str) -> str | None:
+        return next((address.name for address in self._node.stored.addresses.values() if address.endpoint == ip), None)
 
     def shares(self, name: str, version: int, line: str, draws: int) -> dict[str, float]:
         return self._resolver.shares(Question(f"{name}.example.com", TYPES[version], line), draws)

@@ -127,7 +127,7 @@ def drain(
     tag = tag or (SITE_TAG if sites else None)
     schedule = None
     if at is not None:
-        fields = {"name": names[0], "reason": reason.strip() or "dry run", "alert": alert}
+        fields = {"name": names[0], "reason": reason.strip() or "dry run", "alert": alert, "for_site": bool(sites)}
         schedule = read_schedule(fields, at, seconds, repeat, time_zone)
     if dry_run:
         _print_dry_run(session, selection, schedule)
@@ -137,7 +137,10 @@ def drain(
             _plan_maintenance(session, selection, schedule, shown_warnings, refuse=refuse_harm)
             return
         earlier_overrides = _overrides(session.client, names)
-        result = put_overrides(session.client, names, "drain", reason, duration, alert=alert, tag=tag)
+        for_site = bool(sites) and tag != SITE_TAG
+        result = put_overrides(
+            session.client, names, "drain", reason, duration, alert=alert, tag=tag, for_site=for_site
+        )
     print_harm(result.harm, shown_harm)
     print_warnings(result, shown_warnings)
     replaced = {
@@ -224,7 +227,8 @@ def _print_drains(
         if remaining <= 0:
             break
         if remaining > CACHE_MARGIN:
-            print_error(f"{selection.title(names)}: {_countdown(math.ceil(remaining - CACHE_MARGIN), browser_seconds)}")
+            countdown = _countdown(math.ceil(remaining - CACHE_MARGIN), browser_seconds)
+            print_error(f"{selection.title(names)}: {countdown}{_why_longer(drains)}")
         time.sleep(min(remaining, COUNTDOWN_INTERVAL))
         drains = _confirmed_drains(session.client, names, MAX_CONFIRM_TIMEOUT)
     bodies = [{"address": name, **session.client.json_of(override)} for name, override in drains.items()]
@@ -248,11 +252,16 @@ def _countdown(seconds: int, browser_seconds: float) -> str:
     return f"expires from caches in {seconds} s{included}"
 
 
+def _why_longer(drains: Mapping[str, OverrideStatus]) -> str:
+    ttl = max(override.former_ttl or 0 for override in drains.values())
+    return f"; earlier answers had a TTL of {ttl} s" if ttl else ""
+
+
 def _way_back(selection: Selection, result: ApplyResult, tag: str | None, drains: Mapping[str, OverrideStatus]) -> str:
     """The hint for ending this drain, and no other."""
     if selection.has_long_arguments and result.undoable and result.documents:
         return "to undo it: " + hint(f"trunkline undo {result.revision}")
-    option = f" --tag {shell_word(tag)}" if tag and not (tag == SITE_TAG and selection.has_sites) else ""
+    option = f" --tag {shell_word(tag)}" if tag and not (tag == SITE_TAG and selection.sites) else ""
     if not tag and any(given_tag(drain.tag) for override in drains.values() for drain in _all_of(override)):
         option = " --untagged"
     return selection.hint("to end the drain", f"trunkline undrain{option}")
@@ -393,6 +402,7 @@ def _render_caches(
     expire_phrase = "it expires" if verb == "is" else "they expire"
     if drained_at > now:
         cache_state = f"{expire_phrase} from caches in {math.ceil(drained_at - now)} s, at {format_time(drained_at)}"
+        cache_state += _why_longer(drained)
     else:
         cache_state = "the TTL has passed"
     if browser_seconds and drained_at + browser_seconds > now:

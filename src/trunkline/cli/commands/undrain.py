@@ -30,7 +30,7 @@ from trunkline.cli.schedule import describe_schedule
 from trunkline.cli.session import Session
 from trunkline.cli.when_up import plan_when_up
 from trunkline.client import Client
-from trunkline.client.drains import drain_of_site, planned_maintenance
+from trunkline.client.drains import drain_of_site, maintenance_of_site, planned_maintenance
 from trunkline.errors import NotFound
 from trunkline.reasons.reason import Reason
 from trunkline.results.documents import ApplyResult, ChangeKind, DocumentChange, Plan
@@ -82,17 +82,22 @@ def undrain(
     client = session.client
     selection = select_addresses(client, addresses, pools, sites)
     names = selection.names
-    if sites and not (tag or untagged or planned or series):
-        names, tag = drain_of_site(client, names)
+    author = ""
+    if sites and (planned or series):
+        names = maintenance_of_site(client, names)
+    elif sites and not (tag or untagged):
+        names, drain = drain_of_site(client, names, selection.sites)
+        tag = drain.tag
         untagged = not tag
+        author = f", {Reason('drain_author', by=drain.by, why=drain.reason)}"
     make_plan = partial(client.plan_undrain, names, planned=planned, series=series, tag=tag, untagged=untagged)
     try:
         if when_up:
             with previewing(yes=True, refuse=False):
-                make_plan()  # fails before the wait if there is nothing to end
+                plan = make_plan()  # fails before the wait if there is nothing to end
         with previewing(yes=yes, refuse=refuse_harm, dry_run=dry_run):
             if when_up:
-                plan = plan_when_up(client, selection, make_plan, seconds, refuse_harm=refuse_harm)
+                plan = plan_when_up(client, selection, plan, make_plan, seconds, refuse_harm=refuse_harm)
             else:
                 plan = make_plan()
     except NodeTooOld:
@@ -103,14 +108,14 @@ def undrain(
         return
     if dry_run:
         print_harm(plan.harm)
-        lines = [f"would end: {subject}" for subject in _subjects(plan.documents, selection)]
+        lines = [f"would end: {subject}{author}" for subject in _subjects(plan.documents, selection)]
         failing = _render_failing(client, selection)
         session.print(plan, [*_render_preview(plan, selection), *lines, *failing, "dry run: nothing was changed"])
         return
 
     def render(result: ApplyResult) -> Output:
         yield from _render_preview(plan, selection)
-        yield from (f"ended: {subject}" for subject in _subjects(result.documents, selection))
+        yield from (f"ended: {subject}{author}" for subject in _subjects(result.documents, selection))
         new_warnings = [warning for warning in result.warnings if warning not in plan.warnings]
         yield from brief_warnings(new_warnings)
         yield f"revision {result.revision}: {effect_of(result)}"

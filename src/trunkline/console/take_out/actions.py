@@ -22,6 +22,7 @@ from trunkline.console.take_out.whole_servers import OUT, own_addresses, servers
 from trunkline.documents.pool import Override
 from trunkline.documents.reading.read import read_document
 from trunkline.documents.silence import Silence
+from trunkline.reasons.reason import Reason
 from trunkline.results.documents import ApplyResult
 from trunkline.results.status import AddressStatus
 
@@ -100,7 +101,8 @@ async def put_back(ctx: PageContext, *addresses: str) -> None:
     name, *others = await with_same_orders(ctx, addresses, OUT)
     machines = await servers_of(ctx, [name, *others])
     orders = (order for server in machines for order in server.orders if order.kind in OUT)
-    if others or any(name in order.addresses and len(order.addresses) > 1 for order in orders):
+    covered = [address for order in orders if name in order.addresses for address in order.addresses]
+    if others or len(covered) > 1:
         names = [name, *others]
         servers = [server.name for server in machines if others]
         subject = ctx.t("Put {name} back", name=shorten_list(servers or names))
@@ -112,15 +114,17 @@ async def put_back(ctx: PageContext, *addresses: str) -> None:
     await confirm_write(ctx, plan, ctx.client.delete, Override.kind, name, expected=fetched.revision)
 
 
-async def put_site_back(ctx: PageContext, name: str) -> None:
+async def put_site_back(ctx: PageContext, name: str, tag: str | None = None) -> None:
     """Ends the drain of a site after a preview. Servers that are out for another reason stay out."""
     t = ctx.t
     site = await ctx.call(ctx.client.site, name)
     for reason in site.left_out:
         ui.notify(t.reason(reason))
-    names, tag = await ctx.call(drain_of_site, ctx.client, site.addresses)
+    names, drain = await ctx.call(drain_of_site, ctx.client, site.addresses, [site], tag)
+    tag = drain.tag
     plan = await ctx.call(ctx.client.plan_undrain, names, tag=tag, untagged=not tag)
     subject = t("Put {name} back", name=site_name(t, name))
+    subject += t(": ") + t.reason(Reason("drain_author", by=drain.by, why=drain.reason))
     await confirm_write(ctx, plan, ctx.client.undrain, names, tag=tag, untagged=not tag, subject=subject)
 
 

@@ -11,7 +11,7 @@ from zoneinfo import ZoneInfo
 from nicegui import ui
 
 from trunkline.client import Json
-from trunkline.client.drains import DrainPreview, preview_drain
+from trunkline.client.drains import DrainPreview, apply_orders, preview_drain
 from trunkline.console.page import PageContext
 from trunkline.console.parts.fields import Fields, fill_in, search_select
 from trunkline.console.parts.formatting import shorten_list, site_name
@@ -187,6 +187,8 @@ class _DrainForm:
         ctx = self._ctx
         reason = self._read_reason()
         document = self._read_maintenance(reason) if self._is_planned.value else self._read_override(reason, tag)
+        if isinstance(document, Maintenance) and tag == SITE_TAG:
+            document = document.model_copy(update={"for_site": True})
         names = self._names
         schedule = document if isinstance(document, Maintenance) else None
         preview = await ctx.call(preview_drain, ctx.client, names, schedule)  # the one on the screen may be outdated
@@ -205,7 +207,7 @@ class _DrainForm:
             raise input_error("name", Reason(code, names=taken_names))
         documents = [document.model_copy(update={"name": name}) for name in names]
         with as_previewed(preview.plan.harm):
-            return await ctx.write(ctx.client.apply, documents, why=reason)
+            return await ctx.write(apply_orders, ctx.client, documents, why=reason)
 
     def _read_override(self, reason: str, tag: str | None) -> Override:
         expires = self._read_end(starts=round(time.time()), zone=self._ctx.t.zone)

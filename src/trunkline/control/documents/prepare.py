@@ -23,9 +23,11 @@ from trunkline.documents.contact_group import ContactGroup
 from trunkline.documents.document import Document
 from trunkline.documents.drains.overlapping_drains import with_room_for
 from trunkline.documents.drains.server_orders import inherited_orders, orders_of_deleted
+from trunkline.documents.drains.site_orders import has_site_orders, inherited_from_sites
 from trunkline.documents.kind_names import OPERATIONS
 from trunkline.documents.line_references import with_line_codes
-from trunkline.documents.pool import Address, Override
+from trunkline.documents.maintenance import Maintenance
+from trunkline.documents.pool import Address, Override, Pool
 from trunkline.documents.role import Role
 from trunkline.documents.secrets import ignoring_new_secrets, without_secrets
 from trunkline.documents.zones.serial import kept_serials, noted_deletions
@@ -61,12 +63,14 @@ def prepare(
     - Forbidden if the change affects objects that the principal's teams do not own
     """
     change.expected.require_of_store(present)
-    draft = _with_authors(change.derive(present), present, principal)
+    draft = change.derive(present)
     is_for_all_names = change.covers_all and not (draft.as_sent or draft.warnings)  # or else it says what it leaves
+    draft = _with_authors(_without_unreadable_sites(draft, cluster), present, principal)
     draft = replace(draft, put=with_line_codes(draft.put, present.lines))
     draft = _without_unreadable_marks(draft, cluster)
     draft = _with_orders_of_servers(_with_apprise_urls(draft), present)
     draft = replace(draft, deleted=[*draft.deleted, *orders_of_deleted(present, draft.written, draft.deleted)])
+    draft = _with_orders_of_sites(draft, present)
     if principal.role is Role.VIEWER:
         draft = _without_guesses(draft, present)
     changed = []
@@ -178,6 +182,33 @@ def _with_orders_of_servers(draft: Draft, present: Config) -> Draft:
     deleted = set(draft.deleted)
     carried_over = [*draft.carried_over, *(order for order in orders if key_of(order) not in deleted)]
     return replace(draft, carried_over=carried_over, warnings=(*draft.warnings, *warnings))
+
+
+def _with_orders_of_sites(draft: Draft, present: Config) -> Draft:
+    """Adds the drains and maintenance that machines take over from the sites that they join."""
+    if draft.is_renaming or not has_site_orders(present):
+        return draft
+    kinds = {document.kind for document in draft.written} | {kind for kind, _ in draft.deleted}
+    if kinds.isdisjoint([Address.kind, Pool.kind, AccessDomain.kind]):
+        return draft
+    after = present.changed(draft.written, draft.deleted, present.revision)
+    orders, warnings = inherited_from_sites(present, after, time.time())
+    keys = set(map(key_of, orders))
+    put = [document for document in draft.put if key_of(document) not in keys]
+    others = [document for document in draft.carried_over if key_of(document) not in keys]
+    deleted = [key for key in draft.deleted if key not in keys]
+    draft = replace(draft, put=put, carried_over=[*others, *orders], deleted=deleted)
+    return replace(draft, warnings=(*draft.warnings, *warnings))
+
+
+def _without_unreadable_sites(draft: Draft, cluster: Cluster) -> Draft:
+    """A site can be drained although an older node does not know the field `for_site`."""
+    marked = [new for new in draft.put if (type(new) is Override or type(new) is Maintenance) and new.for_site]
+    if not (marked and cluster.unreadable_by_others(marked)):
+        return draft
+    unmarked = {key_of(order): order.model_copy(update={"for_site": False}) for order in marked}
+    put = [unmarked.get(key_of(document), document) for document in draft.put]
+    return replace(draft, put=put, warnings=(*draft.warnings, Problem("", "", Reason("site_order_forgotten"))))
 
 
 def _without_unreadable_marks(draft: Draft, cluster: Cluster) -> Draft:

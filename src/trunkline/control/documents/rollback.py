@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import asyncio
+import time
+from collections.abc import Iterator
 
 from trunkline.control.documents.apply import parse_large_zones
 from trunkline.control.documents.change import ConfigChange, Draft
@@ -10,6 +12,13 @@ from trunkline.control.documents.prepare import key_of
 from trunkline.control.documents.prune import belongs_in_file
 from trunkline.control.documents.submit import wait_for_unknown_revision
 from trunkline.documents.config import Config
+from trunkline.documents.document import Document
+from trunkline.documents.drains.server_orders import common_orders, following
+from trunkline.documents.drains.site_orders import trusted_by
+from trunkline.documents.kind_names import OPERATIONS
+from trunkline.documents.operations import has_ended
+from trunkline.documents.pool import Override
+from trunkline.documents.silence import Silence
 from trunkline.documents.zones.secondary_zone import with_stored_records
 from trunkline.errors import NotFound
 from trunkline.node.node import Node
@@ -35,9 +44,29 @@ async def rollback(node: Node, revision: Revision) -> ConfigChange:
         restored = with_stored_records(parsed_documents, present)
         differing = [document for document in restored if document != present.documents.get(key_of(document))]
         created_since = [key for key in present.documents if belongs_in_file(key) and key not in past.documents]
-        return Draft(carried_over=differing, deleted=created_since)
+        return Draft(carried_over=[*differing, *_returning_orders(past, present, time.time())], deleted=created_since)
 
     return ConfigChange(derive, reason=str(Reason("change_rolled_back", revision=revision)), covers_all=True)
+
+
+def _returning_orders(past: Config, present: Config, now: float) -> Iterator[Document]:
+    """The orders of the addresses that a rollback creates again, with what has changed for their servers since.
+
+    A forced `up` does not return, because the server may have been switched off.
+    """
+    renamed = {address.endpoint for name, address in present.addresses.items() if name not in past.addresses}
+    for old in (order for kind in OPERATIONS for order in past.of_kind(kind).values()):
+        address = past.addresses.get(old.name)
+        if address is None or address.name in present.addresses:
+            continue
+        if address.endpoint in renamed or (isinstance(old, Override) and old.state == "up"):
+            continue
+        remaining = [name for name in past.servers.of(old.name).types if name in present.addresses]
+        others = trusted_by(address.team, remaining, present)
+        then, since = ({order.kind: order for order in common_orders(others, config)} for config in (past, present))
+        order = following(old.name, old, then.get(old.kind), since.get(old.kind), now)
+        if order and not has_ended(order, now):  # nodes count its duration from `since`
+            yield order.model_copy(update={"since": now}) if isinstance(order, Override | Silence) else order
 
 
 async def config_at(documents: StoreSession, revision: Revision) -> Config:

@@ -12,8 +12,11 @@ from typing import NamedTuple
 from trunkline.control.documents.servers import domains_using, listing, pools_using
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, Key
+from trunkline.documents.document import Document
 from trunkline.documents.drains.overlapping_drains import drains_of
+from trunkline.documents.drains.server_orders import STATES, common_orders
 from trunkline.documents.kind_names import OPERATIONS
+from trunkline.documents.maintenance import Maintenance
 from trunkline.documents.pool import Address, Pool
 from trunkline.documents.servers import Server
 from trunkline.errors import Problem
@@ -43,6 +46,7 @@ def compare_servers(before: Config, after: Config, keys: Sequence[Key], *, is_fo
     yield from _former_endpoints(before, after, addresses)
     reasons = [*_partly_enabled(before, after, addresses), *_lost_shares(before, after, pools)]
     reasons += _joined_machines(before, after, addresses)
+    reasons += _joined_drained_pools(before, after, pools)
     reasons += _replaced_orders(before, after, keys)
     if is_for_all_names:
         reasons += _names_apart(before, after, keys)
@@ -92,6 +96,31 @@ def _joined_machines(before: Config, after: Config, addresses: Iterable[str]) ->
             alike = [endpoint for endpoint, type_ in types.items() if type_ == new.type]
             if alike and new.endpoint not in alike:
                 yield Reason("server_gets_second_endpoint", name=server.name, endpoint=new.endpoint, other=min(alike))
+
+
+def _joined_drained_pools(before: Config, after: Config, pools: Iterable[str]) -> Iterator[Reason]:
+    """The machines that lack the drain or maintenance of all earlier members of their pool. They do not take it over,
+    because they may be the successors."""
+    if not (before.overrides or before.maintenance):
+        return
+    pools_by_fact = defaultdict(list)
+    for pool in (name for name in pools if name in before.pools and name in after.pools):
+        earlier = dict.fromkeys(ref.address for ref in before.pools[pool].addresses)
+        joined = [ref.address for ref in after.pools[pool].addresses if ref.address not in earlier]
+        in_use = [name for name in earlier if name in before.servers.of(name).types] if joined else []
+        for order in common_orders(in_use, before):
+            for server in after.servers.names(name for name in joined if _lacks(name, order, after)):
+                pools_by_fact[server, order.kind].append(pool)
+    for (server, kind), names in pools_by_fact.items():
+        yield listing("pool_order_missed", names, name=server, state=STATES[kind])
+
+
+def _lacks(name: str, order: Document, config: Config) -> bool:
+    own = config.of_kind(order.kind).get(name)
+    if isinstance(order, Maintenance):
+        return not (isinstance(own, Maintenance) and own.schedule == order.schedule)
+    now = time.time()
+    return bool(drains_of(order, now).keys() - drains_of(own, now).keys())
 
 
 def _lost_shares(before: Config, after: Config, pools: Iterable[str]) -> Iterator[Reason]:

@@ -15,6 +15,7 @@ from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
 from trunkline.documents.drains.overlapping_drains import drains_of
 from trunkline.documents.drains.server_orders import common_orders, following
+from trunkline.documents.drains.site_orders import addresses_at, has_site_orders, site_orders, trusted_by
 from trunkline.documents.kind_names import OPERATIONS
 from trunkline.documents.pool import Address, Override, Pool
 from trunkline.errors import DocumentError, Problem
@@ -36,7 +37,7 @@ def changes_of_copies(restored: Restored, former: Config, present: Config) -> Re
     if undo.returning and undo.leaving:  # a rename, whose orders return to the old name
         return changes
     steps = undo.returning_addresses, undo.later_addresses, undo.later_pools, undo.later_names, undo.leaving_addresses
-    for step in steps:
+    for step in (*steps, undo.later_machines):
         found = {key: new for key, new in dict(step()).items() if new != undo.result.documents.get(key)}
         undo.result = _with(found, undo.result)
         changes |= found
@@ -114,6 +115,22 @@ class _Undo:
                 yield key_of(copy), moved(switched, _certain((old.endpoint, new.endpoint) for old, new in versions))
                 for kind in OPERATIONS:
                     yield (kind, copy.name), self._later_order(kind, copy.name, names)
+
+    def later_machines(self) -> _Changes:
+        """Those that have joined a site since lose and regain its orders with the earlier ones."""
+        configs = self.present, self.result
+        if self.returning or self.leaving or not any(map(has_site_orders, configs)):
+            return
+        now = time.time()
+        for site in self.present.sites.servers:
+            members = set(addresses_at(site, self.present)).intersection(addresses_at(site, self.result))
+            earlier = [name for name in addresses_at(site, self.former) if name in members]
+            for name in sorted(members.difference(earlier)):
+                originals = trusted_by(self.present.addresses[name].team, earlier, self.present)
+                old, new = (site_orders(originals, config, now) for config in configs)
+                for kind in sorted(old.keys() | new.keys()):
+                    own = self.result.documents.get((kind, name))
+                    yield (kind, name), following(name, own, old.get(kind), new.get(kind), now)
 
     def _later_order(self, kind: str, name: str, originals: Sequence[str]) -> Document | None:
         """It loses what any of the originals loses, and gets what they all get."""

@@ -3,10 +3,13 @@
 from __future__ import annotations
 
 import time
+from collections import defaultdict
 from collections.abc import Iterator, Mapping, Set
+from dataclasses import replace
 
 from trunkline.control.documents.apply import require_document
 from trunkline.control.documents.change import ConfigChange, Draft
+from trunkline.control.documents.servers import listing
 from trunkline.control.roles import Principal, name_documents
 from trunkline.documents.config import Config, Key
 from trunkline.documents.drains.drain_tags import given_tag
@@ -22,7 +25,7 @@ from trunkline.documents.drains.undrain import Undrain
 from trunkline.documents.maintenance import Maintenance
 from trunkline.documents.pool import Address, Drain, Override
 from trunkline.documents.silence import Silence
-from trunkline.errors import Forbidden, NotFound
+from trunkline.errors import Forbidden, NotFound, Problem
 from trunkline.reasons.reason import Reason
 
 
@@ -42,7 +45,8 @@ def undrain(request: Undrain, caller: Principal | None = None) -> ConfigChange:
         if request.silences:
             draft = Draft(deleted=[(Silence.kind, name) for name in names if name in present.silences])
         elif ends_overrides:
-            draft = _draft(_put_back(request, caller, present))
+            rests = _put_back(request, caller, present)
+            draft = replace(_draft(rests), warnings=tuple(_warn_of_authors(rests, request, caller, present)))
         else:
             draft = _cancel_maintenance(names, request, present)
         if not (draft.written or draft.deleted):
@@ -74,6 +78,21 @@ def _put_back(request: Undrain, caller: Principal | None, config: Config) -> dic
     return rests
 
 
+def _warn_of_authors(
+    rests: Mapping[str, Override | None], request: Undrain, caller: Principal | None, config: Config
+) -> Iterator[Problem]:
+    """Says whose drains end, apart from the caller's own with the tag of the request."""
+    now = time.time()
+    ended = defaultdict(list)
+    for name, rest in rests.items():
+        lasting = drains_of(rest, now)
+        for id, drain in drains_of(config.overrides[name], now).items():
+            if caller and id not in lasting and (drain.by, id.tag) != (caller.name, request.tag):
+                ended[Reason("drain_author", by=drain.by, why=drain.reason)].append(name)
+    for author, names in ended.items():
+        yield Problem("", "", listing("ends_other_drain", config.servers.names(names), author=author))
+
+
 def _drains_meant(
     request: Undrain, names: Set[str], coverage: Coverage, config: Config
 ) -> Iterator[tuple[str, list[DrainId]]]:
@@ -87,6 +106,10 @@ def _drains_meant(
             )
         return
     candidates = {id: covered for id, covered in coverage.items() if not (id.tag and request.untagged)}
+    drains = (drains_of(override, time.time()) for override in overrides.values())
+    is_of_site = {id: drain.is_of_site for of_address in drains for id, drain in of_address.items()}
+    if not (request.untagged or all(is_of_site.values())):  # a server is a part of its site, whose drain continues
+        candidates = {id: covered for id, covered in candidates.items() if not is_of_site.get(id)}
     for name, ids in drains_to_end(names, candidates):
         if name not in overrides or (request.untagged and not ids):
             continue

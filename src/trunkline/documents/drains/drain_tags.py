@@ -5,6 +5,9 @@ import re
 SITE_TAG = "site"
 """The default tag for the drain of a site, so that it neither replaces nor ends the drains of its servers."""
 
+SITE_MAINTENANCE_TAG = "site-maintenance"
+"""The same for the running maintenance of a site."""
+
 
 def earlier_tag(number: int) -> str:
     """The tag for a drain that was ordered without one, and continues beside a later one."""

@@ -14,7 +14,7 @@ from trunkline.documents.servers import Server
 from trunkline.errors import DocumentError, Problem
 from trunkline.reasons.reason import Reason
 
-_STATES = {
+STATES = {
     "override": Reason("server_is_out"),
     "maintenance": Reason("server_has_maintenance"),
     "silence": Reason("server_is_silenced"),
@@ -69,9 +69,9 @@ def inherited_orders(before: Config, after: Config, written: Iterable[Address]) 
                 lacking = [name for name in of_team if name not in after.of_kind(kind)]
                 if lacking and kind in by_kind:
                     orders += [by_kind[kind].model_copy(update={"name": name}) for name in lacking]
-                    warnings[Reason("order_inherited", name=server.name, state=_STATES[kind])] = None
+                    warnings[Reason("order_inherited", name=server.name, state=STATES[kind])] = None
                 elif lacking:
-                    warnings[Reason("order_of_other_team", name=server.name, state=_STATES[kind])] = None
+                    warnings[Reason("order_of_other_team", name=server.name, state=STATES[kind])] = None
     return orders, [Problem("", "", reason) for reason in warnings]
 
 

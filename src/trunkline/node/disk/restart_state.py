@@ -20,8 +20,8 @@ from trunkline.steering.brake import BrakeHold
 
 
 class RestartState:
-    """The snapshot, the state of health checks and lookups, the agreed demand, what the brake holds, and the last uses
-    of tokens.
+    """The snapshot, the state of health checks and lookups, the agreed demand, what the brake holds, the TTLs of
+    answers, and the last uses of tokens.
 
     `path` is the file of the snapshot. Nothing is written while `may_write` returns False.
     """
@@ -60,6 +60,7 @@ class RestartState:
         self._agreement.take(state.agreed)
         self.token_uses.load(state.token_uses)
         self._publisher.hold(state.held)
+        self._publisher.former_ttls.load(state.ttls)
 
     def is_snapshot_usable(self, revision: int) -> bool:
         """Whether the saved snapshot may answer while the documents of that revision are being read.
@@ -101,6 +102,7 @@ class RestartState:
             token_uses=self.token_uses.saved,
             hosts=tuple(self._hosts.news()),
             agreed=self._agreement.newest,
+            ttls=self._publisher.former_ttls.saved(),
         )
         return snapshot, state
 

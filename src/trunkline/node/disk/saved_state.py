@@ -27,6 +27,7 @@ from trunkline.health.tally import Tally
 from trunkline.line_tables.folder import EMBEDDED
 from trunkline.node.disk.journal import Row
 from trunkline.node.disk.saved_choices import answers_json, moves_json, read_answers, read_moves
+from trunkline.node.former_ttls import NO_TTLS, FormerTtl, SavedTtls
 from trunkline.node.traffic.agreed_demand import NOTHING_AGREED, AgreedDemand, Version
 from trunkline.reasons.reason import Reason, read_reason
 from trunkline.results.checks import TaskState
@@ -67,6 +68,8 @@ class SavedState:
     """The demand from which spill-over computes its shares."""
     asks_first: bool = False
     """Whether the snapshot has active members that other nodes may change, so that it must not answer at a start."""
+    ttls: SavedTtls = NO_TTLS
+    """How long caches keep the answers with each endpoint."""
 
 
 def rows_of(state: SavedState) -> Iterator[Row]:
@@ -77,6 +80,8 @@ def rows_of(state: SavedState) -> Iterator[Row]:
     for name, use in state.token_uses.items():
         yield "token_use", name, 0, _fields(use)
     yield from map(_host_row, state.hosts)
+    if state.ttls != NO_TTLS:
+        yield "ttls", "", 0, state.ttls._asdict()
     if state.agreed is not NOTHING_AGREED:
         yield from _demand_rows(state.agreed)
 
@@ -160,6 +165,7 @@ def state_of(rows: Iterable[Row]) -> SavedState:
     answers = bodies["answers"][""]
     held = bodies["held"].get("")
     demand = bodies["demand"].get("")
+    ttls = bodies["ttls"].get("", NO_TTLS._asdict())
     lookups = [_read_lookup(row) for row in bodies["lookup"].values()]
     offsets = [SerialOffset(**row) for row in bodies["serial_offset"].values()]
     return SavedState(
@@ -172,6 +178,7 @@ def state_of(rows: Iterable[Row]) -> SavedState:
         hosts=(*lookups, *offsets),
         agreed=_read_demand(demand, bodies["demand_rates"].values()) if demand else NOTHING_AGREED,
         asks_first=bool(answers.get("asks_first")),
+        ttls=SavedTtls({endpoint: FormerTtl(*row) for endpoint, row in ttls["former"].items()}, ttls["present"]),
     )
 
 

@@ -83,6 +83,50 @@ TEXTS = {
         "for them too",
         "对其他团队而言，{name} {state}，但新地址不受影响 | 如果涉及整台机器，请对新地址执行相同的操作",
     ),
+    "site_order_inherited": Text(
+        "the site {site} {state}, which holds for its new servers too",
+        "站点 {site} {state}，这同样适用于该站点的新服务器",
+    ),
+    "site_order_missed": Text(
+        "a part of the site {site} {state}, but not its new servers | if that concerns the whole site, order it again",
+        "站点 {site} 的一部分{state}，但新服务器不受影响 | 如果涉及整个站点，请重新对该站点执行此操作",
+    ),
+    "site_order_ends": Text(
+        "the site {site} {state}, which ends with its last server | to keep that, add the successor first",
+        "站点 {site} {state}，该状态会随最后一台服务器的删除而结束 | 如需保留，请先添加接替的服务器",
+    ),
+    "site_order_forgotten": Text(
+        "an older node cannot store that this is for a site: new servers will not take it over, and `undrain --site` "
+        "needs --tag or --untagged | upgrade all nodes",
+        "旧版本的节点无法记录此操作针对整个站点：新服务器不会继承，`undrain --site` 也需要加上 --tag 或 --untagged | "
+        "请升级所有节点",
+    ),
+    "pool_order_missed": Text(
+        "each earlier server in {names:, }[ and {more} more] {state}, which does not hold for {name} | if that "
+        "concerns the whole pool, order it for {name} too",
+        "{names:、}[ 及另外 {more} 个地址池] 中原有的服务器都{state}，但 {name} 不受影响 | "
+        "如果涉及整个地址池，请对 {name} 执行相同的操作",
+    ),
+    "drain_left_out": Text(
+        "the pools of {site} still lead to {names:, }[ and {more} more] | drain by name what is at that site",
+        "{site} 的地址池仍会解析到 {names:、}[ 及另外 {more} 台服务器] | 如果确实位于该站点，请按名称摘除",
+    ),
+    "drain_author": Text("ordered by {by} ({why})", "由 {by} 发起（{why}）"),
+    "ends_other_drain": Text(
+        "this ends a drain of {names:, }[ and {more} more], {author}",
+        "此操作会结束 {names:、}[ 及另外 {more} 台服务器] 的一次摘除，该摘除{author}",
+    ),
+    "drain_remains": Text(
+        "The drain by {by} ({why}) ends with `{command}`", "{by} 的摘除（{why}）可用 `{command}` 结束"
+    ),
+    "no_drain_of_site": Text(
+        "the site has no drain with the tag site: it may have ended[. {drains:. }][. Further drains: {more}]",
+        "该站点没有标签为 site 的摘除：该摘除可能已经结束[。{drains:。}][。另有 {more} 次摘除]",
+    ),
+    "no_maintenance_of_site": Text(
+        "no maintenance is planned for the site as a whole | name the servers that `trunkline show maintenance` lists",
+        "没有针对整个站点的计划维护 | 请指定 `trunkline show maintenance` 列出的服务器",
+    ),
     "order_replaced": Text(
         "for {names:, }[ and {more} more], this replaces an earlier order ({why}) | repeat that order afterwards",
         "此操作会替换 {names:、}[ 及另外 {more} 个地址] 上先前的操作（{why}） | 请在结束后重新执行先前的操作",

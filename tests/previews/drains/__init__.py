@@ -1,0 +1,1 @@
+"""Random drains, judged by a model of what people were told."""
