@@ -29,6 +29,7 @@ FIELDS = {
     "next_start": "下次开始时间",
     "alert": "期间仍发送告警",
     "tag": "标签",
+    "for_site": "针对整个站点",
     "others": "其他摘除",
     # Lines, locations and contact groups
     "networks": "网段",
