@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Collection, Sequence
 from dataclasses import replace
 from itertools import islice
@@ -67,7 +68,7 @@ def apply_orders(
     try:
         return client.apply(orders, why=why, expected=expected)
     except DocumentError as error:
-        if not any(problem.field.endswith("for_site") for problem in error.problems):
+        if not _is_about_site(error):
             raise
     unmarked = [order.model_copy(update={"for_site": False}) for order in orders]
     return client.apply(unmarked, why=why, expected=expected)
@@ -87,6 +88,7 @@ def drain_of_site(
     now = client.node_time()
     drains = [(override.name, drain) for override in overrides for drain in override.drains if drain.ends > now]
     caller = client.me().name
+    drains = _with_forgotten_sites(client, drains, len(wanted), caller)
     own_tags = {drain.tag for _, drain in drains if drain.is_of_site and drain.by == caller}
     is_only_own = not tag and len(own_tags) == 1 and SITE_TAG not in own_tags
     tag = own_tags.pop() if is_only_own else tag or SITE_TAG
@@ -97,6 +99,30 @@ def drain_of_site(
     named = tuple(remaining[:MAX_NAMED_DRAINS])
     more = len(remaining) - len(named) or None
     raise NotFound(Reason("no_drain_of_site", drains=named or None, more=more))
+
+
+def _with_forgotten_sites(
+    client: Client, drains: list[tuple[str, Drain]], address_count: int, caller: str
+) -> list[tuple[str, Drain]]:
+    """While the nodes cannot store `for_site`, the caller's tagged drain of all addresses counts as the site's."""
+    own = Counter(drain for _, drain in drains if drain.by == caller and given_tag(drain.tag) and not drain.is_of_site)
+    of_all = {drain for drain, count in own.items() if count == address_count}
+    if not of_all or _stores_sites(client, address=drains[0][0]):
+        return drains
+    return [(name, drain.model_copy(update={"for_site": True}) if drain in of_all else drain) for name, drain in drains]
+
+
+def _stores_sites(client: Client, address: str) -> bool:
+    drain = {"name": address, "state": "drain", "reason": "preview", "tag": SITE_TAG, "for_site": True}
+    try:
+        plan = client.plan({"overrides": [drain]})
+    except DocumentError as error:
+        return not _is_about_site(error)
+    return all(reason.code != "site_order_forgotten" for reason in plan.warning_reasons)
+
+
+def _is_about_site(error: DocumentError) -> bool:
+    return any(problem.field.endswith("for_site") for problem in error.problems)
 
 
 def _remaining_drain(address: str, drain: Drain, sites: Collection[SiteServers]) -> Reason:

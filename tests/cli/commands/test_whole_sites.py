@@ -10,6 +10,7 @@ from trunkline.cli import servers
 from trunkline.cli.commands import drain
 from trunkline.cli.node_client import NodeClient
 from trunkline.documents.monitors.monitor import Location
+from trunkline.replication.cluster import KnownNodes
 
 SITES = "frankfurt", "virginia", "singapore"
 TEAMS = "shop", "video"
@@ -185,6 +186,26 @@ def test_a_machine_leaves_and_returns_with_the_site_that_it_joins(do, gtm, optio
     assert "(power)" in do("undrain --site frankfurt")
     assert "--tag alice frankfurt-0" in do("undrain --site frankfurt", 4)
     assert drained(gtm) == {"n0 frankfurt"}
+
+
+def test_a_script_ends_its_tagged_drain_of_a_site_beside_an_older_node(do, gtm, monkeypatch):
+    def unreadable(self, documents):
+        return [document for document in documents if getattr(document, "for_site", False)]
+
+    install(gtm, 2)
+    monkeypatch.setattr(KnownNodes, "unreadable_by_others", unreadable)
+    do("drain frankfurt-0 --reason disk --tag alice")
+    assert "an older node" in do("drain --site frankfurt --reason release --tag ci")
+    do("undrain --site frankfurt")
+    do("undrain --site frankfurt", 4)
+    assert drained(gtm) == {"n0 frankfurt"}
+
+
+def test_the_running_maintenance_of_a_site_counts_as_untagged(do, gtm):
+    install(gtm, 1)
+    gtm.apply([given.override("n0 frankfurt", "drain", tag="site-maintenance", for_site=True)])
+    do("undrain --site frankfurt --untagged")
+    assert not drained(gtm)
 
 
 def test_the_tagged_drain_of_a_colleague_ends_only_by_its_tag(do, run, gtm):

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from functools import partial
 from typing import TYPE_CHECKING, Annotated
 
@@ -31,6 +32,7 @@ from trunkline.cli.session import Session
 from trunkline.cli.when_up import plan_when_up
 from trunkline.client import Client
 from trunkline.client.drains import drain_of_site, maintenance_of_site, planned_maintenance
+from trunkline.documents.drains.drain_tags import SITE_MAINTENANCE_TAG
 from trunkline.errors import NotFound
 from trunkline.reasons.reason import Reason
 from trunkline.results.documents import ApplyResult, ChangeKind, DocumentChange, Plan
@@ -90,6 +92,11 @@ def undrain(
         tag = drain.tag
         untagged = not tag
         author = f", {Reason('drain_author', by=drain.by, why=drain.reason)}"
+    elif sites and untagged:
+        with suppress(NotFound):  # running maintenance has a tag that nobody has typed
+            names, drain = drain_of_site(client, names, selection.sites, SITE_MAINTENANCE_TAG)
+            tag = drain.tag
+            untagged = False
     make_plan = partial(client.plan_undrain, names, planned=planned, series=series, tag=tag, untagged=untagged)
     try:
         if when_up:

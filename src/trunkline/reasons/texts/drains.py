@@ -96,10 +96,8 @@ TEXTS = {
         "站点 {site} {state}，该状态会随最后一台服务器的删除而结束 | 如需保留，请先添加接替的服务器",
     ),
     "site_order_forgotten": Text(
-        "an older node cannot store that this is for a site: new servers will not take it over, and `undrain --site` "
-        "needs --tag or --untagged | upgrade all nodes",
-        "旧版本的节点无法记录此操作针对整个站点：新服务器不会继承，`undrain --site` 也需要加上 --tag 或 --untagged | "
-        "请升级所有节点",
+        "an older node cannot store that this is for a site, so new servers will not take it over | upgrade all nodes",
+        "旧版本的节点无法记录此操作针对整个站点，因此新服务器不会继承 | 请升级所有节点",
     ),
     "pool_order_missed": Text(
         "each earlier server in {names:, }[ and {more} more] {state}, which does not hold for {name} | if that "
