@@ -63,6 +63,11 @@ class Summary:
         """Whether a user was still without service at the end of a run."""
         return any(run["is_unfinished"] for run in self.runs)
 
+    def per_cent_range(self, share: str) -> tuple[float, float]:
+        """The lowest and the highest value of a share."""
+        values = [Summary([run]).per_cent(share) for run in self.runs]
+        return min(values), max(values)
+
     def per_cent(self, share: str) -> float:
         """The mean of a share of the requests: `failed`, `failed_late` or `moved`."""
         return 100 * fmean(float(run[share]) for run in self.runs)

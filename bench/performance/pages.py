@@ -55,11 +55,12 @@ def _variables(runs: Mapping[str, Run]) -> dict[str, Any]:
     variables: dict[str, Any] = {name: run.figures for name, run in runs.items()}
     variables["command"] = {name: f"`{run.command}`" for name, run in runs.items()}
     variables["dates"] = sorted({run.date for run in runs.values()})
-    variables["machine"] = runs["compare"].machine
-    variables["machines"] = {name: run.machine for name, run in runs.items()}
     variables["versions"] = runs["compare"].versions
     outages = Outages(load_runs(OUTAGES_FILE))
     variables["outages"] = outages
+    variables["machine"] = runs["compare"].machine
+    machines = {*outages.machines, *(run.machine for run in runs.values())}
+    variables["other_machines"] = sorted(machines - {runs["compare"].machine})
     commits = outages.commits | {run.versions["commit"] for run in runs.values()}
     variables["commit"] = commits.pop() if len(commits) == 1 else ""
     return variables

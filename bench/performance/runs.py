@@ -32,8 +32,7 @@ class Part:
     benchmark: str
     options: str = ""
     has_own_machine: bool = False
-    """Whether the page names the machine beside these figures, or they do not depend on it. All other parts must be
-    from one machine."""
+    """Whether these figures are compared with no others. All other parts must be from one machine."""
     files: tuple[str, ...] = ()
     """The data that it needs, and that the repository lacks."""
 
@@ -113,7 +112,7 @@ def machine() -> str:
     processor = next(models, platform.machine())
     memory = os.sysconf("SC_PAGE_SIZE") * os.sysconf("SC_PHYS_PAGES") / 2**30
     kernel = platform.release().partition("-")[0]
-    return f"{os.cpu_count()} × {processor}, {memory:.0f} GiB, Linux {kernel}"
+    return f"{os.cpu_count()} cores of {processor}, {memory:.0f} GiB, Linux {kernel}"
 
 
 def _versions() -> dict[str, str]:
