@@ -91,7 +91,7 @@ def serve(context: typer.Context, **options: Any) -> None:
     """Run a node until it is stopped. After `trunkline join`, the state folder has its options; given ones win.
 
     Related commands: `trunkline agent` only checks servers, `trunkline console` runs the web console apart from a
-    node, `trunkline healthcheck` tests a node for a container, and `trunkline cookies` shows its DNS cookies.
+    node, and `trunkline cookies` shows its DNS cookies.
 
     For example: trunkline serve --state /var/lib/trunkline --dns 192.0.2.53:53 --http 127.0.0.1:8300
     """

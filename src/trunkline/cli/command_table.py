@@ -39,6 +39,7 @@ COMMANDS: Groups = {
             "Show which answers would change if addresses failed", "trunkline.cli.commands.explain:simulate"
         ),
         "doctor": Entry("Show what will go wrong in production, and the fixes", "trunkline.cli.commands.doctor:doctor"),
+        "healthcheck": Entry("Test whether the node answers queries", "trunkline.cli.commands.operations:healthcheck"),
     },
     "Handle failures and maintenance": {
         "drain": Entry("Take addresses out of the answers, now or later", "trunkline.cli.commands.drain:drain"),
@@ -91,9 +92,6 @@ COMMANDS: Groups = {
         "logout": Entry("End the sign-in of this terminal", "trunkline.cli.commands.login:logout"),
         "cookies": Entry(
             "Show the state of DNS cookies, or replace their secret", "trunkline.cli.commands.operations:cookies"
-        ),
-        "healthcheck": Entry(
-            "Test whether the node answers queries, for containers", "trunkline.cli.commands.operations:healthcheck"
         ),
         "version": Entry("Show the version", "trunkline.cli.app:version"),
     },
