@@ -135,7 +135,9 @@ class Company:
 
     def _note_alert(self, problem: NodeProblem, exists: bool) -> None:
         if not exists:
-            message = node_message(Event.NODE_RECOVERED, "here", problem.type, self.record.as_ended(problem).reason)
+            message = node_message(
+                Event.NODE_RECOVERED, "here", problem.type, self.record.reported.as_ended(problem).reason
+            )
             self.alerts.append(str(message.title).partition(":")[0])
         elif not problem.is_resumed:
             self.alerts.append(problem.message)

@@ -109,7 +109,7 @@ async def test_the_alert_names_the_web_site_and_what_moves_its_users(tmp_path, n
     title = node_message(Event.NODE_PROBLEM, "here", problem.type, problem.reason).title
     assert str(title).startswith(f"users of {name} get no page: ")
     assert re.findall("`trunkline (.*?)`", site.message) == commands
-    statuses = site.record.lost.domain_statuses(site.published)
+    statuses = site.record.reported.lost.domain_statuses(site.published)
     unavailable = {key: status.health for key, status in statuses.items() if not status.available}
     assert unavailable == {f"{name}/A": "exceptional" if servers == "ab" else "ok_alert"}
 
@@ -190,7 +190,9 @@ async def test_a_team_is_paged_only_for_its_own_page_and_learns_of_the_end(tmp_p
     def alert(problem, news):
         told.append((news.team, news.event is Event.NODE_PROBLEM, problem.type.kind.severity))
 
-    site.loops += (TeamAlerts(lambda: site.problems.present, lambda: site.config, alert, site.record.for_team),)
+    site.loops += (
+        TeamAlerts(lambda: site.problems.present, lambda: site.config, alert, site.record.reported.for_team),
+    )
     await site.settled(2)
     for status in (403, 502, 403):
         site.spoil(SHARED, status, "a")
@@ -264,7 +266,7 @@ async def test_messages_have_the_name_of_the_server(tmp_path, symptom, words):
     site.spoil(CHECKED, symptom, "a")
     await site.settled(1)
     assert words in site.message
-    assert "fails on a-1," in str(site.record.lost.by_address["a"].reason)
+    assert "fails on a-1," in str(site.record.reported.lost.by_address["a"].reason)
 
 
 @pytest.mark.parametrize("is_repaired", [False, True])
@@ -280,4 +282,4 @@ async def test_a_lost_page_is_not_resolved_by_deleting_its_check(tmp_path, is_re
     else:
         site.configure(given.address("a", SERVERS["a"]))
     assert await site.settled() == {"unexpected_status": "warning"}
-    assert (site.record.as_ended(problem).reason.code == "closed_unrepaired") != is_repaired
+    assert (site.record.reported.as_ended(problem).reason.code == "closed_unrepaired") != is_repaired

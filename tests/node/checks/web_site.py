@@ -91,7 +91,7 @@ class WebSite:
             outcome = await loop.step(Now(self.now, self.now))
             self.problems.replace(loop.name, outcome.findings)
         onset = Onset(Bounds(self.now, self.now))
-        self.tracker.take(self.published, self.now, lambda _: onset, self.record.lost)
+        self.tracker.take(self.published, self.now, lambda _: onset, self.record.reported.lost)
         await asyncio.gather(*self.names.running.values(), return_exceptions=True)
 
     async def settled(self, steps=10):

@@ -80,7 +80,8 @@ class SharedNameWatch(Loop):
 
     def warning(self, address: str, domain: str) -> Reason | None:
         """The reported faults that an address has for the access domain with this key."""
-        left = (page.reason for page in self._record.lost.left_by_domain.get(domain, ()) if page.address == address)
+        pages = self._record.reported.lost.left_by_domain.get(domain, ())
+        left = (page.reason for page in pages if page.address == address)
         return next(left, None) or address_warning(address, domain, self._faults, self._record.config)
 
     def last_result(self, check: NameCheck) -> Response | None:

@@ -97,7 +97,9 @@ def all_loops(
         LostQueryWatch(partial(lost_queries, common.engine)),
         ProxyDropWatch(common.engine.proxy_drops),
         watches.alert_watch,
-        TeamAlerts(lambda: common.problems.present, storage.config, alerting.alert_team, watches.name_record.for_team),
+        TeamAlerts(
+            lambda: common.problems.present, storage.config, alerting.alert_team, watches.name_record.reported.for_team
+        ),
         watches.disk_watch,
         ObserverWatch(common.observers),
         DnstapWatch(common.engine.dnstap_status),
