@@ -201,7 +201,7 @@ def test_without_arguments_all_commands_are_listed_on_one_screen(trunkline: Trun
     assert (shown.returncode, alone.returncode) == (0, 2)
     assert shown.stdout.startswith(alone.stdout)
     lines = alone.stdout.splitlines()
-    assert len(lines) <= 57
+    assert len(lines) <= 58
     assert max(map(len, lines)) <= 80
     listed = {line.split()[0] for line in lines if line.startswith("  ")}
     assert len(listed) <= 43

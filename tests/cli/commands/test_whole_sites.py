@@ -10,7 +10,7 @@ from trunkline.cli import servers
 from trunkline.cli.commands import drain
 from trunkline.cli.node_client import NodeClient
 from trunkline.documents.monitors.monitor import Location
-from trunkline.replication.cluster import KnownNodes
+from trunkline.node.cluster import Alone
 
 SITES = "frankfurt", "virginia", "singapore"
 TEAMS = "shop", "video"
@@ -193,7 +193,7 @@ def test_a_script_ends_its_tagged_drain_of_a_site_beside_an_older_node(do, gtm, 
         return [document for document in documents if getattr(document, "for_site", False)]
 
     install(gtm, 2)
-    monkeypatch.setattr(KnownNodes, "unreadable_by_others", unreadable)
+    monkeypatch.setattr(Alone, "unreadable_by_others", unreadable)
     do("drain frankfurt-0 --reason disk --tag alice")
     assert "an older node" in do("drain --site frankfurt --reason release --tag ci")
     do("undrain --site frankfurt")
