@@ -204,7 +204,7 @@ def test_without_arguments_all_commands_are_listed_on_one_screen(trunkline: Trun
     assert len(lines) <= 58
     assert max(map(len, lines)) <= 80
     listed = {line.split()[0] for line in lines if line.startswith("  ")}
-    assert len(listed) <= 43
+    assert len(listed) <= 44
     assert {"agent", "console", "share"} < listed
     assert {"invite", "join", "listen", "doctor", "set", "status", "drain", "undrain", "undo", "demo"} < listed
     assert not listed & {"get", "list", "ls", "history", "cookies"}

@@ -10,7 +10,6 @@ from trunkline.cli import servers
 from trunkline.cli.commands import drain
 from trunkline.cli.node_client import NodeClient
 from trunkline.documents.monitors.monitor import Location
-from trunkline.node.cluster import Alone
 
 SITES = "frankfurt", "virginia", "singapore"
 TEAMS = "shop", "video"
@@ -188,14 +187,19 @@ def test_a_machine_leaves_and_returns_with_the_site_that_it_joins(do, gtm, optio
     assert drained(gtm) == {"n0 frankfurt"}
 
 
-def test_a_script_ends_its_tagged_drain_of_a_site_beside_an_older_node(do, gtm, monkeypatch):
-    def unreadable(self, documents):
-        return [document for document in documents if getattr(document, "for_site", False)]
+def test_a_script_ends_its_tagged_drain_of_a_site_at_an_older_node(do, gtm, monkeypatch):
+    send = NodeClient.request
+
+    def with_unknown_field(self, method, path, **options):
+        if content := options.get("content"):
+            options["content"] = content.replace(b'"for_site"', b'"unknown_for_site"')
+        return send(self, method, path, **options)
 
     install(gtm, 2)
-    monkeypatch.setattr(Alone, "unreadable_by_others", unreadable)
+    monkeypatch.setattr(NodeClient, "request", with_unknown_field)
     do("drain frankfurt-0 --reason disk --tag alice")
-    assert "an older node" in do("drain --site frankfurt --reason release --tag ci")
+    do("drain --site frankfurt --reason release --tag ci")
+    assert not gtm.get("override", "n1 frankfurt").body.get("for_site")
     do("undrain --site frankfurt")
     do("undrain --site frankfurt", 4)
     assert drained(gtm) == {"n0 frankfurt"}
