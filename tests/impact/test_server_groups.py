@@ -74,3 +74,17 @@ def test_a_server_is_one_problem_while_only_its_first_failure_is_recorded():
     recorded = {"1": Mock(id="1", failing={("address", "a")})}
     sources = ProblemSources(given.state(config, "ab"), config, None, (), (), {}, open_incidents=recorded)
     assert [problem.addresses for problem in ProblemLister().list(sources).problems] == [("a", "b")]
+
+
+@pytest.mark.parametrize("leaving", ["shop", "www"])
+def test_a_server_that_one_name_has_left_keeps_the_users_of_the_others(leaving):
+    config = given.config(
+        given.zone(),
+        given.monitor(),
+        given.address("a", "192.0.2.1", monitors=["web"]),
+        given.address("b", "192.0.2.2", monitors=["web"]),
+        given.pool("all", ["a", "b"], policy="sequence"),
+        [given.domain(f"{label}.example.com", ["all"], fail_over_alone=True) for label in ("shop", "www")],
+        given.left_addresses("192.0.2.1", f"{leaving}.example.com/A"),
+    )
+    assert [row.users.code for group in groups(config) for row in group.rows] == ["all_users"] * 2

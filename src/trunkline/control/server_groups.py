@@ -25,6 +25,7 @@ from trunkline.results.series import SeriesKind
 from trunkline.results.servers import STATE_WORDS, WITHOUT_TROUBLE, ServerGroup, ServerGroups, ServerRow, state_word
 from trunkline.snapshot.state import EngineState
 from trunkline.snapshot.views import View
+from trunkline.steering.candidates import answer_key
 
 MAX_GROUPS = 24
 
@@ -136,7 +137,7 @@ def _users(addresses: Collection[str], published: EngineState) -> Reason | None:
     choices = published.compiled.choices
     pools = dict.fromkeys(pool for name in addresses for pool in config.pools_of_address.get(name, ()))
     keys = (key for pool in pools for key in config.domains_of_pool.get(pool, ()) if key in choices)
-    distinct = {config.access_domains[key].settings: key for key in keys}
+    distinct = {answer_key(config.access_domains[key], config): key for key in keys}
     served = defaultdict[frozenset[View], set[View]](set)
     for key in islice(distinct.values(), MAX_EXAMINED):
         among = frozenset(choices[key])
