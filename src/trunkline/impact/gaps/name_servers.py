@@ -178,7 +178,7 @@ def _difference(
         causes = [Reason("ns_numbers_differ", nodes=node_count, servers=len(machines))]
     summary = Reason("gap_ns_records_differ", zone=zone.name, cause=several(causes))
     if assumed:
-        remedy = Reason("close_ns_numbers_differ", remedy=Reason("close_ns_records_differ"))
+        remedy = Reason("close_ns_numbers_differ", step=Reason("close_ns_records_differ"))
         return Finding(zone.name, summary, remedy, ["trunkline show nodes"])
     if zone.primaries or len(zone.records) > MAX_RECORDS_IN_COMMAND:
         return Finding(zone.name, summary, Reason("close_ns_records_differ"), ["trunkline show nodes"])
@@ -284,5 +284,5 @@ def _delegation_finding(zone: Zone, observation: Observation, installation: Inst
     if isinstance(_compare_with_nodes(zone, installation), Finding):  # the parent must not copy wrong records
         remedy = Reason("close_delegation_after_zone")
     if names := tuple(node.name for node in installation.nodes if _listens_on_other_ports(node)):
-        remedy = Reason("close_delegation_port", remedy=remedy, nodes=names)
+        remedy = Reason("close_delegation_port", step=remedy, nodes=names)
     return Finding(zone.name, summary, remedy, [f"trunkline zone check {shell_arguments(zone.name)}"])

@@ -20,8 +20,8 @@ TEXTS = {
         "请先更正区域自己的记录（ns_records_differ），再在父域配置相同的记录，然后重新检查",
     ),
     "close_delegation_port": Text(
-        "resolvers query only port 53, so start {nodes:, } with --dns auto:53, unless that port is forwarded; {remedy}",
-        "Local DNS 只查询 53 端口，如果该端口没有转发，请用 --dns auto:53 启动 {nodes:、}；{remedy}",
+        "resolvers query only port 53, so start {nodes:, } with --dns auto:53, unless that port is forwarded; {step}",
+        "Local DNS 只查询 53 端口，如果该端口没有转发，请用 --dns auto:53 启动 {nodes:、}；{step}",
     ),
     "gap_name_not_steered": Text(
         "{name} does not lead to {target}: {causes:; }", "{name} 没有指向 {target}：{causes:；}"
@@ -92,9 +92,9 @@ TEXTS = {
     ),
     "close_ns_numbers_differ": Text(
         "if nodes share a load balancer, give them its address with --public-address "
-        "(Helm: `service.publicAddresses`). Otherwise {remedy}",
+        "(Helm: `service.publicAddresses`). Otherwise {step}",
         "如果多个节点共用一个负载均衡器，请用 --public-address（Helm：`service.publicAddresses`）指定其地址。"
-        "否则，{remedy}",
+        "否则，{step}",
     ),
     "gap_no_alerts": Text("alerts have no recipient", "告警没有接收人"),
     "because_of_no_alerts": Text(
