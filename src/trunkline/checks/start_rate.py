@@ -15,6 +15,9 @@ took. This keeps checks on time while other threads compute, which makes an iter
 MAX_STARTED = 64
 """The maximum number of checks that are started in one iteration of the event loop, here or in each worker."""
 
+STARTED_WITHOUT_CPU = 4
+"""The same for a process that lacks CPU time. Checks cost less in a small group than one by one."""
+
 SECONDS_PER_REVIEW = 0.5
 """The CPU time is read whenever checks have waited for so long in all. Linux renews a quota every 0.1 s by default."""
 
@@ -41,6 +44,6 @@ class StartRate:
             self._cpu_at_review = cpu
             self._waited = 0.0
         if self._lacks_cpu:
-            return 0 if has_backlog else 1
+            return 0 if has_backlog else STARTED_WITHOUT_CPU
         extra_starts = int(seconds / SECONDS_PER_EXTRA_START)
         return min(1 + extra_starts, MAX_STARTED * max(1, workers))

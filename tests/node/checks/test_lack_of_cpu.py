@@ -82,7 +82,7 @@ async def test_a_failure_is_confirmed_before_the_other_servers_are_checked(monke
         await asyncio.sleep(60)
     failures = [report for report in machine.reports if report.steadiness.last_failed]
     assert failures[2].state is TaskState.ALERT
-    assert failures[2].checked - failures[0].checked < 4  # a round of all checks takes 14 s
+    assert failures[2].checked - failures[0].checked < 5  # a round of all checks takes 14 s
 
 
 @pytest.mark.parametrize(
@@ -90,7 +90,7 @@ async def test_a_failure_is_confirmed_before_the_other_servers_are_checked(monke
     [
         ([0.6] * 50, True, 2 * MAX_STARTED),
         ([1.0] * 4 + [0.0], False, 2 * MAX_STARTED),
-        ([0.4] * 50, False, 1),
+        ([0.4] * 50, False, 4),
         ([0.4] * 50, True, 0),
         ([0.1] * 50 + [1.0] * 6, False, 2 * MAX_STARTED),
     ],
