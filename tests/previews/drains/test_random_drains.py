@@ -6,8 +6,9 @@ import pytest
 
 from tests.previews.drains.story import play
 
-SEEDS = 4, 31, 33, 720, 810
-"""Among them: a lowered TTL, machines that join a drained site or pool, `undrain --site` twice, and a rollback."""
+SEEDS = 4, 31, 33, 720, 810, 270443, 270849
+"""Among them: a lowered TTL, machines that join a drained site or pool, `undrain --site` twice, a rollback, and
+new addresses whose next free name is that of a retired address or of another server."""
 
 
 @pytest.mark.slow

@@ -80,7 +80,9 @@ class _NewServer:
         self.places = places
         self.addresses: dict[object, Address] = {}
         self.warnings = list(places.warnings)
-        self._taken = {*config.addresses, *config.pools}
+        other_servers = {address.server for address in config.addresses.values()} - {request.name}
+        self._taken = {*config.addresses, *config.pools, *other_servers}
+        """An address with the name of another server would get the drains that are meant for that server."""
 
     def join(self) -> Sequence[Document]:
         """The existing pools with the server as their last member, or with lines as their first."""

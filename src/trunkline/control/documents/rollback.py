@@ -17,7 +17,7 @@ from trunkline.documents.drains.server_orders import common_orders, following
 from trunkline.documents.drains.site_orders import trusted_by
 from trunkline.documents.kind_names import OPERATIONS
 from trunkline.documents.operations import has_ended
-from trunkline.documents.pool import Override
+from trunkline.documents.pool import Address, Override
 from trunkline.documents.silence import Silence
 from trunkline.documents.zones.secondary_zone import with_stored_records
 from trunkline.errors import NotFound
@@ -57,16 +57,24 @@ def _returning_orders(past: Config, present: Config, now: float) -> Iterator[Doc
     renamed = {address.endpoint for name, address in present.addresses.items() if name not in past.addresses}
     for old in (order for kind in OPERATIONS for order in past.of_kind(kind).values()):
         address = past.addresses.get(old.name)
-        if address is None or address.name in present.addresses:
+        if address is None or _still_exists(address, present):
             continue
         if address.endpoint in renamed or (isinstance(old, Override) and old.state == "up"):
             continue
-        remaining = [name for name in past.servers.of(old.name).types if name in present.addresses]
+        remaining = [name for name in past.servers.of(old.name).types if _still_exists(past.addresses[name], present)]
         others = trusted_by(address.team, remaining, present)
         then, since = ({order.kind: order for order in common_orders(others, config)} for config in (past, present))
         order = following(old.name, old, then.get(old.kind), since.get(old.kind), now)
+        if of_namesake := present.of_kind(old.kind).get(old.name):  # it may be the order of the whole site
+            order = following(old.name, of_namesake, None, order, now)
         if order and not has_ended(order, now):  # nodes count its duration from `since`
             yield order.model_copy(update={"since": now}) if isinstance(order, Override | Silence) else order
+
+
+def _still_exists(address: Address, present: Config) -> bool:
+    """False also if its name has been given to another machine."""
+    namesake = present.addresses.get(address.name)
+    return namesake is not None and (namesake.server == address.server or namesake.endpoint == address.endpoint)
 
 
 async def config_at(documents: StoreSession, revision: Revision) -> Config:
