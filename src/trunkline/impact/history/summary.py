@@ -5,8 +5,9 @@ from __future__ import annotations
 import math
 from bisect import bisect_right
 from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
+from functools import lru_cache
 from heapq import nsmallest
 
 from trunkline.documents.config import Config
@@ -157,7 +158,7 @@ def with_subject(code: str, name: str, count: int, **parameters: object) -> Reas
 
 def users_in_words(audiences: Iterable[Audience]) -> Reason:
     """Who these users are, such as "users on China Mobile and some others"."""
-    distinct = set(audiences)
+    distinct = frozenset(audiences)
     lines = {audience.line for audience in distinct}
     whole_lines = {audience.line for audience in distinct if not audience.is_partial}
     named = sorted(lines - {ANY, DEFAULT})
@@ -174,7 +175,8 @@ def users_in_words(audiences: Iterable[Audience]) -> Reason:
     return Reason(code, lines=tuple(named[:MAX_NAMED_LINES]), others=others)
 
 
-def _users_in_regions(audiences: Set[Audience]) -> Reason:
+@lru_cache(256)
+def _users_in_regions(audiences: frozenset[Audience]) -> Reason:
     """Locations on carriers notice a failure first. A carrier is named only if the regions do not account for it."""
     named = {audience for audience in audiences if audience.regions}
     has_china = any(audience.line == CHINA and not audience.excluded for audience in named)
