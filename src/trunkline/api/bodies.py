@@ -89,7 +89,7 @@ def too_large(limit: int) -> BodyTooLarge:
     """The error for a body of more than `limit` bytes."""
     if limit < MAX_BODY:
         return BodyTooLarge(Reason("body_over_limit", size=limit))
-    return BodyTooLarge(Reason("body_too_large", size=MAX_BODY, mib=MAX_BODY >> 20))
+    return BodyTooLarge(Reason("body_too_large", size=limit, mib=limit >> 20))
 
 
 async def read_json(request: Request) -> Any:

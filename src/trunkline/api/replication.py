@@ -13,7 +13,13 @@ from pydantic import TypeAdapter, ValidationError
 from trunkline.api.access import ThisNode
 from trunkline.api.activity import MAX_WAIT, until_shutdown
 from trunkline.api.audit import audit_secrets
-from trunkline.api.bodies import MAX_BYTES_IN_LOOP, MAX_REPORT_BYTES_IN_LOOP, read_bytes, read_parsed, respond
+from trunkline.api.bodies import (
+    MAX_BYTES_IN_LOOP,
+    MAX_REPORT_BYTES_IN_LOOP,
+    read_limited,
+    read_parsed,
+    respond,
+)
 from trunkline.api.compression import accept_gzip, compressed_response
 from trunkline.api.errors import client_address
 from trunkline.api.nodes import members_of
@@ -73,6 +79,9 @@ from trunkline.store.edits import require_distinct
 router = V1Router("replication")
 
 T = TypeVar("T")
+
+MAX_TABLE_BYTES = 256 << 20
+"""The largest line table that a replica may send. One with all states has 50 MB, without imported files."""
 
 MAX_CLOCK_LEAD = 60.0
 """Seconds by which the clock of another node may be ahead of this node's clock."""
@@ -325,7 +334,7 @@ async def take_line_table(
     if since > time.time() + MAX_CLOCK_LEAD:
         raise BadRequest(Reason("line_table_from_future"))
     try:
-        await take_shared_table(node, await read_bytes(request), since, "a replica")
+        await take_shared_table(node, await read_limited(request, MAX_TABLE_BYTES), since, "a replica")
     except LineTableUnreadable as error:
         raise BadRequest(reason_of(error)) from None
     return node.line_tables.chosen_since
