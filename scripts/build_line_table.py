@@ -34,13 +34,22 @@ from trunkline.line_tables.sources import source_url
 from trunkline.lines.catalogue import Category, find_line
 from trunkline.lines.compose import ASN, COUNTRY, compose
 from trunkline.lines.countries import rows_of_countries
-from trunkline.lines.embedded import embedded_layers, listed_networks, provinces, special, supernets, with_provinces
+from trunkline.lines.embedded import (
+    all_states,
+    embedded_layers,
+    listed_networks,
+    provinces,
+    special,
+    supernets,
+    with_provinces,
+)
 from trunkline.lines.guards import MAX_NAMED_RESOLVERS, notices, violations
 from trunkline.lines.known_resolvers import misplaced_by, newly_wrong, without_provinces_at
 from trunkline.lines.layer import Layer, Row, Source, build_layer, source_to_json
 from trunkline.lines.networks import IPAddress, to_address
 from trunkline.lines.provinces import PROVINCE, rows_of_provinces
 from trunkline.lines.ranges import Ranges
+from trunkline.lines.states import STATES, rows_of_states
 from trunkline.lines.table import LineTable
 from trunkline.lines.table_diff import diff_tables
 from trunkline.lines.table_file import pack_layer, pack_table
@@ -106,11 +115,11 @@ def _owners_in_tsv(path: Path) -> dict[str, str]:
     return dict(re.findall(r"\t(\d+)\t\w*\t(.*)", content.decode(errors="replace")))
 
 
-def place_layers(path: Path | None, asn: Layer) -> tuple[Layer, Layer, Layer]:
-    """The layers of countries, of provinces and of the western US, from DB-IP's database of cities."""
+def place_layers(path: Path | None, asn: Layer) -> tuple[Layer, Layer, Layer, Layer]:
+    """The layers of countries, of provinces, of the western US and of states, from DB-IP's database of cities."""
     if not path:
         country, western_us, *_ = embedded_layers()
-        return country, provinces(), western_us
+        return country, provinces(), western_us, all_states()
     rows: list[Row] = list(mmdb.FORMAT.read(path, ImportOptions(cities=True), _ignore_progress))
     digest = _sha256(path.read_bytes())
     day = _day(mmdb.FORMAT.built_at(path))
@@ -122,10 +131,13 @@ def place_layers(path: Path | None, asn: Layer) -> tuple[Layer, Layer, Layer]:
     misplaced = misplaced_by(province, carriers)
     if len(misplaced) <= MAX_NAMED_RESOLVERS:  # with more, `check` refuses the table
         province = without_provinces_at(province, misplaced)
-    return country, province, build_layer(WESTERN_US, rows_of_western_us(rows), source)
+    western_us = build_layer(WESTERN_US, rows_of_western_us(rows), source)
+    return country, province, western_us, build_layer(STATES, rows_of_states(rows), source)
 
 
-def build(asn: Layer, country: Layer, province: Layer, western_us: Layer) -> tuple[LineTable, dict[str, bytes]]:
+def build(
+    asn: Layer, country: Layer, province: Layer, western_us: Layer, states: Layer
+) -> tuple[LineTable, dict[str, bytes]]:
     """The table with provinces, and the content of all files by name. A version begins with its oldest date."""
     lists = _sha256(b"".join(map(_curated, CURATED)))[:8]
     oldest = min(asn.source.date, country.source.date)
@@ -133,7 +145,7 @@ def build(asn: Layer, country: Layer, province: Layer, western_us: Layer) -> tup
     lower = country, western_us, asn, supernets()
     table = compose((*lower, special()), version)
     complete = compose((*lower, province, special()), f"{version}, provinces {province.source.date}")
-    layers = asn, country, province, western_us
+    layers = asn, country, province, western_us, states
     files = {f"{layer.name}.xz": pack_layer(layer) for layer in layers}
     files |= {"table.zlib": pack_table(table), "with_provinces.zlib": pack_table(complete)}
     manifest = describe(table, files, layers) | {"unmatched_lines": complete.unmatched}
@@ -213,7 +225,7 @@ def _ignore_progress(*_: object) -> None:
     pass
 
 
-def _read_layers(arguments: argparse.Namespace, folder: Path) -> tuple[Layer, Layer, Layer, Layer]:
+def _read_layers(arguments: argparse.Namespace, folder: Path) -> tuple[Layer, ...]:
     asn_file = arguments.asn
     city_file = arguments.cities
     if not (asn_file or city_file or arguments.relabel):

@@ -12,12 +12,12 @@ from __future__ import annotations
 import csv
 import json
 import sys
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from math import atan2, cos, degrees, hypot, radians, sin
 from pathlib import Path
 from typing import Any
 
-from trunkline.lines.catalogue import country_line, province_code, read_rows
+from trunkline.lines.catalogue import ancestors, country_line, province_code, read_rows, states
 
 DATA = Path(__file__).parents[1] / "src" / "trunkline" / "documents" / "data"
 
@@ -49,6 +49,8 @@ def main(folder: Path) -> None:
         if country_line(country) != "oversea":
             for row in centres_of(country, towns[country], countries[country]["population"]):
                 centres.setdefault(row["line"], row)
+    for row in centres_of_states(towns, centres):
+        centres.setdefault(row["line"], row)
     write("population_centres.csv", list(centres.values()))
 
 
@@ -75,6 +77,22 @@ def centres_of(country: str, towns: Sequence[Town], population: int) -> Iterator
         if line.startswith("cn_region_"):
             people = 1_000_000 * int(MILLIONS.split()[int(own_towns[0]["admin1code"]) - 1])
         yield {"line": line, "country": country, "population": str(people), **centre_of(own_towns)}
+
+
+def centres_of_states(towns: Mapping[str, Sequence[Town]], centres: Mapping[str, Row]) -> Iterator[Row]:
+    """The rows of all states. Those below one line share exactly its population, in proportion to their towns."""
+    by_parent: dict[str, dict[str, list[Town]]] = {}
+    for row in read_rows("states.csv"):
+        state = states()[row["iso"]]
+        own_towns = [town for town in towns[state.country] if town["admin1code"] == row["geonames"]]
+        by_parent.setdefault(ancestors(state.line)[0], {})[state.line] = own_towns
+    for parent, towns_by_line in by_parent.items():
+        population = int(centres[parent]["population"])
+        in_towns = {line: sum(town["population"] for town in own) for line, own in towns_by_line.items()}
+        people = {line: population * count // sum(in_towns.values()) for line, count in in_towns.items()}
+        people[max(people, key=people.__getitem__)] += population - sum(people.values())
+        for line, own_towns in towns_by_line.items():
+            yield centres[parent] | {"line": line, "population": str(people[line]), **centre_of(own_towns)}
 
 
 def lines_of(town: Town) -> list[str]:

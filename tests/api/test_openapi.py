@@ -59,6 +59,7 @@ OTHERS = {
     "/v1/brake/release", "/v1/cookies", "/v1/cookies/roll", "/v1/incidents", "/v1/problems",
     "/v1/line_table", "/v1/line_table/at", "/v1/line_table/coverage", "/v1/line_table/test",
     "/v1/line_table/layers", "/v1/line_table/layers/{name}", "/v1/line_table/compose", "/v1/line_table/rollback",
+    "/v1/line_table/divide",
     "/v1/line_table/diff", "/v1/line_table/agreement", "/v1/line_table/acts", "/v1/line_table/acts/{act}",
     "/v1/authority", "/v1/authority/replace", "/v1/invitations", "/join", "/join/check",
     "/v1/me", "/v1/logins",

@@ -43,6 +43,7 @@ CLOSED = [
     "POST /line_table/layers",
     "DELETE /line_table/layers/{name}",
     "POST /line_table/compose",
+    "POST /line_table/divide",
     "POST /line_table/rollback",
     "POST /invitations",
     "POST /tokens",

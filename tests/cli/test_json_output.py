@@ -85,6 +85,7 @@ TYPED = [
     "lines update --from-file networks.txt --dry-run",
     "lines fetch-provinces --from-file provinces.xdb --dry-run",
     "lines rebuild --dry-run",
+    "lines divide au --dry-run",
     "lines diff previous current",
     "lines compare list.txt --line unicom",
     "lines rollback",

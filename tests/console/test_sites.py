@@ -85,6 +85,21 @@ def test_the_page_agrees_with_dns_while_sites_come_fail_and_go(open_page: Open, 
     expect(page.locator(".site-notes")).to_be_empty()
     assert sites_by_dns() == without_sydney
 
+    button(page, "Add a site …").click()
+    for label, text in {"Name of its first server": "osa-1", "IP addresses": UNICOM, "Site": "osaka"}.items():
+        field(page, label).fill(text)
+    button(page, "Preview changes").click()
+    agree(page, t)
+    expect(page.locator(".site-notes")).to_contain_text("Tokyo, Japan is nearer to parts of Japan")
+    button(page, "Divide into states …").click()
+    button(page, "Preview").click()
+    button(page.get_by_role("dialog"), "Apply").click()
+    expect_sites(page, {"os_asia_jp_13": "Tokyo, Japan", "os_asia_jp_27": "Osaka, Japan"})
+    expect(page.locator("[data-region=os_asia_jp]")).to_have_count(0)
+    expect(page.locator(".site-notes")).to_be_empty()
+    with node.client() as client:
+        client.request("POST", "/v1/line_table/rollback")
+
 
 def choose(page: Page, action: str) -> None:
     expect(page.get_by_role("dialog")).to_have_count(0)

@@ -179,6 +179,13 @@ def test_topology_gives_a_client_the_pool_with_the_highest_score(case):
     assert result.differences == {}
 
 
+def test_a_state_becomes_its_line():
+    result = import_f5(BY_TOPOLOGY, records('state "US/New York" > pool w > 2', "country US > pool e > 1"))
+    assert result.answers(WWW, client=("os_namerica_us_ny",)) == only(WEST)
+    assert result.answers(WWW, client=("os_namerica_us_tx",)) == only(EAST)
+    assert "`trunkline lines divide us`" in str(result.differences)
+
+
 def test_a_narrower_record_wins_over_one_for_all_clients_with_the_same_score():
     text = records("country DE > datacenter west > 1", "subnet 0.0.0.0/0 > datacenter east > 1")
     result = import_f5(BY_TOPOLOGY, text)
@@ -256,7 +263,7 @@ LISTED = {
     "with the link l": "gtm link l { datacenter east monitor bigip_link }\n",
     "distributed application d": f"gtm distributed-app d {{ wideips {{ /Common/{WWW} {{ }} }} }}\n",
     "future-option 'yes'": "gtm global-settings general { future-option yes }\n",
-    "state US/Texas, which has no line": BY_TOPOLOGY + records("state US/Texas > pool w > 1"),
+    "state DE/Bayern, which has no line": BY_TOPOLOGY + records("state DE/Bayern > pool w > 1"),
     "ChinaRailwayTelcom, which has no line": BY_TOPOLOGY + records("isp ChinaRailwayTelcom > pool w > 1"),
     "CNC became the wider line unicom": BY_TOPOLOGY + records("isp /Common/CNC > pool w > 1"),
     "selects servers by their location": BY_TOPOLOGY + records("country DE > country DE > 1"),

@@ -189,7 +189,7 @@ def test_a_file_that_cannot_be_read_is_refused(tmp_path, monkeypatch, text, mess
         ("{type: Route53Provider/ALIAS, value: {type: A, name: gone}}", "gone.example.com has no A records", None),
         ("{type: Route53Provider/ALIAS, value: {type: A, name: www}}", "a loop of aliases", None),
         ("{type: Route53Provider/ALIAS, value: {type: HTTPS, name: a.example.org.}}", "add the HTTPS records", None),
-        (dynamic("geos: [NA-US-CA, NA-US-NY]"), "no lines (NA-US-CA, NA-US-NY)", "192.0.2.3"),
+        (dynamic("geos: [NA-US-GU, NA-US-PR]"), "no lines (NA-US-GU, NA-US-PR)", "192.0.2.3"),
         (dynamic("geos: [AN]"), "AN (Antarctic)", "192.0.2.3"),
         (dynamic("geos: [EU-US]"), "os_euro_us, which is no built-in line", "192.0.2.3"),
         (dynamic("geos: [Europe]"), "not a continent or a country", "192.0.2.3"),
@@ -382,9 +382,10 @@ def test_the_export_of_another_source_is_refused(key):
 
 
 @pytest.mark.parametrize(("states", "expected"), [(WESTERN_STATES, "192.0.2.2"), (WESTERN_STATES[1:], "192.0.2.3")])
-def test_only_all_western_states_become_a_line(states, expected):
+def test_only_all_western_states_become_one_line(states, expected):
     geos = ", ".join(f"NA-US-{state}" for state in states)
     result = zone(f"www: {dynamic(f'geos: [{geos}]')}")
     assert result.answers(WWW, client=("os_namerica_us_west",)) == {frozenset([expected]): 1}
     assert result.answers(WWW, client=("os_namerica_us",)) == {frozenset(["192.0.2.3"]): 1}
-    assert ("os_namerica_us_west" in str(result.differences)) == (states != WESTERN_STATES)
+    assert result.answers(WWW, client=("os_namerica_us_ca",)) == {frozenset(["192.0.2.2"]): 1}
+    assert ("lines divide us`" in str(result.differences)) == (states != WESTERN_STATES)

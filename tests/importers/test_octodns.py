@@ -283,8 +283,8 @@ def test_names_without_a_final_dot_are_absolute(node, tmp_path):
     ("records", "message"),
     [
         (
-            {"www": _dynamic({"geos": ["NA-US-CA"]})},
-            "www.refused.test. A: states and provinces have no lines (NA-US-CA)",
+            {"www": _dynamic({"geos": ["NA-US-GU"]})},
+            "www.refused.test. A: these subdivisions have no lines (NA-US-GU)",
         ),
         ({"www": _dynamic(healthcheck={"protocol": "UDP"})}, "a health check by UDP"),
         ({"www": _dynamic(trunkline={"lines": {"telecom": "other"}})}, "the pool other is not defined"),
@@ -304,7 +304,7 @@ def test_the_plan_refuses_in_plain_words_what_the_node_would_refuse(node, tmp_pa
 
 def test_without_strict_supports_the_rest_is_applied(node, tmp_path, caplog):
     records = {
-        "www": _dynamic({"geos": ["EU", "NA-US-CA"]}, healthcheck={"protocol": "UDP"}, default_status="obey"),
+        "www": _dynamic({"geos": ["EU", "NA-US-GU"]}, healthcheck={"protocol": "UDP"}, default_status="obey"),
         "broken": _dynamic(trunkline={"lines": {"telecom": "other"}}),
     }
     _sync(node, tmp_path, records, "tolerant.test", strict_supports=False)
@@ -316,7 +316,7 @@ def test_without_strict_supports_the_rest_is_applied(node, tmp_path, caplog):
 @pytest.mark.slow
 def test_wildcards_long_names_and_records_for_other_targets_are_accepted(node, tmp_path):
     long_name = f"{'a' * 60}.{'b' * 60}"
-    for_others = _dynamic({"geos": ["NA-US-CA"]}, excluded=["trunkline"])
+    for_others = _dynamic({"geos": ["NA-US-GU"]}, excluded=["trunkline"])
     _sync(node, tmp_path, {"*": _dynamic(), long_name: _dynamic(), "other": for_others}, "unusual.test")
     assert [_addresses(node, GERMANY, f"{name}.unusual.test") for name in ("any", long_name)] == [{NEAR}, {NEAR}]
     _sync(node, tmp_path, {}, "unusual.test")

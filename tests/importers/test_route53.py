@@ -176,10 +176,10 @@ def test_a_threshold_between_two_judgements_is_listed():
 
 LISTED = {
     "no default location": ([records("www", ONE, GeoLocation={"CountryCode": "DE"})], "has no default location", ONE),
-    "a state": (
-        [records("www", ONE, GeoLocation={"CountryCode": "US", "SubdivisionCode": "CA"}),
+    "a subdivision": (
+        [records("www", ONE, GeoLocation={"CountryCode": "UA", "SubdivisionCode": "30"}),
          records("www", TWO, GeoLocation=DEFAULT)],
-        "no line for US-CA", TWO,
+        "no line for UA-30", TWO,
     ),
     "Antarctica": (
         [records("www", ONE, GeoLocation={"ContinentCode": "AN"}), records("www", TWO, GeoLocation=DEFAULT)],
@@ -278,7 +278,8 @@ def test_the_western_states_become_a_line_if_all_have_one_answer(ips, expected):
     assert answers(result, client=("os_namerica_us_west",)) == {expected: 1}
     assert answers(result, (ONE,), client=("os_namerica_us_west",)) == {TWO: 1}
     assert answers(result, client=("os_namerica_us",)) == {TWO: 1}
-    assert ("os_namerica_us_west" in str(result.differences)) == (expected == TWO)
+    assert [answers(result, down, client=("os_namerica_us_ca",)) for down in ((), (ONE,))] == [{ONE: 1}, {TWO: 1}]
+    assert ("lines divide us`" in str(result.differences)) == (expected == TWO)
 
 
 @pytest.mark.parametrize(("bias", "expected"), [(0, ONE), (90, TWO)])

@@ -302,3 +302,22 @@ def test_an_update_of_the_western_us_needs_a_file_that_knows_states(folder: Fold
         "os_namerica_us_west",
         "os_namerica_us",
     ]
+
+
+def test_countries_stay_divided_until_the_layer_is_removed(folder: Folder) -> None:
+    def lines_after(request: JobRequest) -> set[str]:
+        use(folder, run(request, folder, folder.path))
+        return read_table(folder.of(folder.in_use().current)).matched.keys() & {texas, tokyo}
+
+    texas, tokyo = "os_namerica_us_tx", "os_asia_jp_13"
+    use(folder, import_list(folder, f"{GOOGLE} unicom", "states"))
+    with pytest.raises(LayerRefused, match="another --name"):
+        lines_after(JobRequest("divide", countries=("US",)))
+    assert lines_after(JobRequest("remove", "states")) == set()
+    assert lines_after(JobRequest("divide", countries=("US",))) == {texas}
+    assert lines_after(JobRequest("compose")) == {texas}
+    assert lines_after(JobRequest("divide", countries=("JP",))) == {texas, tokyo}
+    assert run(JobRequest("divide", countries=("JP",)), folder, folder.path).generation is None
+    with pytest.raises(LayerRefused, match="has the divided countries"):
+        import_list(folder, f"{GOOGLE} unicom", "states")
+    assert lines_after(JobRequest("remove", "states")) == set()

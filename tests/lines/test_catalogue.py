@@ -93,9 +93,11 @@ def test_all_published_lines_are_in_the_catalogue() -> None:
     assert len(ours) == 389
 
 
-def test_additional_lines_are_cloud_vendors_countries_or_the_western_us() -> None:
+def test_additional_lines_are_cloud_vendors_countries_states_or_the_western_us() -> None:
     rest = catalogue().keys() - published().keys() - {*OUR_CLOUDS.split()}
-    assert {code for code in rest if not re.fullmatch(r"os_[a-z]+_[a-z]{2}", code)} == {"os_namerica_us_west"}
+    assert {code for code in rest if not re.fullmatch(r"os_[a-z]+_[a-z]{2}(_\w{2,3})?", code)} == {
+        "os_namerica_us_west"
+    }
     assert {(catalogue()[code].parent, catalogue()[code].category) for code in OUR_CLOUDS.split()} == {
         ("default", Category.CLOUD)
     }

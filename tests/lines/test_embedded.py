@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from trunkline.lines.catalogue import catalogue, find_line
-from trunkline.lines.embedded import embedded, embedded_layers, manifest, provinces
+from trunkline.lines.embedded import all_states, embedded, embedded_layers, manifest, provinces
 
 BEIJING = "cn_region_beijing cn_region_huabei internal default"
 
@@ -80,7 +80,7 @@ def test_the_manifest_describes_the_embedded_table() -> None:
 def test_the_notice_names_the_sources_of_the_packed_layers_and_no_others() -> None:
     notice = (Path(__file__).parents[2] / "NOTICE").read_text()
     country, western_us, asn, *_ = embedded_layers()
-    layers = asn, country, provinces(), western_us
+    layers = asn, country, provinces(), western_us, all_states()
     expected = [f"- {layer.name}.xz: {layer.source.file}, of {layer.source.date}" for layer in layers]
     assert [line for line in notice.splitlines() if line.startswith("- ")] == expected
     assert all(credit in notice for layer in layers for credit in layer.source.attribution)
@@ -88,4 +88,4 @@ def test_the_notice_names_the_sources_of_the_packed_layers_and_no_others() -> No
 
 
 def test_the_table_is_small() -> None:
-    assert sum(len(file.read_bytes()) for file in files("trunkline.lines").joinpath("data").iterdir()) < 3_500_000
+    assert sum(len(file.read_bytes()) for file in files("trunkline.lines").joinpath("data").iterdir()) < 5_000_000

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from tests.support.given import domain, pool
-from trunkline.documents.line_names import code_of_line, line_named, similar_line
+from trunkline.documents.line_names import code_of_line, is_state, line_named, similar_line
 from trunkline.lines.catalogue import catalogue, find_line
 
 ROOT = Path(__file__).parents[2]
@@ -22,7 +22,8 @@ _spec.loader.exec_module(write_line_names)
 def test_all_lines_can_be_found_by_name() -> None:
     assert write_line_names.NAMES.read_text(encoding="utf-8") == write_line_names.text_of_names(), "run `make docs`"
     for line in catalogue().values():
-        assert {code_of_line(name) for name in (line.code, line.name, line.zh)} == {line.code}
+        find = line_named if is_state(line.code) else code_of_line
+        assert {find(name) for name in (line.code, line.name, line.zh)} == {line.code}
 
 
 @pytest.mark.parametrize(

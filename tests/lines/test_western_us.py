@@ -6,26 +6,15 @@ from typing import Any
 
 import pytest
 
+from tests.lines.one_network import best_line, table_of
 from trunkline.line_tables.formats.mmdb import facts_of_record
 from trunkline.lines.catalogue import US_WEST
-from trunkline.lines.compose import compose
-from trunkline.lines.layer import Facts, build_layer
-from trunkline.lines.networks import parse_network
-from trunkline.lines.table import LineTable
+from trunkline.lines.layer import Facts
 from trunkline.lines.unmatched import line_warnings
 from trunkline.lines.western_us import WEST
 
 US = "os_namerica_us"
 IN_THE_WEST = Facts(country="US"), Facts(province=WEST)
-
-
-def table_of(*facts_of_layers: Facts) -> LineTable:
-    network = parse_network("11.0.0.0/8")
-    return compose([build_layer("layer", [(*network, facts)]) for facts in facts_of_layers], "")
-
-
-def best_line(*facts_of_layers: Facts) -> str:
-    return table_of(*facts_of_layers).find("11.0.0.1").lines[0]
 
 
 @pytest.mark.parametrize(

@@ -6,6 +6,7 @@ import pytest
 
 from tests.support import given
 from tests.support.line_table import table
+from trunkline.documents.line_names import is_state
 from trunkline.documents.reading.read import read_data
 from trunkline.documents.settings import Brake, Settings
 from trunkline.documents.sites import _sites_by_key, find_site, how_understood, known_sites, population_centres
@@ -14,7 +15,7 @@ from trunkline.health.assignment import expected_of
 from trunkline.health.health_state import HealthState
 from trunkline.impact.present import Present
 from trunkline.impact.simulation import simulate_failures
-from trunkline.lines.catalogue import catalogue, chain, country_line, read_rows
+from trunkline.lines.catalogue import catalogue, chain, country_line, read_rows, states
 from trunkline.snapshot.advance import advance, advance_health
 from trunkline.snapshot.changes import answer_changes
 from trunkline.snapshot.state import EngineState
@@ -294,7 +295,9 @@ def test_a_preview_of_another_policy_keeps_the_continents_apart():
 def test_all_builds_compute_the_same_orders():
     """Nodes of several builds answer for one name. Only an added site or line may change this digest."""
     orders = orders_by_line(tuple(site.name for site in known_sites()[::8]))
-    assert sha256(repr((known_sites(), sorted(orders.items()))).encode()).hexdigest()[:16] == "ea729f93da5fc734"
+    assert sha256(repr((known_sites(), sorted(orders.items()))).encode()).hexdigest()[:16] == "331a729e809d15d5"
+    undivided = sorted((line, order) for line, order in orders.items() if not is_state(line))
+    assert sha256(repr((known_sites(), undivided)).encode()).hexdigest()[:16] == "ea729f93da5fc734"
 
 
 @pytest.mark.parametrize(
@@ -322,6 +325,7 @@ def test_correct_coordinates_get_no_warning(site):
     assert warn_of_sites(with_only_site(site), {}) == []
 
 
+NO_STATES = dict.fromkeys(state.line for state in states().values())
 NO_PROVINCES_OF_MOBILE = dict.fromkeys(code for code in catalogue() if code.startswith("cn_mobile"))
 
 
@@ -336,7 +340,13 @@ NO_PROVINCES_OF_MOBILE = dict.fromkeys(code for code in catalogue() if code.star
         (("Frankfurt", "Berlin"), {}, {}, ["site_only_for_abroad"]),
         (("Frankfurt", "Berlin"), {"Berlin": ["os_euro_de"]}, {}, []),
         (("Frankfurt", "eu-central-1"), {}, {}, []),
-        ((*SEVEN, "Brisbane", "Perth", "Melbourne"), {}, {}, [*["site_only_for_abroad"] * 2, "site_gets_nobody"]),
+        ((*SEVEN, "Brisbane", "Perth", "Melbourne"), {}, {}, []),
+        (("Sydney", "Melbourne"), {}, NO_STATES, ["table_without_states"]),
+        (("Sydney", "Melbourne"), {"Sydney": ["os_oceanica_au"], "Melbourne": ["os_asia"]}, NO_STATES, []),
+        (WORLD, {}, NO_STATES, []),
+        (("Shanghai", "Frankfurt"), {}, {}, ["neighbours_sent_far"]),
+        (("Shanghai", "Frankfurt"), {"Shanghai": ["os_asia"]}, {}, []),
+        (("Shanghai", "Frankfurt", "Singapore"), {}, {}, []),
         (("Hong Kong", "Beijing", "Osaka"), {"Hong Kong": ["oversea"]}, {}, ["site_outranked"]),
         (("Hong Kong", "Beijing", "Osaka"), {"Hong Kong": ["oversea"], "Osaka": ["oversea"]}, {}, []),
         (WORLD, {"Virginia": ["default"]}, {}, ["default_line_ignored"]),
@@ -346,3 +356,9 @@ def test_warnings(sites, lines, unmatched, codes):
     warnings = warn_of_sites(at_sites(sites, lines), unmatched, [("pool", sites[0])])
     assert [warning.reason.code for warning in warnings] == codes
     assert all(warning.remedy for warning in warnings)
+
+
+def test_a_second_site_in_a_large_country_is_told_who_would_gain():
+    (warning,) = warn_of_sites(at_sites(("Virginia", "Ohio", "Oregon")), NO_STATES)
+    assert "Virginia, United States is nearer to parts of the US (such as New York and" in str(warning)
+    assert "`trunkline lines divide us ca`" in str(warning)

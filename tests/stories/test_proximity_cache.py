@@ -1,4 +1,4 @@
-"""A resolver that caches by client subnet gives nobody the site of another country, or of the other coast."""
+"""A resolver that caches by client subnet gives nobody the site of another country or state."""
 
 from __future__ import annotations
 
@@ -12,13 +12,19 @@ from tests.support.given import addresses, domain, pool, zone
 from tests.support.processes import addresses_of, running_node
 from tests.support.unbound_process import running_unbound
 from tests.support.waiting import eventually
+from trunkline.client.line_table import run_job
 from trunkline.line_tables.tables import LineTables
 from trunkline.lines.networks import to_address
 from trunkline.lines.table import LineTable
+from trunkline.steering.site_orders import orders_of_centres
 
 NAME = "www.example.com"
-SITES = {"os_namerica_us_west": "Oregon", "os_namerica_us": "Virginia", "os_euro_de": "Berlin", "os_euro_fr": "Paris"}
-ENDPOINTS = {line: f"192.0.2.{number}" for number, line in enumerate(SITES, 1)}
+SITES = ("Oregon", "Ohio", "Virginia", "Berlin", "Paris")
+ENDPOINTS = {
+    line: f"192.0.2.{order[0] + 1}"
+    for line, order in orders_of_centres(SITES).items()
+    if line.startswith(("os_namerica_us", "os_euro_de", "os_euro_fr"))
+}
 PREFIXES = {32: 24, 128: 56}
 SUBNET_CACHE = (
     'module-config: "subnetcache iterator"',
@@ -29,7 +35,7 @@ SUBNET_CACHE = (
 
 
 def clients_at_borders(table: LineTable) -> Iterator[tuple[dns.edns.ECSOption, str]]:
-    """The subnets on both sides of some borders between the lines of SITES, each with its site's endpoint."""
+    """The subnets on both sides of some borders between the lines of ENDPOINTS, each with its site's endpoint."""
     endpoints = [next(filter(None, map(ENDPOINTS.get, lines)), None) for lines in table.classes]
     for ranges in table.client_classes.halves:
         prefix = PREFIXES[ranges.bits]
@@ -47,12 +53,13 @@ def clients_at_borders(table: LineTable) -> Iterator[tuple[dns.edns.ECSOption, s
 
 
 def test_neighbours_across_a_border_get_their_own_sites_from_the_cache(tmp_path: Path) -> None:
-    pools = [pool(site, [site], site=site) for site in SITES.values()]
-    steered = domain(NAME, SITES.values(), policy="proximity", ttl=600)
+    pools = [pool(site, [site], site=site) for site in SITES]
+    steered = domain(NAME, SITES, policy="proximity", ttl=600)
     with running_node(tmp_path / "state") as node:
         eventually(node.is_ready)
         with node.client() as api:
-            api.apply([zone(), *addresses(*SITES.values()), *pools, steered])
+            api.apply([zone(), *addresses(*SITES), *pools, steered])
+            run_job(api, "POST", "divide", {"country": ["us"]}, lambda *_: None)
         clients = list(clients_at_borders(LineTables(node.state / "lines").current.table))
         Random(1).shuffle(clients)
         expected = [{endpoint} for _, endpoint in clients]

@@ -21,6 +21,7 @@ from trunkline.lines import embedded
 from trunkline.lines.compose import COUNTRY, BaseTable, compose
 from trunkline.lines.layer import Layer, build_layer
 from trunkline.lines.ranges import Ranges
+from trunkline.lines.states import STATES
 from trunkline.lines.table import LineTable, separate_private
 from trunkline.lines.western_us import WESTERN_US
 
@@ -43,7 +44,9 @@ def small_table_in_jobs() -> Iterator[None]:
     layers = tuple(map(_reduced, embedded.embedded_layers()))
     base = BaseTable.of(layers[:-1])
     table = separate_private(compose(layers, embedded.manifest()["version"], base))
+    states = cache(lambda: _reduced(embedded.all_states()))
     with (
+        patch("trunkline.line_tables.worker.all_states", states),
         patch.multiple("trunkline.line_tables.worker", embedded=lambda: table, embedded_base=lambda: base),
         patch("trunkline.line_tables.generation.embedded_layers", lambda: layers),
     ):
@@ -55,9 +58,10 @@ def _unpack_small(packed: bytes) -> Layer:
 
 
 def _reduced(layer: Layer) -> Layer:
-    if layer.name not in (COUNTRY, WESTERN_US):
+    if layer.name not in (COUNTRY, WESTERN_US, STATES):
         return layer
-    large = replace(layer, v4=_large(layer.v4, 1 << 16), v6=_large(layer.v6, 1 << 35))
+    v4_size, v6_size = (1 << 14, 1 << 31) if layer.name == STATES else (1 << 16, 1 << 35)
+    large = replace(layer, v4=_large(layer.v4, v4_size), v6=_large(layer.v6, v6_size))
     clients = [layer.find(ip_address(client)) for client in CLIENTS]
     rows = [(entry.first.max_prefixlen, int(entry.first), int(entry.last), entry.facts) for entry in clients]
     return build_layer(layer.name, [*large.rows(), *rows], layer.source)

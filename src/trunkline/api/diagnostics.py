@@ -170,7 +170,9 @@ async def read_dependencies(
 @router.add("GET /catalogue", VIEWERS, "All lines that pools may serve")
 async def read_catalogue(node: ThisNode) -> list[CatalogueLine]:
     """Custom lines come first, then the standard lines. A wider line comes before the narrower lines within it."""
-    lines = [*map(_custom_line, node.stored.lines.values()), *map(_published_line, catalogue().values())]
+    custom = node.stored.lines
+    built_in = [line for code, line in catalogue().items() if code not in custom]
+    lines = [*map(_custom_line, custom.values()), *map(_published_line, built_in)]
     matched_codes = await asyncio.to_thread(lambda: node.answers.publisher.compiler.table.matched)
     shares = known_shares(matched_codes)
     return [replace(line, matched=line.code in matched_codes, known=shares.get(line.code)) for line in lines]

@@ -19,12 +19,21 @@ from trunkline.api.router import V1Router
 from trunkline.control.line_table.jobs import roll_back_table, start, start_with_file, status_of, status_with_impact
 from trunkline.control.line_table.status import compare_resolvers, find_client_lines, table_coverage, table_status
 from trunkline.control.roles import OPERATORS, VIEWERS
+from trunkline.documents.line_names import line_named
 from trunkline.errors import DocumentError, Problem
 from trunkline.line_tables.jobs import JobRequest, check_layer_name
 from trunkline.lines.known_resolvers import known_resolvers, read_resolvers
 from trunkline.lines.layer import LINE_FIELDS
 from trunkline.reasons.reason import Reason, reason_of
-from trunkline.results.line_table import ClientLines, JobStatus, TableCoverage, TableStatus, TestedResolver, Used
+from trunkline.results.line_table import (
+    DIVISIBLE_COUNTRIES,
+    ClientLines,
+    JobStatus,
+    TableCoverage,
+    TableStatus,
+    TestedResolver,
+    Used,
+)
 from trunkline.runtime.audit import audited
 
 router = V1Router("line table")
@@ -37,6 +46,7 @@ Format = Annotated[str, Query(max_length=40, description="the file's format; def
 Line = Annotated[str, Query(max_length=63, description="the line for a plain list of networks")]
 File = Annotated[str, Query(max_length=200, description="the file's name, for display")]
 Only = Annotated[list[str] | None, Query(description="the fields to use; default: all")]
+Countries = Annotated[list[str], Query(max_length=20, description="us, ca, au, in, jp or br; can be repeated")]
 Plan = Annotated[bool, Query(description="only show what would change")]
 Force = Annotated[bool, Query(description="ignore the safety checks")]
 
@@ -129,6 +139,12 @@ async def compose_anew(node: ThisNode, new_job: NewJob) -> JobStatus:
     return status_of(start(node, new_job("compose")))
 
 
+@router.add("POST /line_table/divide", OPERATORS, "Divide countries into their states", status_code=202)
+async def divide_countries(node: ThisNode, new_job: NewJob, country: Countries) -> JobStatus:
+    """Adds them to the layer `states`. Removing that layer ends the division."""
+    return status_of(start(node, new_job("divide", countries=tuple(map(_valid_country, country)))))
+
+
 @router.add("POST /line_table/rollback", OPERATORS, "Return to the previous line table")
 async def roll_back(node: ThisNode, caller: Caller, why: Why = "", follows: Follows = None) -> Used:
     """Takes effect at once. A second rollback undoes the first."""
@@ -168,6 +184,14 @@ def _valid_name(name: str) -> str:
         return check_layer_name(name)
     except ValueError as error:
         raise DocumentError([Problem("query", "name", Reason("layer_name_refused", cause=reason_of(error)))]) from None
+
+
+def _valid_country(text: str) -> str:
+    for code, line in DIVISIBLE_COUNTRIES.items():
+        if text.lower() == code or line_named(text) == line:
+            return code.upper()
+    reason = Reason("country_not_divisible", given=repr(text[:40]), names=tuple(DIVISIBLE_COUNTRIES))
+    raise DocumentError([Problem("query", "country", reason)])
 
 
 def _valid_fields(only: list[str]) -> tuple[str, ...]:

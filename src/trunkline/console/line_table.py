@@ -25,9 +25,18 @@ from trunkline.console.parts.formatting import LINE_FIELDS, field_name, line_tit
 from trunkline.console.parts.markup import MarkupElement, html_tag, item, with_note
 from trunkline.console.parts.relative_time import format_time
 from trunkline.console.previews.confirm import draw_left_out_count, draw_warning
-from trunkline.errors import TrunklineError
+from trunkline.errors import DocumentError, Problem, TrunklineError
 from trunkline.reasons.reason import Reason
-from trunkline.results.line_table import DomainImpact, JobStatus, LayerStatus, LineImpact, TableInfo, TableStatus, Used
+from trunkline.results.line_table import (
+    DIVISIBLE_COUNTRIES,
+    DomainImpact,
+    JobStatus,
+    LayerStatus,
+    LineImpact,
+    TableInfo,
+    TableStatus,
+    Used,
+)
 
 MAX_FILE_SIZE = 1 << 30
 """The maximum bytes of an imported file. The command line accepts larger files."""
@@ -82,6 +91,8 @@ class LineTablePanel:
                     self._draw_layer(layer)
             with ui.element("div").classes("row"):
                 ui.button(t("Test with known resolvers"), icon="fact_check", on_click=self._test).props("outline")
+                if may_write:
+                    ui.button(t("Divide into states …"), on_click=widgets.on_page(self._divide)).props("outline")
                 if may_write and table.previous:
                     title = t("Restore the previous table")
                     restore = partial(self._confirm, title, partial(restore_previous, ctx.client))
@@ -94,6 +105,10 @@ class LineTablePanel:
             await event.file.save(path)
             if await _import_with_form(self._ctx, path):
                 self._changed()
+
+    async def _divide(self) -> None:
+        if await divide_with_form(self._ctx):
+            self._changed()
 
     async def _confirm(self, title: str, change: Change) -> None:
         if await confirm_change(self._ctx, title, change):
@@ -180,6 +195,30 @@ async def _import_with_form(ctx: PageContext, path: Path) -> bool:
 
             is_imported = await confirm_change(ctx, title, change)
             return True if is_imported else None  # None keeps the form open
+
+        return preview
+
+    return bool(await fill_in(ctx, title, t("Preview"), draw, "form-dialog"))
+
+
+async def divide_with_form(ctx: PageContext, suggested: Sequence[str] = ()) -> bool:
+    """Asks which countries to divide into states, and returns whether they were divided."""
+    t = ctx.t
+    title = t("Divide countries into states")
+
+    def draw(fields: Fields) -> Callable[[], Awaitable[bool | None]]:
+        widgets.Text("p", t("Each state gets its nearest site, for all names. Nodes then need more memory."), "quiet")
+        names = {code: t.line(line) for code, line in DIVISIBLE_COUNTRIES.items()}
+        countries = ui.select(names, label=t("Countries"), value=list(suggested), multiple=True)
+        fields.add("country", countries.props("use-chips").classes("wide"))
+
+        def change(parameters: Mapping[str, Json], report: Progress) -> JobStatus:
+            return line_table.run_job(ctx.client, "POST", "divide", {"country": countries.value, **parameters}, report)
+
+        async def preview() -> bool | None:
+            if not countries.value:
+                raise DocumentError([Problem("query", "country", Reason("text", text=t("Choose a country.")))])
+            return await confirm_change(ctx, title, change) or None  # None keeps the form open
 
         return preview
 

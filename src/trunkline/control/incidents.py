@@ -86,6 +86,7 @@ async def name_availability(
     addresses = {member.address for pool in pools for member in pool.addresses}
     unknown = [*record.unknown_times(now, addresses), UnknownTime(ANY, -math.inf, created if created <= now else since)]
     lines = {line for domain in domains for line in configured_lines(domain, config)}
+    lines -= node.line_tables.current.table.unknown_states - config.lines.keys()
     incidents = record.tracker.incidents.all()
     return await asyncio.to_thread(
         lambda: availability_of(domains[0].name, lines, incidents, unknown, period, now, watched_lines(config))

@@ -17,6 +17,10 @@ _CODE = re.compile("[a-z][a-z0-9_-]*")
 
 _COUNTRY = re.compile("os_[a-z]+_[a-z]{2}")
 
+_STATE = re.compile("os_[a-z]+_[a-z]{2}_[a-z0-9]{2,3}")
+
+_ENDING_OF_STATE = re.compile("(?<!中央|北方)[州省邦县都府]$")
+
 _MAX_CODE_LENGTH = 64
 
 _MIN_SIMILARITY = 0.7
@@ -52,6 +56,13 @@ _COMMON_NAMES = {
     "os_samerica": ("南美",),
 }
 
+_OTHER_NAMES_OF_STATES = {
+    "os_namerica_us_ca": ("加州",),
+    "os_namerica_us_dc": ("washington dc", "华盛顿特区"),
+    "os_namerica_us_tx": ("得州", "德克萨斯", "德克萨斯州"),
+    "os_namerica_us_wa": ("washington state",),
+}
+
 _VAGUE_NAMES = {
     "internal": ("china", "cn", "中国"),
     "os_asia": ("apac", "as", "亚太"),
@@ -83,7 +94,7 @@ def code_of_line(text: str) -> str:
         return code
     if _CODE.fullmatch(name):
         return name
-    return _codes_by_words().get(_word_set(name)) or _codes_by_words().get(_word_set(plain_name(name)), text)
+    return _code_by_words(name) or _code_by_words(plain_name(name)) or text
 
 
 def line_named(text: str) -> str | None:
@@ -94,7 +105,33 @@ def line_named(text: str) -> str | None:
     code = code_of_line(text)
     if code in _rows():
         return code
-    return _codes_by_words().get(_word_set(code.replace("_", " ")))
+    return _code_by_words(code.replace("_", " "))
+
+
+def is_state(code: str) -> bool:
+    """Whether this is the built-in line of a state, such as `os_namerica_us_tx`."""
+    return bool(_STATE.fullmatch(code)) and code in _rows()
+
+
+def _code_by_words(name: str) -> str | None:
+    """States come last: Georgia is the country."""
+    words = _word_set(name)
+    return _codes_by_words().get(words) or _states_by_words().get(words)
+
+
+@cache
+def _states_by_words() -> Mapping[frozenset[str], str]:
+    """States by the `_word_set` of names such as Texas, "Texas, USA", US-TX, 得克萨斯 and 美国得克萨斯州."""
+    codes: dict[frozenset[str], str] = {}
+    for code in filter(is_state, _rows()):
+        country, _, abbreviation = code.rpartition("_")
+        name = plain_name(name_of_line(code)).removesuffix(" (US)")
+        zh = name_of_line(code, in_chinese=True)
+        names = [name, f"{country[-2:]} {abbreviation}", *_OTHER_NAMES_OF_STATES.get(code, ())]
+        names += [f"{name} {of}" for of in (country[-2:], name_of_line(country), *_COMMON_NAMES.get(country, ()))]
+        names += [zh, _ENDING_OF_STATE.sub("", zh), name_of_line(country, in_chinese=True) + zh]
+        codes |= {_word_set(spelling.casefold()): code for spelling in names}
+    return codes
 
 
 @lru_cache(100)
@@ -110,7 +147,8 @@ def similar_line(text: str, custom_lines: tuple[str, ...] = ()) -> str | None:
     guesses = countries | _by_name(_VAGUE_NAMES)
     if name in guesses:
         return guesses[name]
-    codes = {**_codes_by_name(), **{code: code for code in (*_rows(), *custom_lines)}}
+    states = {name_of_line(code).casefold(): code for code in filter(is_state, _rows())}
+    codes = {**states, **_codes_by_name(), **{code: code for code in (*_rows(), *custom_lines)}}
     similar_names = get_close_matches(name, codes, n=1, cutoff=_MIN_SIMILARITY)
     return codes[similar_names[0]] if similar_names else None
 
@@ -170,7 +208,9 @@ def parents_of_lines() -> Mapping[str, str]:
 
 @cache
 def _codes_by_name() -> Mapping[str, str]:
-    names = {row[column].casefold(): code for code, row in _rows().items() for column in ("name", "zh")}
+    """Without states, so that Texas can mean a custom line `texas`."""
+    rows = [row for code, row in _rows().items() if not is_state(code)]
+    names = {row[column].casefold(): row["code"] for row in rows for column in ("name", "zh")}
     return {**_FORMER_NAMES, **names}
 
 

@@ -10,7 +10,7 @@ from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, 
 from functools import cache, lru_cache
 from typing import NamedTuple, TypeVar
 
-from trunkline.documents.line_names import name_of_line
+from trunkline.documents.line_names import is_state, name_of_line
 from trunkline.documents.regions import (
     OVERSEAS,
     WORLD,
@@ -18,10 +18,11 @@ from trunkline.documents.regions import (
     covered_regions,
     has_many_regions,
     population_of,
+    states_below,
     subregions,
     within,
 )
-from trunkline.documents.sites import CHINA
+from trunkline.documents.sites import CHINA, WESTERN_US
 from trunkline.reasons.reason import Reason
 
 T = TypeVar("T")
@@ -56,7 +57,7 @@ _NAMES_IN_SENTENCES = {
     "os_asia_tw": "Taiwan (China)",
     "os_euro_gb": "the UK",
     "os_euro_nl": "the Netherlands",
-    "os_namerica_us_west": "the western US",
+    WESTERN_US: "the western US",
 }
 
 ClientLines = tuple[str, ...]
@@ -204,13 +205,35 @@ def _parts(region: str, covered: Covered) -> Iterator[_Part]:
     if _is_whole(region, covered) and (region != WORLD or region in covered):
         yield _Part(_whole(region, covered), inside)
         return
+    if states_below(region):
+        yield from _parts_of_country(region, inside)
+        return
     parts = [part for child in subregions()[region] for part in _parts(child, covered)]
     if len(parts) > MAX_IN_PLACE_OF_MOST and _is_most(region, covered):
         yield _Part(Reason("most_of_region", region=_name(region)), inside)
         return
     yield from parts
-    if region in covered and region in (WORLD, CHINA, UNITED_STATES):
+    if region in covered and region in (WORLD, CHINA):
         yield _unlocated(region)
+
+
+def _parts_of_country(country: str, inside: Covered) -> Iterator[_Part]:
+    """Names at most two states of a country that is not whole."""
+    if _is_most(country, inside):
+        yield _Part(Reason("most_of_region", region=_name(country)), inside)
+        return
+    halves = {UNITED_STATES: Reason("us_outside_west"), WESTERN_US: Reason("region", region=_name(WESTERN_US))}
+    for half, words in halves.items():
+        if states_below(half) <= inside:
+            yield _Part(words, states_below(half) | {half})
+            inside -= states_below(half)
+    states = sorted(filter(is_state, inside), key=lambda state: (-population_of([state]), state))
+    named = [_Part(_whole(state, inside), frozenset([state])) for state in states[:MAX_IN_PLACE_OF_MOST]]
+    if len(states) == len(named):
+        yield from named
+    else:
+        largest = tuple(part.words for part in named)
+        yield _Part(Reason("parts_of_country", region=_name(country), regions=largest), frozenset(states))
 
 
 def _is_whole(region: str, covered: Covered) -> bool:
@@ -235,14 +258,13 @@ def _whole(region: str, covered: Covered) -> Reason:
 
 def _unlocated(region: str) -> _Part:
     """The clients of a region that are in none of its subregions."""
-    special = {WORLD: Reason("unknown_regions"), UNITED_STATES: Reason("us_outside_west")}
-    words = special.get(region) or Reason("unknown_parts_of", region=_name(region))
+    words = Reason("unknown_regions") if region == WORLD else Reason("unknown_parts_of", region=_name(region))
     return _Part(words, frozenset([region]))
 
 
 def _size(covered: Covered) -> int:
     """The number of countries and provinces."""
-    return sum(1 for region in covered if not subregions()[region])
+    return sum(1 for region in covered if not is_state(region) and all(map(is_state, subregions()[region])))
 
 
 def _name(region: str) -> str:

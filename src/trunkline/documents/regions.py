@@ -1,4 +1,4 @@
-"""The tree of the lines that are regions: continents and countries, and China's areas and provinces.
+"""The tree of the lines that are regions: continents, countries and states, and China's areas and provinces.
 
 Among the lines of a name, a wider line stands only for the clients that are on no narrower one. If Japan has a line of
 its own, `os_asia` is the rest of Asia. `covered_regions` removes that dependence on the other lines.
@@ -10,7 +10,7 @@ from collections.abc import Collection, Container, Iterable, Iterator, Mapping, 
 from functools import cache, lru_cache
 from typing import NamedTuple
 
-from trunkline.documents.line_names import parents_of_lines
+from trunkline.documents.line_names import is_state, parents_of_lines
 from trunkline.documents.sites import CHINA, population_centres
 
 WORLD = "default"
@@ -85,9 +85,20 @@ def territories(covered: Covered) -> tuple[Territory, ...]:
 
 
 def population_of(covered: Iterable[str]) -> int:
-    """How many people live there. Those of China are counted in their provinces."""
-    centres = population_centres()
-    return sum(centres[region].population for region in covered if region in centres and region != CHINA)
+    """How many people live there. They are counted in the narrowest regions, such as provinces and states."""
+    people = _people_of_narrowest()
+    return sum(people[region] for region in covered if region in people)
+
+
+@cache
+def _people_of_narrowest() -> Mapping[str, int]:
+    return {line: centre.population for line, centre in population_centres().items() if not subregions()[line]}
+
+
+@cache
+def states_below(region: str) -> Covered:
+    """The states whose next wider line is this region. For the US, they are those outside its west."""
+    return frozenset(filter(is_state, subregions()[region]))
 
 
 @cache

@@ -17,7 +17,7 @@ from functools import cache, lru_cache
 from importlib.resources import files
 from typing import NamedTuple
 
-from trunkline.documents.line_names import name_of_line, plain_name
+from trunkline.documents.line_names import is_state, name_of_line, plain_name
 from trunkline.reasons.reason import Reason
 
 MAX_SITE_LENGTH = 100
@@ -148,12 +148,17 @@ def known_sites() -> Sequence[Site]:
 
 @cache
 def population_centres() -> Mapping[str, Centre]:
-    """The centres of countries, Chinese provinces and the western US, by line. The line of the US has only the people
-    outside its west, but that of China has those of all provinces."""
+    """The centres of countries, states, Chinese provinces and the western US, by line. A line includes the people of
+    its states or provinces, but that of the US has only those outside its west."""
     return {
         row["line"]: Centre(row["country"], int(row["population"]), float(row["latitude"]), float(row["longitude"]))
         for row in _rows("population_centres.csv")
     }
+
+
+def _centres_without_states() -> Mapping[str, Centre]:
+    """The centre of a state is no site, because older nodes would not know it."""
+    return {line: centre for line, centre in population_centres().items() if not is_state(line)}
 
 
 def _coordinates_in(text: str) -> re.Match[str] | None:
@@ -219,7 +224,7 @@ def _sites_by_key() -> Mapping[str, Sequence[Site]]:
         city = _city(row)
         for key in _keys_of(row, city.name, city.zh):
             sites.setdefault(key, []).append(city)
-    for line, centre in population_centres().items():
+    for line, centre in _centres_without_states().items():
         zh = name_of_line(line, in_chinese=True)
         area = Site(name_of_line(line), zh, centre.country, centre.latitude, centre.longitude)
         for name in (area.name, area.zh, *_OTHER_NAMES_OF_LINES.get(line, ())):
@@ -252,7 +257,7 @@ def _names_of_country(country: str) -> tuple[str, str]:
 
 @cache
 def _lines_of_countries() -> Mapping[str, str]:
-    lines = {centre.country: line for line, centre in population_centres().items() if line != WESTERN_US}
+    lines = {centre.country: line for line, centre in _centres_without_states().items() if line != WESTERN_US}
     return lines | {"CN": CHINA}
 
 

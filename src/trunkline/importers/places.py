@@ -20,7 +20,9 @@ from trunkline.lines.catalogue import (
     catalogue,
     chain,
     country_line,
+    states,
 )
+from trunkline.lines.states import state_code
 
 T = TypeVar("T", bound=Hashable)
 
@@ -48,6 +50,12 @@ def line_of_country(iso: str) -> str | None:
     """The line of a country by its ISO 3166 code; None if it has none of its own."""
     line = country_line(iso)
     return None if line == "oversea" else line
+
+
+def line_of_state(country: str, text: str) -> str | None:
+    """The line of a country's state by its code or English name; None if it has none."""
+    state = states().get(state_code(country, text))
+    return state.line if state else None
 
 
 def with_supernets(network: IPNetwork) -> list[IPNetwork]:

@@ -25,6 +25,7 @@ from trunkline.lines.compose import ASN, COUNTRY, SPECIAL
 from trunkline.lines.embedded import embedded_layers, embedded_sources, manifest
 from trunkline.lines.layer import Layer, Source
 from trunkline.lines.provinces import PROVINCE
+from trunkline.lines.states import STATES, countries_in
 from trunkline.lines.table import LineTable, separate_private
 from trunkline.lines.table_file import layer_from_bytes, layer_to_bytes, table_from_bytes, table_to_bytes
 from trunkline.lines.western_us import WESTERN_US
@@ -158,13 +159,18 @@ def without_layer(imported: Sequence[Layer], name: str) -> tuple[Layer, ...]:
 
 def version_of(layers: Sequence[Layer]) -> str:
     """Lists the layers that have a date: "country 2026-06-17, asn 2026-11-01, cn 2026-11-20"."""
-    return ", ".join(f"{layer.name} {layer.source.date}" for layer in layers if layer.source.date)
+    return ", ".join(f"{_title(layer)} {layer.source.date}" for layer in layers if layer.source.date)
+
+
+def _title(layer: Layer) -> str:
+    countries = sorted(countries_in(layer)) if layer.name == STATES else []
+    return " ".join([layer.name, *countries])
 
 
 def _link_if_same(old: Path, new: Path, content: Iterable[bytes]) -> bool:
     """Makes `new` a hard link to `old` if `old` has this content. Returns whether the link was made."""
     try:
-        old_content = _mapped(old)
+        old_content = memoryview(_mapped(old))
     except (OSError, ValueError):
         return False
     if old_content != b"".join(content):
@@ -183,15 +189,18 @@ def write_file(path: Path, parts: Iterable[bytes]) -> None:
 
 def _read(path: Path, parse: Callable[[memoryview], Parsed]) -> Parsed:
     try:
-        return parse(_mapped(path))
+        content = _mapped(path)
+        parsed = parse(memoryview(content))
+        content.madvise(mmap.MADV_DONTNEED)  # the checksum has read all pages, and few are needed again
+        return parsed
     except (OSError, ValueError, LineTableUnreadable) as error:
         raise LineTableUnreadable(Reason("located", where=str(path), cause=reason_of(error))) from error
 
 
-def _mapped(path: Path) -> memoryview:
+def _mapped(path: Path) -> mmap.mmap:
     """Maps a file into memory; raises OSError, and ValueError for an empty file."""
     with path.open("rb") as file:
-        return memoryview(mmap.mmap(file.fileno(), 0, access=mmap.ACCESS_READ))
+        return mmap.mmap(file.fileno(), 0, access=mmap.ACCESS_READ)
 
 
 _GENERATION_FILE_NAME = re.compile(r"table|made\.json|[^/\0]{1,200}\.layer")

@@ -18,7 +18,7 @@ from trunkline.lines.table_diff import LineTableDiff
 from trunkline.reasons.reason import Reason
 from trunkline.results.line_table import FileComparison, Progress, State
 
-Kind = Literal["import", "remove", "compose", "diff", "agreement"]
+Kind = Literal["import", "remove", "compose", "divide", "diff", "agreement"]
 
 MAX_FINISHED_JOBS = 20
 """The most finished jobs that stay listed."""
@@ -34,6 +34,7 @@ class JobRequest:
     - `import` adds the layer `name`, which is read from the file `path`.
     - `remove` removes the layer `name`.
     - `compose` builds the table again from the same layers.
+    - `divide` adds the states of `countries`.
     - `diff` compares the tables `old` and `new`.
     - `agreement` compares the file `path` with the current table.
     """
@@ -51,6 +52,8 @@ class JobRequest:
     """For a plain list of networks, the line that they belong to."""
     only: tuple[str, ...] = ()
     """The fields to import. Empty means all fields."""
+    countries: tuple[str, ...] = ()
+    """ISO 3166-1 codes, in upper case."""
     dry_run: bool = False
     """Whether to report what would change, without changing it."""
     force: bool = False

@@ -32,12 +32,13 @@ from trunkline.line_tables.jobs import EXIT_NO_RESULT, REQUEST_JSON, RESULT_JSON
 from trunkline.lines.compose import ASN, COUNTRY, compose
 from trunkline.lines.countries import rows_of_countries
 from trunkline.lines.custom_lines import apply_custom_lines
-from trunkline.lines.embedded import embedded, embedded_base, embedded_layers, provinces
+from trunkline.lines.embedded import all_states, embedded, embedded_base, embedded_layers, provinces
 from trunkline.lines.file_comparison import compare_layer
 from trunkline.lines.guards import MAX_NAMED_RESOLVERS, notices, violations
 from trunkline.lines.known_resolvers import misplaced_by, newly_wrong, without_provinces_at
 from trunkline.lines.layer import Layer, Row, Source, build_layer, keep_fields
 from trunkline.lines.provinces import PROVINCE, rows_of_provinces
+from trunkline.lines.states import STATES, countries_in, limited_to_countries
 from trunkline.lines.table import LineTable, separate_private
 from trunkline.lines.table_diff import LineTableDiff, diff_tables, limited_to
 from trunkline.lines.western_us import WESTERN_US, rows_of_western_us
@@ -120,7 +121,11 @@ def run(request: JobRequest, folder: Folder, job_folder: Path) -> JobResult:
         return JobResult(format=format_name, rows=row_count, comparison=comparison)
     if _has_other_base(folder) and any(layer.name == PROVINCE for layer in imported):
         imported = _with_newest_provinces(imported)  # the new table has this release's other layers too
+    if request.kind in ("divide", "compose") or _has_other_base(folder):
+        imported = _with_newest_states(imported, request.countries)
     if request.kind == "import":
+        if request.name == STATES and _divided_countries(imported):
+            raise LayerRefused(request.file, Reason("layer_name_of_states"))
         options = ImportOptions(line=request.line)
         layer, format_name, row_count = _read_layer(request, options)
         if format_name != "cidr" and not request.force:  # an operator's own list is used whole, or not at all
@@ -129,6 +134,8 @@ def run(request: JobRequest, folder: Folder, job_folder: Path) -> JobResult:
         return replace(result, format=format_name, rows=row_count, notices=(*options.notices, *result.notices))
     if request.kind == "remove":
         return _build_table(request, folder, generation.without_layer(imported, request.name))
+    if request.kind == "divide":
+        return _build_table(request, folder, imported)
     return _build_table(request, folder, _with_newest_provinces(imported))
 
 
@@ -141,6 +148,23 @@ def _with_newest_provinces(imported: tuple[Layer, ...]) -> tuple[Layer, ...]:
     is_older = existing.source.format == newest.source.format and existing.source.date < newest.source.date
     has_same_file = existing.source.sha256 == newest.source.sha256  # this release may derive more from it
     return generation.with_layer(imported, newest) if is_older or has_same_file else imported
+
+
+def _with_newest_states(imported: tuple[Layer, ...], countries: Sequence[str]) -> tuple[Layer, ...]:
+    """Renews the divided countries, and adds these. The states lie below all imported files."""
+    divided = _divided_countries(imported)
+    if not (divided or countries):
+        return imported
+    if not divided and any(layer.name == STATES for layer in imported):
+        raise LayerRefused(Reason("layer_name_of_states_taken"))
+    _report("composing")
+    newest = limited_to_countries(all_states(), divided.union(countries))
+    return generation.with_layer(imported, newest) if divided else (newest, *imported)
+
+
+def _divided_countries(imported: Sequence[Layer]) -> set[str]:
+    """An operator's file may be called `states` too. Only layers of the package have a licence."""
+    return next((countries_in(layer) for layer in imported if layer.name == STATES and layer.source.licence), set())
 
 
 def _build_table(request: JobRequest, folder: Folder, imported: Sequence[Layer]) -> JobResult:

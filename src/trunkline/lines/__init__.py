@@ -7,6 +7,7 @@ custom_lines     adds the lines that operators define, by network or AS number, 
 table            finds the lines of an address, and its class: a number shared by addresses with the same lines
 splice           inserts the networks of custom lines into the ranges of a table
 embedded         the layers, curated lists and table that are shipped in the package
+states           divides large countries into their states
 known_resolvers  resolvers whose carrier is publicly known, for testing a table
 table_diff       differences between two tables
 coverage         how many addresses each line has

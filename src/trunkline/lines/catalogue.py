@@ -4,12 +4,12 @@
     ├── telecom ─── cn_telecom_huanan ── cn_telecom_guangdong    three carriers have areas and provinces
     ├── edu ─────── cn_edu_guangdong                             three more have provinces only
     ├── internal ── cn_region_huanan ─── cn_region_guangdong     mainland China, with any carrier
-    ├── oversea ─── os_asia ──────────── os_asia_jp              the US also has os_namerica_us_west
+    ├── oversea ─── os_asia ──────────── os_asia_jp              six countries have states, and the US also its west
     ├── search ──── google
     └── aliyun ──── aliyun_r_cn-beijing
 
 `data/lines.csv` lists the lines whose codes follow no pattern. The other lines are generated from the lists of
-provinces and countries.
+provinces, countries and states.
 """
 
 from __future__ import annotations
@@ -23,6 +23,7 @@ from importlib.resources import files
 from types import MappingProxyType
 
 from trunkline.documents.line_names import code_of_line
+from trunkline.lines.western_us import WEST
 
 
 class Category(IntEnum):
@@ -48,6 +49,16 @@ class Line:
     parent: str | None
     """The code of the next wider line. Only `default` has none."""
     category: Category
+
+
+@dataclass(frozen=True, slots=True)
+class State:
+    """A state, province, territory or prefecture of a large country other than China."""
+
+    country: str
+    line: str
+    part: str
+    """In the US, one of `western_us.US_PARTS`."""
 
 
 DEFAULT = "default"
@@ -94,7 +105,21 @@ def catalogue() -> Mapping[str, Line]:
         code = country_line(row["iso"])
         lines[code] = Line(code, row["name"], row["zh"], row["continent"], Category.REGION)
     lines[US_WEST] = Line(US_WEST, "Western United States", "美国西部", country_line("US"), Category.REGION)
+    for row in read_rows("states.csv"):
+        state = states()[row["iso"]]
+        parent = US_WEST if state.part == WEST else country_line(state.country)
+        lines[state.line] = Line(state.line, row["name"], row["zh"], parent, Category.REGION)
     return MappingProxyType(lines)
+
+
+@cache
+def states() -> Mapping[str, State]:
+    """Every state by its ISO 3166-2 code, such as US-TX. India's three disputed areas are left out."""
+    by_iso = {}
+    for row in read_rows("states.csv"):
+        country, _, code = row["iso"].partition("-")
+        by_iso[row["iso"]] = State(country, f"{country_line(country)}_{code.lower()}", row["part"])
+    return by_iso
 
 
 def find_line(code: str) -> Line | None:

@@ -4,7 +4,7 @@ A layer has what one source says about networks: their "facts", such as carrier 
 facts, the highest layer that has a value decides. The layers are, from the highest to the lowest:
 
     special     private, local and reserved addresses: this layer removes all facts about them
-    imported    files of the operator, the newest on top
+    imported    files of the operator, the newest on top; below them, the provinces and states of the package
     supernets   address blocks of carriers: used where lower layers have no carrier or province
     asn         the network that announces the address
     western_us  the addresses in the western states of the US
@@ -20,8 +20,7 @@ from bisect import bisect_left
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
-from itertools import compress
-from operator import is_, ne
+from operator import is_
 
 from trunkline.errors import LayerRefused
 from trunkline.lines.catalogue import (
@@ -31,13 +30,14 @@ from trunkline.lines.catalogue import (
     chain,
     country_line,
     province_code,
+    states,
 )
 from trunkline.lines.layer import LINE_FIELDS, NO_CARRIER, NO_FACTS, OVERSEAS, Facts, Layer, LayerRange
 from trunkline.lines.networks import IPAddress
-from trunkline.lines.ranges import ClientClasses, Labels, Ranges, ranges_of
+from trunkline.lines.ranges import ClientClasses, Labels, Ranges, join_equal_neighbours, ranges_of
 from trunkline.lines.splice import CLASS_LIMIT
 from trunkline.lines.table import LineTable
-from trunkline.lines.western_us import US_PARTS, WEST
+from trunkline.lines.western_us import WEST
 from trunkline.reasons.reason import Reason
 
 SPECIAL = "special"
@@ -94,9 +94,21 @@ def combine_facts(name: str, above: Facts, below: Facts) -> Facts:
     if name == SUPERNETS:
         return _add_supernet(above, below)
     fields = {field: getattr(above, field) or getattr(below, field) for field in LINE_FIELDS}
-    if fields["province"] in US_PARTS and fields["country"] != "US":  # the layers disagree about the country
-        fields["province"] = "" if below.province in US_PARTS else below.province
+    fields["province"] = _combine_provinces(above.province, below.province, fields["country"])
     return Facts(**fields)
+
+
+def _combine_provinces(above: str, below: str, country: str) -> str:
+    """A state or a part of the US counts only in its country. A state remains unless `above` contradicts it."""
+    prefix = f"{country}-"
+    state = states().get(below)
+    if state and state.country == country and (above == state.part or not above.startswith(prefix)):
+        return below
+    for province in filter(None, (above, below)):
+        is_chinese = "-" not in province
+        if is_chinese or province.startswith(prefix):
+            return province
+    return ""
 
 
 def compose(layers: Sequence[Layer], version: str, base: BaseTable = EMPTY) -> LineTable:
@@ -117,7 +129,7 @@ def compose(layers: Sequence[Layer], version: str, base: BaseTable = EMPTY) -> L
     halves = []
     for bits, (starts, fact_indexes) in zip((32, 128), combined.halves, strict=True):
         classes = array("H", map(class_of_facts.__getitem__, fact_indexes))
-        halves.append(_join_equal_neighbours(bits, starts, classes))
+        halves.append(join_equal_neighbours(bits, starts, classes))
     v4, v6 = halves
     client_classes = ClientClasses(len(class_by_lines), v4, v6)
     sources = {layer.name: layer.source for layer in layers}
@@ -229,15 +241,7 @@ def _without_asns(layer: Layer, half: int) -> Ranges:
     ranges = layer.halves[half]
     if len(distinct) == len(indexes):
         return ranges
-    return _join_equal_neighbours(ranges.bits, ranges.numbers(), array("I", map(indexes.__getitem__, ranges.classes)))
-
-
-def _join_equal_neighbours(bits: int, starts: Sequence[int], classes: array[int]) -> Ranges:
-    """Ranges from their first addresses and classes. Adjacent ranges with the same class become one range."""
-    differs_from_previous = [True, *map(ne, classes[1:], classes)]
-    joined_starts = compress(starts, differs_from_previous)
-    joined_classes = array(classes.typecode, compress(classes, differs_from_previous))
-    return ranges_of(bits, joined_starts, joined_classes)
+    return join_equal_neighbours(ranges.bits, ranges.numbers(), array("I", map(indexes.__getitem__, ranges.classes)))
 
 
 def matching_lines(facts: Facts) -> Labels:
@@ -268,6 +272,8 @@ def _region_line(facts: Facts, province: str) -> str:
         return OVERSEAS
     if province:
         return f"cn_region_{province}"
+    if state := states().get(facts.province):
+        return state.line
     if facts.province == WEST:
         return US_WEST
     return country_line(facts.country) if facts.country else ""

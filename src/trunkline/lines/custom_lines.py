@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Mapping, Sequence
+from dataclasses import replace
 from itertools import compress
 from typing import TYPE_CHECKING
 
+from trunkline.documents.line_names import is_state
 from trunkline.lines.layer import Layer
 from trunkline.lines.splice import LineRange
 from trunkline.lines.table import LineTable
@@ -20,10 +22,13 @@ AddressRange = tuple[int, int, int]
 def apply_custom_lines(table: LineTable, lines: Iterable[CustomLine]) -> LineTable:
     """The table with operators' custom lines, which take precedence over built-in lines.
 
-    A custom line by network takes precedence over one by AS number, whatever the prefix length. Raises DocumentError
-    like `LineTable.with_custom_lines`.
+    A custom line by network takes precedence over one by AS number, whatever the prefix length. One with the code of
+    a state replaces that state. Raises DocumentError like `LineTable.with_custom_lines`.
     """
     lines = list(lines)
+    if replaced_states := {line.name for line in lines if is_state(line.name)}:
+        classes = (tuple(code for code in codes if code not in replaced_states) for codes in table.classes)
+        table = replace(table, classes=tuple(classes))
     asns = {asn for line in lines for asn in line.asns}
     if asns:  # reading the layers takes time and memory, and only AS numbers need them
         networks = networks_of(table.layers, asns)

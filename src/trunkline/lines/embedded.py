@@ -35,7 +35,7 @@ def read_embedded() -> LineTable:
 
 def embedded_sources() -> Mapping[str, Source]:
     """The sources of the embedded layers, without reading the table."""
-    asn, country, _province, western_us = map(source_from_json, manifest()["sources"])
+    asn, country, _province, western_us, _states = map(source_from_json, manifest()["sources"])
     return {ASN: asn, COUNTRY: country, WESTERN_US: western_us}
 
 
@@ -47,6 +47,11 @@ def provinces() -> Layer:
     from the start; an existing installation gets it with `trunkline lines rebuild`.
     """
     return unpack_layer(read_data("province.xz"))
+
+
+def all_states() -> Layer:
+    """The embedded layer of states. It costs memory, so a table has only the countries of `trunkline lines divide`."""
+    return unpack_layer(read_data("states.xz"))
 
 
 def with_provinces() -> LineTable:

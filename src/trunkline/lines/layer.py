@@ -27,7 +27,7 @@ class Facts:
     carrier: str = ""
     """The widest line of a carrier (telecom, edu …), OVERSEAS or NO_CARRIER."""
     province: str = ""
-    """An ISO 3166-2:CN code without "CN-", or one of `western_us.US_PARTS`."""
+    """An ISO 3166-2:CN code without "CN-", a state such as "US-TX", or one of `western_us.US_PARTS`."""
     country: str = ""
     """An ISO 3166-1 code. HK, MO and TW are separate from CN."""
     cloud: str = ""

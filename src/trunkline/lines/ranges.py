@@ -9,8 +9,8 @@ from array import array
 from bisect import bisect_left, bisect_right, insort
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
-from itertools import chain, islice
-from operator import sub
+from itertools import chain, compress, islice
+from operator import ne, sub
 
 Labels = tuple[str, ...]
 """The codes of lines, in order of precedence."""
@@ -160,6 +160,14 @@ def ranges_of(bits: int, firsts: Iterable[int], classes: array[int]) -> Ranges:
         return Ranges(bits, array("I", firsts), classes)
     words = chain.from_iterable((first >> 64, first & LOW_64_BITS) for first in firsts)
     return Ranges(bits, array("Q", words), classes)
+
+
+def join_equal_neighbours(bits: int, starts: Sequence[int], classes: array[int]) -> Ranges:
+    """Ranges from their first addresses and classes. Adjacent ranges with the same class become one range."""
+    differs_from_previous = [True, *map(ne, classes[1:], classes)]
+    joined_starts = compress(starts, differs_from_previous)
+    joined_classes = array(classes.typecode, compress(classes, differs_from_previous))
+    return ranges_of(bits, joined_starts, joined_classes)
 
 
 @dataclass(frozen=True, slots=True)

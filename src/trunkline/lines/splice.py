@@ -9,6 +9,7 @@ from __future__ import annotations
 from array import array
 from collections.abc import Iterable, Mapping, Sequence
 
+from trunkline.documents.line_names import is_state
 from trunkline.errors import DocumentError, Problem
 from trunkline.lines.catalogue import US_WEST, find_line
 from trunkline.lines.networks import parse_network
@@ -46,7 +47,7 @@ def line_ranges(networks_by_line: Mapping[str, Sequence[str]]) -> list[LineRange
     ranges: list[LineRange] = []
     problems: list[Problem] = []
     for code, cidrs in networks_by_line.items():
-        if find_line(code) and code != US_WEST:  # earlier builds could store a custom line with that name
+        if find_line(code) and code != US_WEST and not is_state(code):  # custom lines had these codes first
             problems.append(Problem(f"line {code}", "", Reason("system_line", name=code)))
         for number, cidr in enumerate(cidrs):
             try:

@@ -6,7 +6,7 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 
-from trunkline.lines.catalogue import DEFAULT
+from trunkline.lines.catalogue import DEFAULT, states
 from trunkline.lines.layer import Layer, Source
 from trunkline.lines.networks import PRIVATE, IPAddress, parse_address, parse_network, to_address
 from trunkline.lines.ranges import ClientClasses, Ranges
@@ -116,6 +116,11 @@ class LineTable:
     def unmatched(self) -> Unmatched:
         """Built-in lines with few addresses or none."""
         return unmatched_lines(self.matched)
+
+    @cached_property
+    def unknown_states(self) -> frozenset[str]:
+        """The lines of the states that no class has."""
+        return frozenset(state.line for state in states().values()).difference(*self.classes)
 
 
 def _example_in(ranges: Ranges, position: int) -> IPAddress:

@@ -11,8 +11,9 @@ from trunkline.documents.field_problem import FieldProblem, FieldProblems
 from trunkline.documents.pool import Pool
 from trunkline.documents.reference import Share
 from trunkline.errors import Problem
-from trunkline.lines.catalogue import DEFAULT, US_WEST, ancestors, canonical, catalogue
+from trunkline.lines.catalogue import DEFAULT, US_WEST, ancestors, canonical, catalogue, states
 from trunkline.lines.province_shares import estimated_shares
+from trunkline.lines.states import advice_to_divide, undivided_countries
 from trunkline.reasons.reason import Reason
 
 Unmatched = Mapping[str, int | None]
@@ -77,20 +78,26 @@ def _share_warnings(field: str, shares: Sequence[Share], unmatched: Unmatched) -
 
 
 def line_warnings(used_lines: Iterable[str], unmatched: Unmatched) -> Iterable[Reason]:
-    """A warning for those of the lines that have no addresses, and one for those that have few."""
+    """A warning each for the states of undivided countries, for other lines without addresses, and for sparse ones."""
     lines = [code for code in dict.fromkeys(map(canonical, used_lines)) if code in unmatched]
-    empty_lines = [code for code in lines if unmatched[code] is None]
-    if empty_lines:
-        reason = Reason(
-            "lines_without_addresses", lines=tuple(empty_lines[:MAX_NAMED_LINES]), more=_count_unnamed(empty_lines)
-        )
-        yield reason.with_remedy(_remedy(empty_lines[0], unmatched))
+    if not lines:
+        return
+    undivided = undivided_countries(unmatched)
+    country_of = {state.line: state.country for state in states().values() if state.country in undivided}
+    if of_states := [code for code in lines if code in country_of]:
+        yield _without_addresses(of_states).with_remedy(advice_to_divide(country_of[code] for code in of_states))
+    if empty_lines := [code for code in lines if unmatched[code] is None and code not in country_of]:
+        yield _without_addresses(empty_lines).with_remedy(_remedy(empty_lines[0], unmatched))
     sparse_lines = [code for code in lines if unmatched[code] is not None]
     if sparse_lines:
         named_lines = sparse_lines[:MAX_NAMED_LINES]
         shares = tuple(Reason("line_share", line=code, percent=unmatched[code]) for code in named_lines)
         reason = Reason("lines_with_few_addresses", found=shares, more=_count_unnamed(sparse_lines))
         yield reason.with_remedy(_remedy(sparse_lines[0], unmatched))
+
+
+def _without_addresses(lines: Sequence[str]) -> Reason:
+    return Reason("lines_without_addresses", lines=tuple(lines[:MAX_NAMED_LINES]), more=_count_unnamed(lines))
 
 
 def _remedy(code: str, unmatched: Unmatched) -> Reason:

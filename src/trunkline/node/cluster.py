@@ -51,6 +51,10 @@ class Cluster(Protocol):
         """The parts of these objects that nodes of older releases could not read. It may be called in a thread."""
         ...
 
+    def without_states(self) -> tuple[str, ...]:
+        """The nodes whose release does not know the states of countries."""
+        ...
+
     def without_shared_changes(self) -> tuple[str, ...]:
         """The reachable nodes whose release takes no unwritten changes from other nodes."""
         ...
@@ -81,6 +85,9 @@ class Alone:
         return time.time()
 
     def unreadable_by_others(self, documents: Iterable[Document]) -> Sequence[Problem]:
+        return ()
+
+    def without_states(self) -> tuple[str, ...]:
         return ()
 
     def without_shared_changes(self) -> tuple[str, ...]:

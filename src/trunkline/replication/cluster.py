@@ -11,6 +11,7 @@ from trunkline.node.cluster import DrainProgress, NodeReport
 from trunkline.replication.drain_watch import DrainWatch
 from trunkline.replication.members import MAX_CLOCK_DIFFERENCE, Members
 from trunkline.replication.rollout import Rollout
+from trunkline.replication.schema import STATE_LINES
 from trunkline.results.nodes import Member, NodeRole
 
 
@@ -31,6 +32,9 @@ class KnownNodes:
 
     def unreadable_by_others(self, documents: Iterable[Document]) -> Sequence[Problem]:
         return self.members.schemas.unreadable_by_others(documents)
+
+    def without_states(self) -> tuple[str, ...]:
+        return self.members.schemas.lacking(STATE_LINES)
 
     def without_shared_changes(self) -> tuple[str, ...]:
         heard = [member for member in self.members.others() if member.reachable and member.heard]

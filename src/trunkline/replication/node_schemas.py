@@ -84,7 +84,11 @@ class NodeSchemas:
 
     def all_support(self, feature: str) -> bool:
         """Whether all other nodes have a feature, including the nodes that cannot be reached."""
-        return all(feature in schema.features for schema in self._differing_schemas().values())
+        return not self.lacking(feature)
+
+    def lacking(self, feature: str) -> tuple[str, ...]:
+        """The nodes without a feature, including those that cannot be reached."""
+        return tuple(name for name, schema in self._differing_schemas().items() if feature not in schema.features)
 
     def supports(self, name: str, feature: str) -> bool:
         """Whether the node `name` is listed in the configuration and has this feature."""

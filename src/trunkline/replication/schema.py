@@ -48,7 +48,10 @@ RELAYED_REPORTS = "relayed_reports"
 ACTIVE_MEMBERS = "active_members"
 """The feature of nodes that take active members among the changes that the store lacks."""
 
-FEATURES = (DIFFS, ALIAS_RECORDS, DEMAND, RELAYED_REPORTS, ACTIVE_MEMBERS, OUTLOOKS)
+STATE_LINES = "state_lines"
+"""The feature of nodes that know where the states in a line table are."""
+
+FEATURES = (DIFFS, ALIAS_RECORDS, DEMAND, RELAYED_REPORTS, ACTIVE_MEMBERS, OUTLOOKS, STATE_LINES)
 """The features of messages between nodes that this release understands and some earlier releases lack."""
 
 OLDEST_VERSION = "0.1.0"

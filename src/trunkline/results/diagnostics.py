@@ -149,12 +149,15 @@ class SiteMap:
     """Who gets which site of an access domain. It is empty if that is disabled, or if its policy ignores sites.
 
     `unserved` says for whom no server is available. `brake` says why the brake would hold the assumed failover.
+    `nearer` says who would get a nearer site if the countries in `divide` were divided into states.
     """
 
     sites: tuple[SiteUsers, ...] = ()
     regions: tuple[RegionSites, ...] = ()
     unserved: Reason | None = None
     brake: Reason | None = None
+    nearer: Reason | None = None
+    divide: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)

@@ -13,6 +13,16 @@ State = Literal["running", "done", "refused", "failed"]
 MAX_FILE_BYTES = 4 << 30
 """The maximum size of an uploaded file."""
 
+DIVISIBLE_COUNTRIES = {
+    "us": "os_namerica_us",
+    "ca": "os_namerica_ca",
+    "au": "os_oceanica_au",
+    "in": "os_asia_in",
+    "jp": "os_asia_jp",
+    "br": "os_samerica_br",
+}
+"""The countries whose states the package has, with their lines."""
+
 FETCHED_PROVINCES = "ip2region-provinces"
 """The name of the layer that `trunkline lines fetch-provinces` imports."""
 

@@ -8,14 +8,18 @@ from itertools import product
 
 from trunkline.documents.access_domain import AccessDomain, SharedSettings
 from trunkline.documents.config import Config, Key
+from trunkline.documents.line_names import is_state
+from trunkline.documents.line_summary import ASIA, summarise_lines
 from trunkline.documents.pool import Pool
 from trunkline.documents.sites import WESTERN_US, Site, find_site, known_cities, known_sites, population_centres
 from trunkline.errors import Problem
 from trunkline.lines.catalogue import DEFAULT, LARGE_CARRIERS, chain, country_line
-from trunkline.lines.distance import EARTH_RADIUS_KM, Point, angle_between
+from trunkline.lines.distance import EARTH_RADIUS_KM, Point, angle_between, kilometres
+from trunkline.lines.states import advice_to_divide
 from trunkline.lines.unmatched import Unmatched
 from trunkline.reasons.reason import Reason
 from trunkline.steering.candidates import best_line, canonical_lines
+from trunkline.steering.nearer_states import nearer_states
 from trunkline.steering.site_orders import Sites, orders_of_centres, pools_at_sites, sites_of
 
 NEAR_KM = 1000
@@ -23,6 +27,8 @@ TIMES_NEARER = 3
 """Other coordinates are suggested if only they are within NEAR_KM of a known site, and this many times nearer."""
 
 SAME_CITY_KM = 100
+
+NEIGHBOURS_OF_CHINA = ("HK", "MO", "TW", "JP", "KR", "MN", "VN")
 
 STATES_LIKE_COUNTRIES = "AL AR AZ CA CO DE GA ID IL IN KY LA MA MD ME MN MO MS MT NC NE PA SC SD TN VA"
 """The abbreviations of US states that are also codes of countries."""
@@ -59,15 +65,19 @@ def _distinct_domains(config: Config, changed: Iterable[Key] | None) -> Iterable
 def _warnings_of_sites(unmatched: Unmatched, names: Sites, lines: tuple[frozenset[str], ...]) -> Sequence[Reason]:
     """`lines` are those of each site's pool. A site with lines gets users even if it is nearest to nobody."""
     sites = list(map(find_site, names))
-    nearest = {line: sites[order[0]] for line, order in orders_of_centres(names).items()}
+    orders = orders_of_centres(names)
+    nearest = {line: sites[order[0]] for line, order in orders.items() if not (line in unmatched and is_state(line))}
     with_lines = {site for site, own in zip(sites, lines, strict=True) if own}
     named = frozenset[str]().union(*lines)
-    reasons = list(_gaps_of_table(unmatched, nearest))
+    reasons = [*_gaps_of_table(unmatched, nearest), *_detours_around_china(sites, nearest, named)]
+    nearer = nearer_states(names, named, unmatched)
+    if gain := nearer.reason:
+        reasons.append(gain.with_remedy(advice_to_divide(nearer.countries)))
     for site in dict.fromkeys(sites):
         if meant := _corrected_coordinates(site):
             reasons.append(Reason("coordinates_far_from_country", site=site.name, other=meant))
             continue
-        if site in with_lines:
+        if site in with_lines or site in nearer.sites.values():
             continue
         outranking = [best_line(named, chain(line)) for line, other in nearest.items() if other == site]
         if not outranking:
@@ -123,6 +133,19 @@ def _gaps_of_table(unmatched: Unmatched, nearest: dict[str, Site]) -> Iterator[R
     if carriers:
         reason = Reason("table_without_provinces", lines=tuple(carriers), site=nearest[china].name)
         yield reason.with_remedy(Reason("fetch_provinces"))
+
+
+def _detours_around_china(sites: Sequence[Site], nearest: dict[str, Site], named: frozenset[str]) -> Iterator[Reason]:
+    """The neighbours that are sent to another continent, because sites in mainland China come last for them."""
+    in_mainland = [site for site in sites if site.country == "CN"]
+    lines = []
+    for line in map(country_line, NEIGHBOURS_OF_CHINA):
+        is_in_asia = nearest[line] in in_mainland or ASIA in chain(country_line(nearest[line].country))
+        if in_mainland and not is_in_asia and named.isdisjoint(chain(line)):
+            lines.append(line)
+    if lines:
+        site = min(in_mainland, key=partial(kilometres, population_centres()[lines[0]]))
+        yield Reason("neighbours_sent_far", regions=summarise_lines(lines), site=site.name, given=", ".join(lines))
 
 
 def _country_of(line: str) -> str:

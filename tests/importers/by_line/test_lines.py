@@ -18,6 +18,7 @@ from tests.importers.by_line.exports import (
     listed,
 )
 from tests.support.marks import LONG_RUN
+from trunkline.documents.line_names import is_state
 from trunkline.importers.by_line.line_names import built_in_line
 from trunkline.lines.catalogue import catalogue
 
@@ -56,7 +57,8 @@ def test_a_name_gets_the_line_with_the_same_clients_or_none(code, names):
 
 
 def test_no_two_lines_have_the_same_name():
-    names = {name: line.code for line in catalogue().values() for name in (line.name, line.zh)}
+    lines = [line for line in catalogue().values() if not is_state(line.code)]
+    names = {name: line.code for line in lines for name in (line.name, line.zh)}
     assert {name: built_in_line(name) for name in names} == names
 
 

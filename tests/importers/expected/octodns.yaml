@@ -65,10 +65,13 @@ addresses:
 - name: 192.0.2.2-c07f62af
   endpoint: 192.0.2.2
   monitors: [https www.example.com-da87b461]
+- name: 192.0.2.42-6bbe5bf0
+  endpoint: 192.0.2.42
+  monitors: [https download.example.com-ee480ce7]
+- {name: 192.0.2.40-030156cd, endpoint: 192.0.2.40}
 - name: 192.0.2.41-022f17b6
   endpoint: 192.0.2.41
   monitors: [https download.example.com-ee480ce7]
-- {name: 192.0.2.40-030156cd, endpoint: 192.0.2.40}
 - {name: d2.example.net-63cea0cc, endpoint: d2.example.net, flatten: true}
 
 pools:
@@ -81,10 +84,12 @@ pools:
   addresses:
   - {address: 192.0.2.1-2a3c5ff4, weight: 2}
   - 192.0.2.2-c07f62af
-- name: 192.0.2.41-adeffe18
-  addresses: [192.0.2.41-022f17b6]
+- name: 192.0.2.42-d43a38b8
+  addresses: [192.0.2.42-6bbe5bf0]
 - name: 192.0.2.40-328fefac
   addresses: [192.0.2.40-030156cd]
+- name: 192.0.2.41-adeffe18
+  addresses: [192.0.2.41-022f17b6]
 - name: d2.example.net IPv4-fba4427f
   addresses: [d2.example.net-63cea0cc]
 
@@ -104,10 +109,12 @@ access_domains:
   enabled: true
   policy: source_nearest
   pools:
+  - pool: 192.0.2.42-d43a38b8
+    lines: [os_namerica_us_ca]
   - pool: 192.0.2.41-adeffe18
     lines: [os_euro]
   - pool: 192.0.2.40-328fefac
-    lines: [os_euro, default]
+    lines: [os_namerica_us_ca, os_euro, default]
 - name: assets.example.com
   enabled: true
   policy: sequence
@@ -120,10 +127,10 @@ lines:
 
 # Messages:
 # 10 names read: 8 answer the same, 2 differ
-# written: 10 record sets, 3 access domains, 7 lines
+# written: 10 record sets, 3 access domains, 8 lines
 # differences:
 #   blog.example.com  clients get this server itself, and no longer Cloudflare's proxy (proxied); check that it can serve them, or point the name to a CDN
-#   download.example.com  states and provinces have no lines (NA-US-CA): their clients get the answer for their country; if they need their own answer, name their networks under `subnets`; AK, AZ, CA, CO, HI, ID, MT, NM, NV, OR, UT, WA, WY become the line os_namerica_us_west if all have the same answer
+#   download.example.com  the line table has no addresses for os_namerica_us_ca, so no client matches; `trunkline lines divide us` adds the states, and --dry-run shows who would move
 # notes:
 #   example.com  records without ttl get 3,600: for another default_ttl, also name the configuration of octoDNS
 #   example.com  its NS record is ns1.example.net.: name your own name servers with --nameserver

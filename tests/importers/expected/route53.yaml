@@ -60,6 +60,7 @@ addresses:
 - {name: 198.51.100.2-4e1073d2, endpoint: 198.51.100.2}
 - {name: 192.0.2.1-a7e3f2a8, endpoint: 192.0.2.1}
 - {name: 192.0.2.2-b3cc46bc, endpoint: 192.0.2.2}
+- {name: 198.51.100.9-58b23f57, endpoint: 198.51.100.9}
 - name: 192.0.2.3-2a153803
   endpoint: 192.0.2.3
   monitors: [https app.example.com 443 health-064dc0f3]
@@ -89,6 +90,8 @@ pools:
   addresses: [192.0.2.1-a7e3f2a8]
 - name: 192.0.2.2-865d58b1
   addresses: [192.0.2.2-b3cc46bc]
+- name: 198.51.100.9-27f11dbd
+  addresses: [198.51.100.9-58b23f57]
 - name: 192.0.2.3-ab3a7f16
   addresses: [192.0.2.3-2a153803]
 - name: 198.51.100.3-b2eed7de
@@ -119,11 +122,13 @@ access_domains:
   policy: source_nearest
   pools:
   - pool: 198.51.100.1, 198.51.100.2-3d9739af
-    lines: [default, os_asia_cy, os_asia_tl, os_asia_tr]
+    lines: [default, os_asia_cy, os_asia_tl, os_asia_tr, os_namerica_us]
   - pool: 192.0.2.1-e36fc9f5
     lines: [internal, os_asia]
   - pool: 192.0.2.2-865d58b1
     lines: [os_asia_jp]
+  - pool: 198.51.100.9-27f11dbd
+    lines: [os_namerica_us_ca]
 - name: app.example.com
   enabled: true
   policy: sequence
@@ -168,11 +173,11 @@ lines:
 
 # Messages:
 # 10 names read: 8 answer the same, 2 differ
-# written: 5 record sets, 8 access domains, 8 lines
+# written: 5 record sets, 8 access domains, 10 lines
 # differences:
-#   www.example.com  record set www.example.com A california is left out, because trunkline has no line for US-CA; its clients get the answer of the wider place, unless you add a custom line with their networks; AK, AZ, CA, CO, HI, ID, MT, NM, NV, OR, UT, WA, WY become the line os_namerica_us_west if all have the same answer
 #   near.example.com  latency routing became the policy proximity: distance decides instead of measured times; `trunkline probe` shows who gets which site
 #   near.example.com  health check check-6 follows a CloudWatch alarm, so after the import its servers always count as up; give its addresses a monitor, or switch them with `trunkline override`
+#   www.example.com  the line table has no addresses for os_namerica_us_ca, so no client matches; `trunkline lines divide us` adds the states, and --dry-run shows who would move
 # notes:
 #   api.example.com  A 198.51.100.5 is left out, because no client gets it in any state of health
 #   health checks  run at your nodes and agents instead of the chosen AWS regions

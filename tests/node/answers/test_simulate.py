@@ -130,7 +130,7 @@ def test_manually_enabled_server_stays_in_the_answers() -> None:
 
 def test_unknown_name_is_reported_with_suggestions() -> None:
     with pytest.raises(DocumentError) as refused:
-        failing_addresses(Failing(pools=["Mobil"], lines=["mars"]), given.tutorial_config())
+        failing_addresses(Failing(pools=["Mobil"], lines=["mars"]), given.tutorial_config(), ())
     assert [str(problem) for problem in refused.value.problems] == [
         "query: pool: there is no pool Mobil (did you mean Mobile?)",
         "query: line: there is no line mars (`trunkline lines tree` lists them)",

@@ -133,6 +133,22 @@ def rebuild(session: Session, dry_run: DryRun = False, force: Force = False, rea
     _run(session, "POST", "compose", change_options(dry_run, force, reason))
 
 
+def divide(
+    session: Session,
+    countries: Annotated[list[str], typer.Argument(help="Any of us, ca, au, in, jp and br.")],
+    dry_run: DryRun = False,
+    force: Force = False,
+    reason: ReasonOption = "",
+) -> None:
+    """Divide large countries into states, so that several sites there each get their nearest users.
+
+    Nodes then need more memory. `trunkline lines remove states` ends it.
+
+    For example: trunkline lines divide us au
+    """
+    _run(session, "POST", "divide", {"country": countries, **change_options(dry_run, force, reason)})
+
+
 def rollback(session: Session, reason: ReasonOption = "") -> None:
     """Use the previous line table again. A second rollback returns to the present one.
 
@@ -266,6 +282,7 @@ def _largest(differences: Sequence[Difference]) -> Iterator[Difference]:
 JOBS: Mapping[str, Command] = {
     "import": import_file,
     "update": update,
+    "divide": divide,
     "remove": remove,
     "rebuild": rebuild,
     "rollback": rollback,

@@ -1,5 +1,5 @@
-"""The chart of who gets which site: a dot for each country and province, in the colour of its site. It has no borders,
-because a map with borders needs approval in China."""
+"""The chart of who gets which site: a dot for each country, state and province, in the colour of its site. It has no
+borders, because a map with borders needs approval in China."""
 
 from __future__ import annotations
 
@@ -12,6 +12,7 @@ from trunkline.console.i18n import Translator
 from trunkline.console.parts.formatting import site_name
 from trunkline.console.parts.markup import Markup, html_tag
 from trunkline.documents.line_summary import UNITED_STATES
+from trunkline.documents.regions import states_below
 from trunkline.documents.sites import CHINA, Centre, Site, find_site, population_centres
 from trunkline.reasons.reason import Reason
 from trunkline.results.diagnostics import RegionSites, SiteMap
@@ -44,17 +45,31 @@ class Frame(NamedTuple):
 
 
 WORLD = Frame(west=-155, east=205, south=-58, north=82, radius=0.65)
-WITHIN_CHINA = Frame(west=70, east=144, south=17, north=50, radius=1.5)
-IN_CHINA = frozenset(("CN", "HK", "MO", "TW"))
+
+CLOSE_FRAMES = {
+    ("CN", "HK", "MO", "TW"): Frame(west=70, east=144, south=17, north=50, radius=1.5),
+    ("US", "CA"): Frame(west=-166, east=-46, south=18, north=68, radius=2),
+    ("AU",): Frame(west=96, east=172, south=-45, north=-10, radius=4),
+    ("IN",): Frame(west=50, east=112, south=5, north=35, radius=1.5),
+    ("JP",): Frame(west=112, east=161, south=25, north=46, radius=2),
+    ("BR",): Frame(west=-92, east=-12, south=-34, north=6, radius=2.5),
+}
+"""The frame for sites that are all in these countries."""
 
 
-def region_title(t: Translator, row: RegionSites) -> str:
+def divided_regions(regions: Sequence[RegionSites]) -> set[str]:
+    """The regions most of whose states have rows."""
+    known = {row.region for row in regions}
+    return {line for line in population_centres() if 2 * len(states_below(line) & known) > len(states_below(line))}
+
+
+def region_title(t: Translator, row: RegionSites, divided: Collection[str] = ()) -> str:
     """The name of a region. A line with narrower ones stands only for the clients on none of them."""
-    if row.region == UNITED_STATES:
+    if row.region == UNITED_STATES and row.region not in divided:
         title = t.reason(Reason("us_outside_west"))
     elif row.region == "default":
         title = t.reason(Reason("unknown_regions"))
-    elif row.region == CHINA or row.region not in population_centres():
+    elif row.region in (CHINA, *divided) or row.region not in population_centres():
         title = t("{region}, exact place unknown", region=t.line(row.region))
     else:
         title = t.line(row.region)
@@ -68,15 +83,15 @@ def site_mark(position: int, *, is_down: bool = False, style: str = "", title: s
 
 
 def site_chart(t: Translator, site_map: SiteMap, down: Collection[str]) -> Markup:
-    """The world, or China if all sites are there. The sites in `down` are struck through."""
+    """The world, or one divided country if all sites are there. The sites in `down` are struck through."""
     sites = [find_site(row.site) for row in site_map.sites]
-    is_within_china = all(site.country in IN_CHINA and WITHIN_CHINA.contains(site) for site in sites)
-    frame = WITHIN_CHINA if is_within_china else WORLD
+    divided = divided_regions(site_map.regions)
+    countries, frame = _frame_for(sites, divided)
     positions = {row.site: position for position, row in enumerate(site_map.sites)}
     rays = []
     dots = []
-    for centre, rows in _rows_by_centre(site_map.regions).items():
-        if is_within_china and centre.country not in IN_CHINA:
+    for centre, rows in _rows_by_centre([row for row in site_map.regions if row.region not in divided]).items():
+        if countries and centre.country not in countries:
             continue
         given = list(dict.fromkeys(positions[site] for row in rows for site in row.sites))
         rays += [_ray(frame.point(centre), frame.point(sites[position]), position) for position in given]
@@ -90,6 +105,16 @@ def site_chart(t: Translator, site_map: SiteMap, down: Collection[str]) -> Marku
     svg = html_tag("svg", {"viewBox": f"0 0 {WIDTH} {HEIGHT}"}, *rays, *dots)
     label = t("Chart of who gets which site. The lists say the same.")
     return html_tag("div", {"class": "site-chart", "role": "img", "aria-label": label}, svg, *marks)
+
+
+def _frame_for(sites: Sequence[Site], divided: Collection[str]) -> tuple[Collection[str], Frame]:
+    """The countries to draw, which are empty for the whole world, and their frame."""
+    with_parts = {population_centres()[line].country for line in (CHINA, *divided)}
+    for countries, frame in CLOSE_FRAMES.items():
+        has_all_sites = all(site.country in countries and frame.contains(site) for site in sites)
+        if has_all_sites and with_parts.intersection(countries):
+            return countries, frame
+    return (), WORLD
 
 
 def _rows_by_centre(regions: Sequence[RegionSites]) -> Mapping[Centre, list[RegionSites]]:

@@ -9,6 +9,7 @@ from nicegui import ui
 
 from trunkline.console.console_state import ConsoleState, DocumentId
 from trunkline.console.i18n import Translator
+from trunkline.console.line_table import divide_with_form
 from trunkline.console.page import PageContext
 from trunkline.console.parts.data_table import Rows
 from trunkline.console.parts.formatting import site_name
@@ -17,7 +18,7 @@ from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.state import UNKNOWN, UP, chip, state_of
 from trunkline.console.parts.widgets import Text, icon_button, named, on_page, title_row
 from trunkline.console.servers.dialogs import add_server, retire_site
-from trunkline.console.sites.chart import region_title, site_chart, site_mark
+from trunkline.console.sites.chart import divided_regions, region_title, site_chart, site_mark
 from trunkline.errors import NotFound
 from trunkline.policies import find_policy
 from trunkline.results.diagnostics import SiteMap, SiteUsers
@@ -51,6 +52,8 @@ class SitePanel(RefreshTask):
                 assumed = ui.select({"": t("None: as it is now")}, value="", label=t("If this site fails"))
                 if self._may_change:
                     ui.button(t("Add a site …"), icon="add", on_click=on_page(self._add)).props("outline")
+                self._divide_button = ui.button(t("Divide into states …"), on_click=on_page(self._divide))
+                self._divide_button.props("outline")
             self._notes = MarkupElement("div", classes="site-notes").props("role=status")
             with ui.element("div").classes("site-columns"):
                 self._chart = MarkupElement("div")
@@ -100,6 +103,7 @@ class SitePanel(RefreshTask):
         down = {assumed, *(row.site for row in sites if not any(pool.available for pool in self._pools(row)))}
         self._section.set_visibility(bool(sites))
         self._notes.show(*_notes(t, self._map, assumed))
+        self._divide_button.set_visibility(bool(self._map.divide) and self._ctx.may_use("POST /line_table/divide"))
         self._chart.show(site_chart(t, self._map, down))
         self._rows.show({row.site: self._row(row, position, row.site in down) for position, row in enumerate(sites)})
         self._regions.show(_all_regions(t, self._map))
@@ -123,13 +127,18 @@ class SitePanel(RefreshTask):
         first_server = next(server for site in self._map.sites for server in site.servers)
         await add_server(ctx, await ctx.call(ctx.client.server, first_server), needs_site=True)
 
+    async def _divide(self) -> None:
+        if await divide_with_form(self._ctx, self._map.divide):
+            self._shown_for = None
+            self.request()
+
     async def _retire(self, site: str) -> None:
         servers = [server for row in self._map.sites if row.site == site for server in row.servers]
         await retire_site(self._ctx, site, servers)
 
 
 def _notes(t: Translator, site_map: SiteMap, assumed: str) -> Iterator[Markup]:
-    """Where the users of the `assumed` site would go, and who has no working server."""
+    """Where the users of the `assumed` site would go, who misses their nearest site, and who has no working server."""
     paragraph = partial(html_tag, "p", {})
     if assumed:
         name = site_name(t, assumed)
@@ -141,6 +150,8 @@ def _notes(t: Translator, site_map: SiteMap, assumed: str) -> Iterator[Markup]:
             yield paragraph(t("Simulation: if {site} fails, no users move.", site=name))
         if not site_map.unserved and any(row.users for row in site_map.sites if row.site == assumed):
             yield paragraph(t("The site keeps users: a server has no monitor, is kept up by hand, or is in two sites."))
+    elif site_map.nearer:
+        yield paragraph(t.reason(site_map.nearer))
     if site_map.unserved:
         yield paragraph(t("No server is available for users in {regions}.", regions=t.reason(site_map.unserved)))
     if site_map.brake:
@@ -149,7 +160,8 @@ def _notes(t: Translator, site_map: SiteMap, assumed: str) -> Iterator[Markup]:
 
 def _all_regions(t: Translator, site_map: SiteMap) -> Markup:
     texts = {}
+    divided = divided_regions(site_map.regions)
     for site in site_map.sites:
-        titles = sorted(region_title(t, row) for row in site_map.regions if site.site in row.sites)
+        titles = sorted(region_title(t, row, divided) for row in site_map.regions if site.site in row.sites)
         texts[site_name(t, site.site)] = t("; ").join(titles) or t("No users")
     return facts(texts)

@@ -64,7 +64,7 @@ async def probe(node: Node, name: str, type_: str = "A", lines: Sequence[str] | 
     name = queried_name(node.answering, name)
     lines = [line_code(node.answering, line) for line in lines or ()]
     key = "" if lines else _answering_key(node, name, type_)
-    regions = RegionGroups(node.published.compiled.choices.get(key, {}))
+    regions = RegionGroups(node.published.compiled.choices.get(key, {}), node.published.compiler.table.unknown_states)
     probed_lines = lines or _default_lines(node.answering, key, regions.typical_lines)
     clients = await asyncio.to_thread(node.answers.publisher.compiler.clients_on, probed_lines)
     for line in lines:

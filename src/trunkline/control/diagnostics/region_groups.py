@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Hashable, Sequence
 
 from trunkline.documents.line_summary import origin_of, population_of_clients, summarise_clients
-from trunkline.documents.regions import covered_regions, has_many_regions, population_of
+from trunkline.documents.regions import covered_regions, has_many_regions, population_of, states_below
 from trunkline.reasons.reason import Reason
 from trunkline.snapshot.compile import Choices
 from trunkline.snapshot.views import View, view_of
@@ -15,7 +15,7 @@ class RegionGroups:
     """`typical_lines` has the most populous region of each group, the largest group first. It is empty if the name has
     few regions."""
 
-    def __init__(self, choices: Choices) -> None:
+    def __init__(self, choices: Choices, unknown_states: frozenset[str]) -> None:
         self._lines = frozenset[str]().union(*choices)
         self._summaries: dict[View, Reason | None] = {}
         self.typical_lines: list[str] = []
@@ -27,7 +27,9 @@ class RegionGroups:
         for views in sorted(groups.values(), key=lambda views: -population_of_clients(views, choices)):
             self._summaries |= dict.fromkeys(views, summarise_clients(views, choices))
             covered = covered_regions({origin_of(view).region for view in views}, self._lines)
-            self.typical_lines.append(max(sorted(covered), key=lambda region: population_of([region])))
+            known = sorted(covered - unknown_states)
+            people = {region: population_of([region, *states_below(region) & unknown_states]) for region in known}
+            self.typical_lines.append(max(people, key=people.__getitem__))
 
     def summary_for(self, client_lines: Sequence[str]) -> Reason | None:
         """Who is in the group of a client on these lines."""

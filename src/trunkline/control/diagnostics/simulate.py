@@ -49,7 +49,8 @@ async def simulate(node: Node, failing: Failing) -> Simulation:
     config = present.state.config
     sites = [await asyncio.to_thread(site_servers, config, text) for text in failing.sites]
     addresses = [*failing.addresses, *(name for site in sites for name in site.addresses)]
-    names = await asyncio.to_thread(failing_addresses, replace(failing, addresses=addresses), config)
+    unknown_states = present.state.compiler.table.unknown_states
+    names = await asyncio.to_thread(failing_addresses, replace(failing, addresses=addresses), config, unknown_states)
     cuts = _cuts_by_address(present.checks, [cut for text in failing.cuts for cut in _read_cuts(text, config)])
     reports = {task: by_location for cut in cuts.values() for task, by_location in cut.reports.items()}
     ranker = node.watches.rankings.ranker(present.monotonic, reports) if cuts else None
@@ -65,7 +66,7 @@ def _whole_servers(result: Simulation, config: Config) -> Iterator[tuple[str, st
                 yield from ((name, server.name) for name in names)
 
 
-def failing_addresses(failing: Failing, config: Config) -> tuple[str, ...]:
+def failing_addresses(failing: Failing, config: Config, unknown_states: Collection[str]) -> tuple[str, ...]:
     """The names of all addresses that fail, each once. Raises DocumentError for names that do not exist."""
     failing = Failing(
         addresses=[name for text in failing.addresses for name in find_keys(config, "address", text)],
@@ -86,7 +87,7 @@ def failing_addresses(failing: Failing, config: Config) -> tuple[str, ...]:
     for line in failing.lines:
         for domain in config.access_domains.values():
             own_pools = [ref.pool for ref in domain.pools if _serves(ref, line)]
-            pools += own_pools or _nearest_pools(domain, config, line)
+            pools += own_pools or _nearest_pools(domain, config, line, unknown_states)
     addresses = list(failing.addresses)
     for pool_name in pools:
         addresses += [ref.address for ref in config.pools[pool_name].addresses]
@@ -129,10 +130,10 @@ def _serves(share: Share, line: str) -> bool:
     return any(line_code in (canonical(code), *ancestors(code)) for code in share.lines)
 
 
-def _nearest_pools(domain: AccessDomain, config: Config, line: str) -> list[str]:
+def _nearest_pools(domain: AccessDomain, config: Config, line: str, unknown_states: Collection[str]) -> list[str]:
     """The pools whose sites are nearest to this line, or to a line below it."""
     pools = [pool for pool in pools_at_sites(domain, config) if pool.enabled]
-    orders = orders_by_line(sites_of(pools))
+    orders = {code: order for code, order in orders_by_line(sites_of(pools)).items() if code not in unknown_states}
     own_line = best_line(orders, chain(line))
     return [pools[order[0]].name for code, order in orders.items() if code == own_line or line in chain(code)]
 

@@ -28,6 +28,8 @@ from trunkline.snapshot.braking import brake_refusal
 from trunkline.snapshot.step import Inputs, Step
 from trunkline.snapshot.views import View, view_of
 from trunkline.steering.choice import Choice
+from trunkline.steering.nearer_states import nearer_states
+from trunkline.steering.site_orders import pools_at_sites, sites_of
 
 SiteNames = tuple[str, ...]
 
@@ -111,11 +113,16 @@ def _site_map(present: Present, domain: AccessDomain, down: str) -> SiteMap:
         pool_names = tuple(pool.name for pool in pools)
         servers = tuple(state.config.servers.names(sorted(sites.unshared_addresses(site))))
         rows.append(SiteUsers(site.name, pool_names, servers, _summary(users, views), _summary(gained, views)))
+    enabled = [pool for pool in pools_at_sites(domain, state.config) if pool.enabled]
+    named_lines = frozenset(line for ref in domain.pools for line in ref.lines) - {DEFAULT}
+    nearer = nearer_states(sites_of(enabled), named_lines, state.compiler.table.unknown_states)
     return SiteMap(
         sites=tuple(rows),
         regions=tuple(_regions(view_by_client, given)),
         unserved=_summary([view for view in views if choices[view].lacks_server], views),
         brake=brake_refusal(failure, present.monotonic) if failure else None,
+        nearer=nearer.reason,
+        divide=nearer.countries,
     )
 
 

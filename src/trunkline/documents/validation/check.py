@@ -24,6 +24,7 @@ from trunkline.documents.field_problem import (
     run_rule,
 )
 from trunkline.documents.line import CustomLine
+from trunkline.documents.line_names import is_state
 from trunkline.documents.maintenance import Maintenance
 from trunkline.documents.monitors.monitor import Location, Monitor
 from trunkline.documents.pool import Address, Override, Pool
@@ -142,7 +143,7 @@ def _problems_of(
             return _monitor_problems(document, config)
         case Location():
             return _unknown_lines("lines", document.lines, config, known_lines)
-        case CustomLine() if document.name in known_lines:
+        case CustomLine() if document.name in known_lines and not is_state(document.name):
             return [FieldProblem("name", Reason("system_line", name=document.name))]
         case Override() if document.name not in config.addresses:
             # `apply --prune` keeps overrides, so the address may have been deleted on purpose.

@@ -10,6 +10,7 @@ import re
 from collections.abc import Iterator, Mapping
 from functools import cache
 
+from trunkline.documents.line_names import is_state
 from trunkline.lines.catalogue import ALIASES, AREAS, Category, ancestors, catalogue
 
 OTHER_NAMES = {
@@ -89,7 +90,7 @@ def _key(name: str) -> str:
 
 @cache
 def _codes_by_name() -> Mapping[str, str]:
-    return {_key(name): code for code in catalogue() for name in _names(code)}
+    return {_key(name): code for code in catalogue() if not is_state(code) for name in _names(code)}
 
 
 def _names(code: str) -> Iterator[str]:

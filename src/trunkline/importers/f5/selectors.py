@@ -18,7 +18,7 @@ from trunkline.importers.f5.destinations import without_route_domain
 from trunkline.importers.f5.objects import EXPORT_ALL, Entry, Objects, plain_name, without_folder
 from trunkline.importers.f5.syntax import RECORD_TYPES
 from trunkline.importers.listing import Caveat
-from trunkline.importers.places import continent_lines, line_of_country
+from trunkline.importers.places import continent_lines, line_of_country, line_of_state
 from trunkline.importers.settings import Settings, Unusable
 from trunkline.lines.catalogue import DEFAULT, read_rows
 
@@ -171,6 +171,9 @@ def _lines(kind: str, value: str) -> list[str]:
         full_name = _letters(value.removeprefix("CN/"))
         short_name = _PROVINCE_SUFFIX.sub("", full_name)
         line = _provinces().get(short_name)
+    elif kind == "state":
+        country, _, name = value.partition("/")
+        line = line_of_state(country.upper(), name)
     return [line] if line else []
 
 

@@ -34,7 +34,9 @@ BY_NETWORKS = "if they need their own answer, name their networks under `subnets
 
 WESTERN_US = "os_namerica_us_west"
 WESTERN_STATES = ("AK", "AZ", "CA", "CO", "HI", "ID", "MT", "NM", "NV", "OR", "UT", "WA", "WY")
-BY_WESTERN_STATES = f"{', '.join(WESTERN_STATES)} become the line {WESTERN_US} if all have the same answer"
+
+_STATE = re.compile(r"NA-(CA|US(?!-(AS|GU|MP|PR|UM|VI)))-[A-Z]{2}")
+"""octoDNS divides only Canada and the US. The territories of the US have the lines of countries instead."""
 
 _GEO = re.compile(r"(AF|AN|AS|EU|NA|OC|SA)(?:-([A-Z]{2})(-\w\w)?)?")
 _LINE_CODE = re.compile(r"[a-z][a-z0-9_-]*")
@@ -143,7 +145,6 @@ def _first_pools(rules: Sequence[Data], pools: Data, record: DynamicRecord) -> d
     earlier_networks: dict[int, set[Network]] = {}
     earlier_geos: list[str] = []
     subdivisions: list[str] = []
-    western: dict[str, str] = {}
     for number, rule in enumerate(rules, 1):
         if DEFAULT_LINE in first_pools:
             record.unreachable.append(f"rule {number}")
@@ -161,23 +162,25 @@ def _first_pools(rules: Sequence[Data], pools: Data, record: DynamicRecord) -> d
             if geo.startswith(tuple(earlier_geos)):
                 record.unreachable.append(f"{geo} in rule {number}")
                 continue
-            if geo.startswith("NA-US-") and geo.removeprefix("NA-US-") in WESTERN_STATES:
-                western[geo] = rule["pool"]
             for line in _lines_of(geo, record.losses, subdivisions):
                 first_pools.setdefault(line, rule["pool"])
         earlier_geos += filter(_GEO.fullmatch, geos)
         if not networks and not geos:
             first_pools[DEFAULT_LINE] = rule["pool"]
-    remedy = f"{BY_NETWORKS}; {BY_WESTERN_STATES}" if western else BY_NETWORKS
-    answers = [pools.get(pool_name) for pool_name in western.values()]
-    if answers and answers.count(answers[0]) == len(WESTERN_STATES):
-        first_pools[WESTERN_US] = western["NA-US-CA"]
-        subdivisions = [geo for geo in subdivisions if geo not in western]
-        remedy = BY_NETWORKS
     if subdivisions:
-        setting = f"states and provinces have no lines ({', '.join(subdivisions)})"
-        record.losses.append(Loss(setting, "their clients get the answer for their country", remedy))
-    return first_pools
+        setting = f"these subdivisions have no lines ({', '.join(subdivisions)})"
+        record.losses.append(Loss(setting, "their clients get the answer for their country", BY_NETWORKS))
+    return _with_western_us(first_pools, pools)
+
+
+def _with_western_us(first_pools: dict[str | Subnets, str], pools: Data) -> dict[str | Subnets, str]:
+    """If all western states have the same answer, they become one line, which needs no divided line table."""
+    western = [f"os_namerica_us_{state.lower()}" for state in WESTERN_STATES]
+    answers = [pools.get(first_pools[line]) for line in western if line in first_pools]
+    if not answers or answers.count(answers[0]) < len(western):
+        return first_pools
+    others = {line: pool_name for line, pool_name in first_pools.items() if line not in western}
+    return {**others, WESTERN_US: first_pools["os_namerica_us_ca"]}
 
 
 def _is_within(network: Network, others_by_length: Mapping[int, set[Network]]) -> bool:
@@ -186,7 +189,7 @@ def _is_within(network: Network, others_by_length: Mapping[int, set[Network]]) -
 
 
 def _lines_of(geo: str, losses: list[Loss], subdivisions: list[str]) -> tuple[str, ...]:
-    """The lines of a continent or a country. A code without a line is added to `losses` or `subdivisions`."""
+    """The lines of a continent, country or state. A code without a line is added to `losses` or `subdivisions`."""
     match = _GEO.fullmatch(geo)
     if not match:
         losses.append(Loss(f"{geo} is not a continent or a country", "the rule does not apply to it", "correct it"))
@@ -196,6 +199,8 @@ def _lines_of(geo: str, losses: list[Loss], subdivisions: list[str]) -> tuple[st
         effect = "its clients get the answer for all others"
         losses.append(Loss(f"{geo} (Antarctic) has no line", effect, BY_NETWORKS, is_minor=True))
         return ()
+    if _STATE.fullmatch(geo):
+        return (f"os_namerica_{country}_{subdivision[1:]}".lower(),)
     if subdivision:
         subdivisions.append(geo)
         return ()

@@ -6,9 +6,10 @@ from collections.abc import Collection, Iterator, Mapping
 from functools import cache, lru_cache
 from typing import NamedTuple
 
+from trunkline.documents.line_names import is_state
 from trunkline.documents.sites import Centre, find_site, population_centres
 from trunkline.importers.places import CONTINENTS, continent_lines, line_of_country
-from trunkline.lines.catalogue import US_WEST, read_rows
+from trunkline.lines.catalogue import read_rows
 from trunkline.lines.distance import Point, angle_between
 from trunkline.steering.site_orders import Order, orders_of_centres, with_wider_lines
 
@@ -37,14 +38,15 @@ class Area(NamedTuple):
 
     country: str = ""
     continent: str = ""
-    is_western_us: bool = False
+    part: str = ""
+    """The line of a state, or of the western US."""
 
     def lines(self) -> Iterator[str]:
         """The lines that separate the clients in this area from others; none if trunkline has no such line."""
         if self.country and (line := line_of_country(self.country)):
             yield line
-        if self.is_western_us:
-            yield US_WEST
+        if self.part:
+            yield self.part
         yield from continent_lines(self.continent)
         for country, continent in OTHER_CONTINENTS.items():
             if self.continent in (continent, "AS") and (line := line_of_country(country)):
@@ -86,7 +88,7 @@ def orders_of(sites: tuple[Site, ...]) -> Mapping[str, Order]:
             distances = [site.distance(centre) for site in sites]
             orders[line] = tuple(sorted(range(len(sites)), key=distances.__getitem__))
     lines = [line for line in orders if centres[line].population >= MIN_POPULATION and not line.startswith("cn_")]
-    return with_wider_lines({line: orders[line] for line in lines})
+    return with_wider_lines({line: orders[line] for line in lines if not is_state(line)})
 
 
 def area_of(lines: Collection[str]) -> Area:
@@ -95,7 +97,7 @@ def area_of(lines: Collection[str]) -> Area:
     continents = [code for code, own_lines in CONTINENTS.items() if any(line in lines for line in own_lines)]
     country = countries[0] if countries else ""
     continent = continents[0] if continents else ""
-    return Area(country, OTHER_CONTINENTS.get(country, continent), US_WEST in lines)
+    return Area(country, OTHER_CONTINENTS.get(country, continent))
 
 
 @cache

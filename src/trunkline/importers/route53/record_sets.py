@@ -12,8 +12,8 @@ from trunkline.documents.values.dns_name import normalize_name, with_parents
 from trunkline.documents.values.endpoint import normalize_endpoint
 from trunkline.importers.conversion import BY_HAND, Conversion, zone_of
 from trunkline.importers.export import refused
-from trunkline.importers.octodns.dynamic import BY_WESTERN_STATES, WESTERN_STATES
-from trunkline.importers.places import CONTINENTS
+from trunkline.importers.octodns.dynamic import WESTERN_STATES, WESTERN_US
+from trunkline.importers.places import CONTINENTS, line_of_state
 from trunkline.importers.route53.cidr import Collections, Location
 from trunkline.importers.route53.conditions import OPEN, UP, Condition, both, unknown
 from trunkline.importers.route53.geography import Area, Site, site_of
@@ -355,11 +355,13 @@ def _area(location: Settings, siblings: Iterable[Settings]) -> Area | None:
     subdivision = location.text("SubdivisionCode", "")
     is_western = country == "US" and subdivision in WESTERN_STATES
     if is_western and _has_one_western_answer(siblings):
-        return Area(country, is_western_us=True)
+        return Area(country, part=WESTERN_US)  # which needs no divided table
+    if state := line_of_state(country, subdivision):
+        return Area(country, part=state)
     if subdivision or not any(area.lines()):
         code = f"{country}-{subdivision}" if subdivision else country or area.continent
         remedy = "its clients get the answer of the wider place, unless you add a custom line with their networks"
-        raise Unusable(f"trunkline has no line for {code}", f"{remedy}; {BY_WESTERN_STATES}" if is_western else remedy)
+        raise Unusable(f"trunkline has no line for {code}", remedy)
     return area
 
 

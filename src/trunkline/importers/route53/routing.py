@@ -165,8 +165,8 @@ def _rank(member: Member, client: Client) -> int | None:
             if location not in client.locations:
                 return None
             return client.locations.index(location) - len(client.locations)
-        case Area(is_western_us=True):
-            return -3 if client.area.is_western_us else None
+        case Area(part=part) if part:
+            return -3 if part in client.lines else None
         case Area(country, continent):
             if country:
                 return -2 if country == client.area.country else None

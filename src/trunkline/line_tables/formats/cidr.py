@@ -14,6 +14,7 @@ from itertools import chain
 from pathlib import Path
 from unicodedata import normalize
 
+from trunkline.documents.line_names import line_named
 from trunkline.errors import LayerRefused
 from trunkline.line_tables.formats.format import Format, ImportOptions, Progress
 from trunkline.line_tables.formats.list_syntax import NAMED_LIST, ListSyntax, is_network, is_skipped
@@ -39,6 +40,7 @@ from trunkline.lines.catalogue import (
     country_line,
     find_line,
     read_rows,
+    states,
 )
 from trunkline.lines.layer import NO_FACTS, Facts, Row
 from trunkline.lines.western_us import WEST
@@ -267,7 +269,7 @@ def facts_of_line(code: str) -> Facts:
     Raises ValueError with a remedy for unknown lines, for `default`, and for lines that combine provinces or countries
     (cn_telecom_huanan, os_asia), because a network is in a single province or country.
     """
-    facts = _facts_by_line().get(canonical(code))
+    facts = _facts_by_line().get(line_named(code) or canonical(code))
     if facts:
         return facts
     line = find_line(code)
@@ -304,6 +306,8 @@ def _facts_by_line() -> Mapping[str, Facts]:
         code = country_line(iso)
         facts[code] = Facts(country=iso, evidence=code)
     facts[US_WEST] = Facts(province=WEST, country="US", evidence=US_WEST)
+    for iso, state in states().items():
+        facts[state.line] = Facts(province=iso, country=state.country, evidence=state.line)
     return facts
 
 

@@ -22,7 +22,8 @@ class ImportOptions:
     line: str = ""
     """For a plain list of networks, the line that they belong to."""
     cities: bool = False
-    """Whether `Facts.evidence` is set to the name of the city, for networks in mainland China."""
+    """Whether `Facts.evidence` is set to the name of the city, for networks in mainland China, and elsewhere to the
+    code of the state."""
     notices: list[str] = field(default_factory=list, compare=False)
     """An output: the format's reader appends its remarks for the operator to this list."""
 

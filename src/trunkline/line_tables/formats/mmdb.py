@@ -35,6 +35,7 @@ from trunkline.line_tables.formats.format import MAX_ROWS, Format, ImportOptions
 from trunkline.line_tables.formats.names import network_facts, place_codes
 from trunkline.line_tables.formats.text import printable
 from trunkline.lines.layer import NO_FACTS, Facts, Row, merge_adjacent
+from trunkline.lines.states import state_code
 from trunkline.reasons.reason import Reason, reason_of, text
 
 _METADATA_MARK = b"\xab\xcd\xefMaxMind.com"
@@ -115,6 +116,8 @@ class _Records:
         if self._cities and facts.province and facts.country == "CN":
             city = _get(record, "city", "names", "en")
             facts = replace(facts, evidence=_text(city))
+        elif self._cities and (state := state_code(facts.country, _region_of(record))):
+            facts = replace(facts, evidence=state)
         self._has_facts = self._has_facts or facts != NO_FACTS
         self.unused_fields = "" if self._has_facts else printable(", ".join(map(str, record)))
         return facts
@@ -124,10 +127,14 @@ def facts_of_record(record: Mapping[str, Any]) -> Facts:
     """The facts in the known fields of a record; raises ValueError for an invalid AS number."""
     asn = record.get("autonomous_system_number", record.get("asn"))
     country = record.get("country_code") or _get(record, "country", "iso_code") or record.get("country")
+    return _facts(_text(asn), _text(record.get("isp")), _text(country), _region_of(record))
+
+
+def _region_of(record: Mapping[str, Any]) -> str:
+    """The code or name of the province or state."""
     subdivisions = record.get("subdivisions")
     region = subdivisions[0] if isinstance(subdivisions, list) and subdivisions else record
-    province = _get(region, "iso_code") or _get(region, "names", "en") or _get(region, "state1")
-    return _facts(_text(asn), _text(record.get("isp")), _text(country), _text(province))
+    return _text(_get(region, "iso_code") or _get(region, "names", "en") or _get(region, "state1"))
 
 
 @lru_cache(maxsize=1 << 16)

@@ -7,9 +7,10 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from functools import cache, lru_cache
 
-from trunkline.lines.catalogue import Category, catalogue, read_rows
+from trunkline.lines.catalogue import Category, catalogue, read_rows, states
 from trunkline.lines.embedded import listed_networks
 from trunkline.lines.layer import NO_CARRIER, NO_FACTS, Facts
+from trunkline.lines.states import state_code
 from trunkline.reasons.reason import Reason
 
 _PACKAGE = "trunkline.line_tables.formats"
@@ -98,14 +99,9 @@ def region_codes(country: str, province: str) -> tuple[str, str]:
 def place_codes(country: str, region: str) -> tuple[str, str]:
     """Like `region_codes`, but a state of the US gives its part of the country: ("US", "Utah") → ("US", "US-West")."""
     if country_code(country) == "US":
-        return "US", _parts_by_state().get(region.strip().casefold(), "")
+        state = states().get(state_code("US", region))
+        return "US", state.part if state else ""
     return region_codes(country, region)
-
-
-@cache
-def _parts_by_state() -> Mapping[str, str]:
-    rows = read_rows("us_states.csv", _PACKAGE)
-    return {row[column].casefold(): row["part"] for row in rows for column in ("iso", "name")}
 
 
 def country_code(text: str) -> str:

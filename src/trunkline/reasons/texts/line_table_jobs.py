@@ -75,6 +75,28 @@ TEXTS = {
         "`trunkline lines rebuild --force` adds the western US to the line table, and --dry-run shows who would move",
         "`trunkline lines rebuild --force` 可将美国西部加入线路表，--dry-run 可预览哪些用户会变动",
     ),
+    "divide_countries": Text(
+        "`trunkline lines divide {countries: }` adds the states, and --dry-run shows who would move",
+        "`trunkline lines divide {countries: }` 可按州细分，--dry-run 可预览哪些用户会变动",
+    ),
+    "country_not_divisible": Text(
+        "{given} cannot be divided into states | choose among {names:, }; for parts of other countries, add custom "
+        "lines",
+        "无法将 {given} 按州细分 | 请从 {names:、} 中选择；其他国家的部分地区请使用自定义线路",
+    ),
+    "states_too_new": Text(
+        "states are unknown to node {nodes:, }, which would give other answers",
+        "节点 {nodes:、} 不支持州级线路，其解析结果会与其他节点不一致",
+    ),
+    "layer_name_of_states": Text(
+        "the layer `states` has the divided countries | give the file's layer another name, with --name",
+        "数据层 `states` 保存着已细分的国家 | 请用 --name 为该文件的数据层指定其他名称",
+    ),
+    "layer_name_of_states_taken": Text(
+        "an imported file has the name of the layer `states` | import it again with another --name, and run "
+        "`trunkline lines remove states`",
+        "已导入的文件占用了数据层名称 `states` | 请用 --name 换名重新导入，再运行 `trunkline lines remove states`",
+    ),
     "import_without_western_us": Text(
         "the file has no networks in the western US | use a database of cities, such as DB-IP's IP to City Lite",
         "文件中没有美国西部的网段 | 请使用城市级数据库，例如 DB-IP 的 IP to City Lite",

@@ -5,6 +5,7 @@ from trunkline.reasons.texts import Text
 TEXTS = {
     "region": Text("{region}", "{region}"),
     "most_of_region": Text("most of {region}", "{region}大部分地区"),
+    "parts_of_country": Text("parts of {region} (such as {regions: and })", "{region}部分地区（{regions:、}等）"),
     "all_regions": Text("all regions", "所有地区"),
     "asia_outside_mainland": Text("Asia outside mainland China", "中国内地以外的亚洲"),
     "us_outside_west": Text("the eastern and central US", "美国中东部"),

@@ -63,9 +63,9 @@ TEXTS = {
         "请为该站点的地址池也添加此线路，或将其从另一个地址池中删除",
     ),
     "site_only_for_abroad": Text(
-        "{site} gets no users from its own country, because all users of a country get one site; only China and the US "
-        "are divided | to share the load, put the addresses of neighbouring sites into one pool",
-        "{site}不会分到本地用户：同一国家或地区的用户都使用同一个站点，只有中国内地和美国会再细分 | "
+        "{site} gets no users from its own country, because all users of a country, state or province get one site | "
+        "to share the load, put the addresses of neighbouring sites into one pool",
+        "{site}不会分到本地用户：同一国家、地区、州或省的用户都使用同一个站点 | "
         "如需分担负载，请将相邻站点的地址放入同一个地址池",
     ),
     "default_line_ignored": Text(
@@ -76,6 +76,17 @@ TEXTS = {
     "table_without_western_us": Text(
         "the line table does not know the western US, so its users get {site}",
         "线路表中没有美国西部，因此当地用户会解析到{site}",
+    ),
+    "table_without_states": Text(
+        "some users miss their nearest site, because the line table lacks their states: {causes:; }",
+        "线路表未按州细分，部分用户未解析到最近的站点：{causes:；}",
+    ),
+    "site_is_nearer": Text("{site} is nearer to {regions}", "{regions}离{site}更近"),
+    "neighbours_sent_far": Text(
+        "users in {regions} get a site on another continent, because sites in mainland China come last for them | "
+        "if {site} is faster for them, give its pool these lines: {given}",
+        "{regions}的用户会解析到其他大洲的站点，因为对境外用户而言，中国内地的站点排在最后 | "
+        "如果这些用户访问{site}更快，请为其地址池设置线路：{given}",
     ),
     "table_without_provinces": Text(
         "the line table lacks most provinces of {lines:, }, and users without a known province get {site}",
