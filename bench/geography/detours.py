@@ -1,7 +1,8 @@
 """Measures how many milliseconds the site in a DNS answer is farther from its client than the best working site.
 
-PINGS is a CSV file with a row for each client. Its columns are `city`, `ip`, and the round-trip times in milliseconds
-to Washington, Frankfurt, Singapore, San Jose, Tokyo, Sao Paulo and Sydney. `ip` is only sent as a client subnet.
+PINGS is a CSV file with a row for each client. Its columns are `city`, `country`, `ip`, and the round-trip times in
+milliseconds to Washington, Frankfurt, Singapore, San Jose, Tokyo, Sao Paulo, Sydney, Chicago, Portland and Dallas. `ip`
+is only sent as a client subnet. The cities must include Tokyo, Osaka, Sydney and Melbourne.
 """
 
 from __future__ import annotations
@@ -26,11 +27,30 @@ from support.dns_client import DnsClient
 from support.figures import record
 from support.node import set_down, wait_for, web_server
 
-from geography.sites import SITES, ZONE, configuration, configured_node, endpoint_of, nearest_of, pool_of
+from geography.sites import SITES, ZONE, configuration, configured_node, endpoint_of, pool_of
 from trunkline.documents.sites import find_site
 
-COLUMNS = ("Washington", "Frankfurt", "Singapore", "San Jose", "Tokyo", "Sao Paulo", "Sydney")
-"""The columns of the SITES."""
+COLUMNS = dict(
+    zip(SITES, ("Washington", "Frankfurt", "Singapore", "San Jose", "Tokyo", "Sao Paulo", "Sydney"), strict=True)
+)
+"""The column of each site."""
+
+STAND_INS = {
+    "Virginia": "Washington",
+    "Ohio": "Chicago",
+    "Oregon": "Portland",
+    "Dallas": "Dallas",
+    "San Francisco": "San Jose",
+}
+"""The sites in the US, each with the column of a city nearby."""
+
+ALL_SITES = (*COLUMNS, *STAND_INS, "Osaka", "Melbourne")
+
+MAX_DETOURS_IN_AMERICA = {("Virginia", "Ohio", "Oregon"): 3.5, ("Virginia", "Dallas", "San Francisco"): 2.0}
+"""Milliseconds for the US and Canada, once both are divided into states."""
+
+PAIRS = (("Tokyo", "Osaka"), ("Sydney", "Melbourne"))
+"""Each of these sites must get the client in its own city."""
 
 MAX_DETOURS = {3: 2.0, 7: 3.5}
 """Milliseconds, for each number of sites."""
@@ -51,6 +71,7 @@ class Client:
     """A row of the file. `pings` has the milliseconds by the endpoint of each site."""
 
     city: str
+    country: str
     ip: str
     pings: Mapping[str, float]
 
@@ -66,26 +87,35 @@ def main() -> None:
     options = parser.parse_args()
     clients = _read_clients(options.pings)
     with TemporaryDirectory() as folder, web_server() as (web, web_port), ExitStack() as servers:
-        domains = {_name(count): nearest_of(count) for count in MAX_DETOURS}
-        sections = configuration(domains, len(COLUMNS), range(len(COLUMNS)), web_port)
+        domains = {
+            _name(sites): {"policy": "proximity", "pools": [*map(pool_of, _numbers(sites))]} for sites in _all_sets()
+        }
+        sections = configuration(domains, len(ALL_SITES), range(len(SITES)), web_port, ALL_SITES)
         node = servers.enter_context(configured_node(Path(folder, "node"), sections))
         ports = {"trunkline": node.dns}
         if options.cities:
             ports["gdnsd"] = servers.enter_context(_gdnsd(Path(folder), options.cities.resolve(), web_port))
         print(f"{len(clients)} clients; mean milliseconds over the best working site")
         passed = [_compare(ports, count, clients, web) for count in MAX_DETOURS]
+        set_down(web, frozenset())
+        _compare_within_countries("undivided", node.dns, clients)
+        node.run("lines", "divide", "us", "ca", "au", "jp")
+        within_countries = {server: _compare_within_countries(server, port, clients) for server, port in ports.items()}
     if not all(passed):
         sys.exit(f"the limits by number of sites are {MAX_DETOURS} ms, and {MAX_RISE} ms more with one site down")
+    if not within_countries["trunkline"]:
+        sys.exit(f"the limits are {MAX_DETOURS_IN_AMERICA} ms, and each site of {PAIRS} must get its own city")
 
 
 def _read_clients(path: Path) -> list[Client]:
     """The clients that have a time for every site."""
     clients = []
+    columns = (COLUMNS | STAND_INS).values()
     try:
         for row in csv.DictReader(path.read_text(encoding="utf-8").splitlines()):
-            if all(row[column] for column in COLUMNS):
-                pings = {endpoint_of(site): float(row[column]) for site, column in enumerate(COLUMNS)}
-                clients.append(Client(row["city"], str(IPv4Address(row["ip"])), pings))
+            if all(row[column] for column in columns):
+                pings = {endpoint_of(site): float(row[column]) for site, column in enumerate(columns)}
+                clients.append(Client(row["city"], row["country"], str(IPv4Address(row["ip"])), pings))
     except KeyError as error:
         sys.exit(f"{path} lacks the column {error}; see --help")
     except (OSError, ValueError) as error:
@@ -95,19 +125,55 @@ def _read_clients(path: Path) -> list[Client]:
     return clients
 
 
-def _name(site_count: int) -> str:
-    return f"sites-{site_count}.{ZONE}"
+def _all_sets() -> list[Sequence[str]]:
+    return [*(SITES[:count] for count in MAX_DETOURS), *MAX_DETOURS_IN_AMERICA, *PAIRS]
+
+
+def _numbers(sites: Sequence[str]) -> list[int]:
+    return list(map(ALL_SITES.index, sites))
+
+
+def _label(sites: Sequence[str]) -> str:
+    return f"sites-{_all_sets().index(sites)}"
+
+
+def _name(sites: Sequence[str]) -> str:
+    return f"{_label(sites)}.{ZONE}"
+
+
+def _compare_within_countries(server: str, port: int, clients: Sequence[Client]) -> bool:
+    """Prints the figures for several sites in one country. Returns whether they are within the limits."""
+    _await_sites(port, _name(SITES), clients, set(map(endpoint_of, _numbers(SITES))))
+    passed = []
+    americans = [client for client in clients if client.country in ("US", "CA")]
+    for sites, limit in MAX_DETOURS_IN_AMERICA.items():
+        detours = _detours(port, _name(sites), americans, set(map(endpoint_of, _numbers(sites))))
+        title = ", ".join((server, *sites))
+        print(f"{title}, for {len(americans)} clients in the US and Canada:")
+        _print_case("all up", detours)
+        record(title, cities=len(americans), all_up=_mean(detours))
+        passed.append(_mean(detours) <= limit)
+    for sites in PAIRS:
+        endpoints = dict(zip(sites, map(endpoint_of, _numbers(sites)), strict=True))
+        with DnsClient(port) as dns:
+            answers = {client.city: dns.query((_name(sites), client.ip)) for client in clients if client.city in sites}
+        served = [city for city in sites if answers.get(city) == endpoints[city]]
+        print(f"{server}, {' beside '.join(sites)}: {len(served)} of {len(sites)} cities get their own site")
+        passed.append(len(served) == len(sites))
+    return all(passed)
 
 
 def _compare(ports: Mapping[str, int], site_count: int, clients: Sequence[Client], web: subprocess.Popen[str]) -> bool:
     """Prints the figures of each name server. Returns whether those of trunkline are within the limits."""
     endpoints = [endpoint_of(site) for site in range(site_count)]
+    name = _name(SITES[:site_count])
     failures = [frozenset([endpoint]) for endpoint in endpoints]
     results: dict[str, list[Detours]] = {server: [] for server in ports}
     for down in (frozenset(), *failures):
         set_down(web, down)
         for server, port in ports.items():
-            results[server].append(_detours(port, _name(site_count), clients, set(endpoints) - down))
+            _await_sites(port, name, clients, set(endpoints) - down)
+            results[server].append(_detours(port, name, clients, set(endpoints) - down))
     for server, (all_up, *each_down) in results.items():
         print(f"{server}, {site_count} sites: {_mean(all_up):.2f}, and {_mean(*each_down):.2f} with one site down")
         record(f"{server}, {site_count}", cities=len(clients), all_up=_mean(all_up), one_down=_mean(*each_down))
@@ -118,12 +184,16 @@ def _compare(ports: Mapping[str, int], site_count: int, clients: Sequence[Client
     return _mean(all_up) <= MAX_DETOURS[site_count] and _mean(*each_down) <= _mean(all_up) + MAX_RISE
 
 
-def _detours(port: int, name: str, clients: Sequence[Client], working: set[str]) -> Detours:
-    """Waits until the name server has noticed which sites work, and judges its answers."""
+def _await_sites(port: int, name: str, clients: Sequence[Client], working: set[str]) -> None:
+    """Waits until the name server has noticed which sites work."""
     questions = [(name, client.ip) for client in clients]
     with DnsClient(port) as dns:
         wait_for(lambda: set(dns.query_all(questions).values()) == working, "clients for just the working sites")
-        answers = dns.query_all(questions)
+
+
+def _detours(port: int, name: str, clients: Sequence[Client], working: set[str]) -> Detours:
+    with DnsClient(port) as dns:
+        answers = dns.query_all((name, client.ip) for client in clients)
     detours = []
     for client in clients:
         best = min(client.pings[endpoint] for endpoint in working)
@@ -148,12 +218,12 @@ def _gdnsd(folder: Path, cities: Path, web_port: int) -> Iterator[int]:
     port = free_port()
     for part in ("zones", "run", "state"):
         (folder / part).mkdir()
-    maps = "\n".join(_gdnsd_map(count, cities) for count in MAX_DETOURS)
-    resources = "\n".join(map(_gdnsd_resource, MAX_DETOURS))
+    maps = "\n".join(_gdnsd_map(sites, cities) for sites in _all_sets())
+    resources = "\n".join(map(_gdnsd_resource, _all_sets()))
     plugins = GDNSD_PLUGINS.format(port=web_port, maps=maps, resources=resources)
     (folder / "config").write_text(CONFIG.format(here=LOCALHOST, port=port, folder=folder, plugins=plugins))
     records = ["@ SOA ns1.example.net. hostmaster 1 3600 600 86400 300\n", "@ NS ns1.example.net.\n"]
-    records += [f"{_name(count)}. 60 DYNA geoip!sites-{count}\n" for count in MAX_DETOURS]
+    records += [f"{_name(sites)}. 60 DYNA geoip!{_label(sites)}\n" for sites in _all_sets()]
     (folder / "zones" / ZONE).write_text("".join(records))
     process = Process.start(["gdnsd", "-c", str(folder), "start"], folder / "log", core=None)
     try:
@@ -165,16 +235,16 @@ def _gdnsd(folder: Path, cities: Path, web_port: int) -> Iterator[int]:
         process.end()
 
 
-def _gdnsd_map(site_count: int, cities: Path) -> str:
-    sites = {pool_of(number): find_site(SITES[number]) for number in range(site_count)}
+def _gdnsd_map(names: Sequence[str], cities: Path) -> str:
+    sites = {pool_of(number): find_site(ALL_SITES[number]) for number in _numbers(names)}
     coordinates = ", ".join(f"{name} = [{site.latitude}, {site.longitude}]" for name, site in sites.items())
     settings = f'geoip2_db = "{cities}", datacenters = [{", ".join(sites)}], auto_dc_coords = {{ {coordinates} }}'
-    return f"sites-{site_count} => {{ {settings} }}"
+    return f"{_label(names)} => {{ {settings} }}"
 
 
-def _gdnsd_resource(site_count: int) -> str:
-    addresses = ", ".join(f"{pool_of(site)} = {endpoint_of(site)}" for site in range(site_count))
-    return f"sites-{site_count} => {{ map = sites-{site_count}, service_types = web, dcmap = {{ {addresses} }} }}"
+def _gdnsd_resource(names: Sequence[str]) -> str:
+    addresses = ", ".join(f"{pool_of(site)} = {endpoint_of(site)}" for site in _numbers(names))
+    return f"{_label(names)} => {{ map = {_label(names)}, service_types = web, dcmap = {{ {addresses} }} }}"
 
 
 if __name__ == "__main__":

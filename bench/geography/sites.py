@@ -32,14 +32,16 @@ def nearest_of(site_count: int) -> Fields:
     return {"policy": "proximity", "pools": [pool_of(site) for site in range(site_count)]}
 
 
-def configuration(domains: Mapping[str, Fields], site_count: int, checked: Sequence[int], port: int) -> Fields:
+def configuration(
+    domains: Mapping[str, Fields], site_count: int, checked: Sequence[int], port: int, sites: Sequence[str] = SITES
+) -> Fields:
     """These access domains, and a pool for each site. The `checked` sites have a monitor for this port."""
     addresses = []
     pools = []
     for site in range(site_count):
         monitors = ["web"] if site in checked else []
         addresses.append({"name": pool_of(site), "endpoint": endpoint_of(site), "monitors": monitors})
-        pools.append({"name": pool_of(site), "site": SITES[site], "addresses": [pool_of(site)]})
+        pools.append({"name": pool_of(site), "site": sites[site], "addresses": [pool_of(site)]})
     return {
         "zones": [{"name": ZONE, "records": [{"name": "@", "type": "NS", "data": "ns1.example.net."}]}],
         "monitors": [{"name": "web", "protocol": "http", "port": port, "interval": 1, "timeout": 1}],

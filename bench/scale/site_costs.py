@@ -1,4 +1,4 @@
-"""What names with the policy proximity cost a node: beside names by carrier, and with many sets of sites."""
+"""What names with the policy proximity cost a node: beside names by carrier, with many sets of sites, with states."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ import statistics
 import subprocess
 import tempfile
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterable, Sequence
 from itertools import combinations
 from pathlib import Path
 
@@ -27,6 +27,13 @@ MAX_CPU_RATIO = 2.0
 MAX_MEMORY_RATIO = 1.3
 MAX_MIB_WITH_SETS = 300
 
+IN_THE_US = ("Oregon", "Ohio", "Virginia")
+"""The first site fails. It is the nearest to the client in China whose answer is awaited."""
+
+QUERIES = 200_000
+MAX_CPU_RATIO_OF_STATES = 1.1
+MAX_MIB_WITH_STATES = 350
+
 QUIET_SECONDS = 1.0
 QUIET_CPU_SECONDS = 0.04
 
@@ -41,6 +48,24 @@ def measure_sites() -> None:
         ("memory, sites to carriers", memory_ratio, MAX_MEMORY_RATIO),
         (f"peak MiB with {SETS_OF_SITES + 1} sets of sites", memory, MAX_MIB_WITH_SETS),
     ]
+    _judge(figures)
+
+
+def measure_states() -> None:
+    """Like `measure_sites`, for a line table in which the US is divided."""
+    with tempfile.TemporaryDirectory() as folder:
+        failover_ratio, query_ratio, memory_ratio = _ratios_to_undivided(Path(folder))
+        memory = _memory_with_sets(Path(folder), is_divided=True)
+    figures = [
+        ("failover, divided to undivided", failover_ratio, MAX_CPU_RATIO_OF_STATES),
+        ("query, divided to undivided", query_ratio, MAX_CPU_RATIO_OF_STATES),
+        ("memory, divided to undivided", memory_ratio, MAX_MEMORY_RATIO),
+        (f"peak MiB with {SETS_OF_SITES + 1} sets of sites", memory, MAX_MIB_WITH_STATES),
+    ]
+    _judge(figures)
+
+
+def _judge(figures: Sequence[tuple[str, float, float]]) -> None:
     for title, figure, limit in figures:
         print_row(title, f"{figure:.2f} (at most {limit:g})")
     if any(figure > limit for _, figure, limit in figures):
@@ -63,13 +88,49 @@ def _ratios_to_carriers(folder: Path) -> tuple[float, float]:
     return seconds[1] / seconds[0], memory[1] / memory[0]
 
 
+def _ratios_to_undivided(folder: Path) -> list[float]:
+    """The ratios of the CPU time of a failover and of a query, and of the resident memory."""
+    with (
+        web_server() as (whole_web, whole_port),
+        web_server() as (divided_web, divided_port),
+        configured_node(folder / "whole", _own_pools(_in_the_us, "proximity", whole_port)) as whole,
+        configured_node(folder / "divided", _own_pools(_in_the_us, "proximity", divided_port)) as divided,
+    ):
+        divided.run("lines", "divide", "us")
+        nodes = {whole: whole_web, divided: divided_web}
+        rounds: dict[Node, list[tuple[float, float, float]]] = {node: [] for node in nodes}
+        for _ in range(2 * FAILOVERS):
+            for node, web in nodes.items():
+                rounds[node].append((_failover(node, web), _query_seconds(node), node.resident()))
+    medians = [list(map(statistics.median, zip(*of_node, strict=True))) for of_node in rounds.values()]
+    for title, (failover, query, memory) in zip(("undivided", "divided"), medians, strict=True):
+        print_row(
+            title, f"{failover:.2f} s of CPU for a failover, {1 / query:,.0f} queries per CPU second, {memory:.0f} MiB"
+        )
+    return [after / before for before, after in zip(*medians, strict=True)]
+
+
+def _query_seconds(node: Node) -> float:
+    """The CPU time of a query from a random IPv4 network. About 40 % of these are in the US."""
+    draw = random.Random(1).randrange
+    questions = [(f"n{draw(NAMES)}.{ZONE}", f"{draw(1, 224)}.{draw(256)}.{draw(256)}.0") for _ in range(QUERIES)]
+    before = node.worked()
+    with DnsClient(node.dns) as client:
+        client.query_all(questions)
+    return (node.worked() - before) / QUERIES
+
+
+def _in_the_us(number: int) -> list[Fields]:
+    return _by_site(number, IN_THE_US)
+
+
 def _by_carrier(number: int) -> list[Fields]:
     members = [{"address": pool_of(server), "lines": lines} for server, lines in enumerate(CENTRES.values())]
     return [{"name": f"carriers-{number}", "policy": "source_nearest", "addresses": members}]
 
 
-def _by_site(number: int) -> list[Fields]:
-    servers = enumerate(CENTRES)
+def _by_site(number: int, sites: Iterable[str] = CENTRES) -> list[Fields]:
+    servers = enumerate(sites)
     return [{"name": f"{site}-{number}", "site": site, "addresses": [pool_of(server)]} for server, site in servers]
 
 
@@ -106,7 +167,7 @@ def _rests(node: Node) -> bool:
     return node.worked() - before < QUIET_CPU_SECONDS
 
 
-def _memory_with_sets(folder: Path) -> float:
+def _memory_with_sets(folder: Path, *, is_divided: bool = False) -> float:
     """The peak MiB with a name on all sites, and others on three to five of them, before and after a restart."""
     pools = [pool_of(site) for site in range(len(SITES))]
     subsets = [subset for size in (3, 4, 5) for subset in combinations(pools, size)]
@@ -114,9 +175,12 @@ def _memory_with_sets(folder: Path) -> float:
     for number, subset in enumerate(random.Random(1).sample(subsets, SETS_OF_SITES)):
         domains[f"n{number}.{ZONE}"] = {"policy": "proximity", "pools": subset}
     with configured_node(folder / "sets", configuration(domains, len(SITES), [], port=80)) as node:
+        if is_divided:
+            node.run("lines", "divide", "us")
         wait_for(lambda: _rests(node), "resting node")
         before = node.memory("VmHWM")
         node.stop()
         node.start()
         wait_for(lambda: node.is_ready() and _rests(node), "ready node")
+        print_row("peak MiB before and after a restart", f"{before:.0f}, {node.memory('VmHWM'):.0f}")
         return max(before, node.memory("VmHWM"))

@@ -25,7 +25,7 @@ from support.figures import record
 from support.node import TRUNKLINE, Node, await_answer, count_requests, memory_of, set_down, wait_for, web_server
 from support.open_console import log_in, opened, start_browser, start_console
 
-from scale.site_costs import measure_sites
+from scale.site_costs import measure_sites, measure_states
 from trunkline.errors import TrunklineError
 from trunkline.results.status import AddressStatus
 
@@ -89,7 +89,11 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--names", type=int, default=100_000, help="leave out the sizes with more names")
     parser.add_argument("--sites", action="store_true", help="measure only names with sites; fails above a limit")
+    parser.add_argument("--states", action="store_true", help="measure only what dividing the US into states costs")
     options = parser.parse_args()
+    if options.states:
+        measure_states()
+        return
     if options.sites:
         measure_sites()
         return
