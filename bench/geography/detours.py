@@ -1,8 +1,8 @@
 """Measures how many milliseconds the site in a DNS answer is farther from its client than the best working site.
 
 PINGS is a CSV file with a row for each client. Its columns are `city`, `country`, `ip`, and the round-trip times in
-milliseconds to Washington, Frankfurt, Singapore, San Jose, Tokyo, Sao Paulo, Sydney, Chicago, Portland and Dallas. `ip`
-is only sent as a client subnet. The cities must include Tokyo, Osaka, Sydney and Melbourne.
+milliseconds to Washington, Frankfurt, Singapore, San Jose, Tokyo, Sao Paulo, Sydney, Columbus, Portland, Dallas and
+San Francisco. `ip` is only sent as a client subnet. The cities must include Tokyo, Osaka, Sydney and Melbourne.
 """
 
 from __future__ import annotations
@@ -35,16 +35,19 @@ COLUMNS = dict(
 )
 """The column of each site."""
 
-STAND_INS = {
+US_COLUMNS = {
     "Virginia": "Washington",
-    "Ohio": "Chicago",
+    "Ohio": "Columbus",
     "Oregon": "Portland",
     "Dallas": "Dallas",
-    "San Francisco": "San Jose",
+    "San Francisco": "San Francisco",
 }
-"""The sites in the US, each with the column of a city nearby."""
+"""The sites in the US, each with its column."""
 
-ALL_SITES = (*COLUMNS, *STAND_INS, "Osaka", "Melbourne")
+STAND_INS = {"Columbus": "Chicago", "San Francisco": "San Jose"}
+"""The columns that are used in place of missing ones."""
+
+ALL_SITES = (*COLUMNS, *US_COLUMNS, "Osaka", "Melbourne")
 
 MAX_DETOURS_IN_AMERICA = {("Virginia", "Ohio", "Oregon"): 3.5, ("Virginia", "Dallas", "San Francisco"): 2.0}
 """Milliseconds for the US and Canada, once both are divided into states."""
@@ -110,9 +113,13 @@ def main() -> None:
 def _read_clients(path: Path) -> list[Client]:
     """The clients that have a time for every site."""
     clients = []
-    columns = (COLUMNS | STAND_INS).values()
     try:
-        for row in csv.DictReader(path.read_text(encoding="utf-8").splitlines()):
+        rows = csv.DictReader(path.read_text(encoding="utf-8").splitlines())
+        stand_ins = {column: other for column, other in STAND_INS.items() if column not in (rows.fieldnames or ())}
+        for column, other in stand_ins.items():
+            print(f"{path} lacks {column}: {other} stands in, which can put a detour above its limit")
+        columns = [stand_ins.get(column, column) for column in (COLUMNS | US_COLUMNS).values()]
+        for row in rows:
             if all(row[column] for column in columns):
                 pings = {endpoint_of(site): float(row[column]) for site, column in enumerate(columns)}
                 clients.append(Client(row["city"], row["country"], str(IPv4Address(row["ip"])), pings))

@@ -30,7 +30,8 @@ MAX_MIB_WITH_SETS = 300
 IN_THE_US = ("Oregon", "Ohio", "Virginia")
 """The first site fails. It is the nearest to the client in China whose answer is awaited."""
 
-QUERIES = 200_000
+QUERIES = 10_000
+QUERY_TURNS = 100
 MAX_CPU_RATIO_OF_STATES = 1.1
 MAX_MIB_WITH_STATES = 350
 
@@ -98,21 +99,22 @@ def _ratios_to_undivided(folder: Path) -> list[float]:
     ):
         divided.run("lines", "divide", "us")
         nodes = {whole: whole_web, divided: divided_web}
-        rounds: dict[Node, list[tuple[float, float, float]]] = {node: [] for node in nodes}
-        for _ in range(2 * FAILOVERS):
-            for node, web in nodes.items():
-                rounds[node].append((_failover(node, web), _query_seconds(node), node.resident()))
-    medians = [list(map(statistics.median, zip(*of_node, strict=True))) for of_node in rounds.values()]
-    for title, (failover, query, memory) in zip(("undivided", "divided"), medians, strict=True):
+        wait_for(lambda: all(map(_rests, nodes)), "resting nodes")
+        turns = [[_query_seconds(node, seed) for node in nodes] for seed in range(QUERY_TURNS)]
+        rounds = [[_failover(node, web) for node, web in nodes.items()] for _ in range(2 * FAILOVERS)]
+        failovers = map(statistics.median, zip(*rounds, strict=True))
+        queries = map(statistics.mean, zip(*turns, strict=True))
+        costs = list(zip(failovers, queries, map(Node.resident, nodes), strict=True))
+    for title, (failover, query, memory) in zip(("undivided", "divided"), costs, strict=True):
         print_row(
             title, f"{failover:.2f} s of CPU for a failover, {1 / query:,.0f} queries per CPU second, {memory:.0f} MiB"
         )
-    return [after / before for before, after in zip(*medians, strict=True)]
+    return [after / before for before, after in zip(*costs, strict=True)]
 
 
-def _query_seconds(node: Node) -> float:
-    """The CPU time of a query from a random IPv4 network. About 40 % of these are in the US."""
-    draw = random.Random(1).randrange
+def _query_seconds(node: Node, seed: int) -> float:
+    """The CPU time of a query from a random IPv4 network."""
+    draw = random.Random(seed).randrange
     questions = [(f"n{draw(NAMES)}.{ZONE}", f"{draw(1, 224)}.{draw(256)}.{draw(256)}.0") for _ in range(QUERIES)]
     before = node.worked()
     with DnsClient(node.dns) as client:
