@@ -59,8 +59,7 @@ def _variables(runs: Mapping[str, Run]) -> dict[str, Any]:
     outages = Outages(load_runs(OUTAGES_FILE))
     variables["outages"] = outages
     variables["machine"] = runs["compare"].machine
-    machines = {*outages.machines, *(run.machine for run in runs.values())}
-    variables["other_machines"] = sorted(machines - {runs["compare"].machine})
+    variables["other_machines"] = sorted({*outages.machines} - {runs["compare"].machine})
     commits = outages.commits | {run.versions["commit"] for run in runs.values()}
     variables["commit"] = commits.pop() if len(commits) == 1 else ""
     return variables
