@@ -243,6 +243,19 @@ def test_the_successor_of_a_drained_machine_gets_users_with_a_warning(do, gtm):
     assert drained(gtm) == {"a"}
 
 
+def test_a_rollback_restores_the_drain_of_a_machine_whose_address_name_was_reused(do, gtm):
+    install(gtm, 1)
+    do("server add old 127.96.1.1 --site frankfurt")
+    do("drain old --reason disk")
+    revision = gtm.status().revision
+    names = gtm.server("old").addresses
+    do("server remove old")
+    do("server add new 127.96.1.2 --site frankfurt")
+    assert gtm.server("new").addresses == names
+    do(f"rollback {revision} --yes")
+    assert gtm.server("old").state == "drained"
+
+
 def test_the_wait_for_a_site_is_uncertain_while_a_machine_is_left_out(do, gtm, monkeypatch):
     monkeypatch.setattr(drain, "CACHE_MARGIN", -86_400)
     members = {"frankfurt": ["a", "both"], "germany": ["b", "both"]}

@@ -162,9 +162,9 @@ class _NewServer:
         monitors = tuple(ref.model_copy(update={"endpoint": None}) for ref in model.monitors)
         key = pool.type, monitors, model.team, model.mode, model.judgement
         if key not in self.addresses:
-            start = (stem or model.name.rstrip("0123456789"))[:MAX_STEM_LENGTH]
-            names = (f"{start}{number}" for number in count(1 if stem else 2))
-            name = next(name for name in names if name not in self._taken)
+            name = self._free_name(stem or model.name.rstrip("0123456789"), first=1 if stem else 2)
+            if model.name == model.server and not stem and name != self.request.name:
+                name = self._free_name(f"{self.request.name} ", first=1)  # the other would pass for another machine
             self._taken.add(name)
             fields = {field: getattr(model, field) for field in ("mode", "manual_status", "judgement", "team")}
             endpoint = self.places.endpoints[pool.type]
@@ -172,3 +172,7 @@ class _NewServer:
                 name=name, endpoint=endpoint, server=self.request.name, monitors=monitors, **fields
             )
         return self.addresses[key]
+
+    def _free_name(self, start: str, first: int) -> str:
+        names = (f"{start[:MAX_STEM_LENGTH]}{number}" for number in count(first))
+        return next(name for name in names if name not in self._taken)
