@@ -77,7 +77,7 @@ def documents(port: int) -> list[Document]:
         *(address(name, IPS[name], monitors=monitors.get(name, ["port"]), **fields.get(name, {})) for name in SERVERS),
         *(pool(name, [name]) for name in SERVERS),
         *(domain(f"{name}.example.com", pools, policy="sequence") for name, pools in pools_by_name.items()),
-        domain("old.example.com", ["good"], enabled=False),
+        domain("old.example.com", ["good"]),
         override("drained", "drain", "new disks"),
         Maintenance(name="good", reason="kernel update", starts=starts, ends=starts + timedelta(hours=1)),
     ]
@@ -97,6 +97,7 @@ def scene(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Scene]:
         eventually(node.is_ready)
         client = stack.enter_context(node.client())
         client.apply(documents(port))
+        client.patch("access_domain", "old.example.com/A", {"enabled": False})
         stack.enter_context(steady_queries(node, "busy.example.com"))
         stack.enter_context(steady_queries(node, "old.example.com"))  # a single query may precede the sampling
         url = stack.enter_context(running_console(f"http://127.0.0.1:{node.http}", state))

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import time
 from collections.abc import Mapping
 from math import inf
 from pathlib import Path
@@ -28,6 +29,7 @@ from trunkline.node.traffic.query_sum import Reading
 from trunkline.results.series import SeriesKind
 from trunkline.results.traffic import Load, Rates
 from trunkline.store.contract import ALERT
+from trunkline.store.document_codec import edit_of
 
 pytestmark = pytest.mark.anyio
 
@@ -296,8 +298,9 @@ def test_an_address_without_a_capacity_is_written_as_earlier_versions_read_it() 
 @pytest.mark.slow
 @pytest.mark.timers
 async def test_queries_are_sampled_only_while_a_name_is_disabled_and_show_that_it_is_missed(tmp_path: Path) -> None:
-    async with serving(tmp_path, *BY_CARRIER, given.domain("off.example.com", ["Global"], enabled=False)) as clients:
+    async with serving(tmp_path, *BY_CARRIER, given.domain("off.example.com", ["Global"])) as clients:
         node = clients.node
+        await clients.harness.put(given.domain("off.example.com", ["Global"], enabled=False))
         await wait_until(lambda: node.engine.default_sampling)
 
         def is_reported() -> bool:
@@ -311,10 +314,12 @@ async def test_queries_are_sampled_only_while_a_name_is_disabled_and_show_that_i
 
 @pytest.mark.slow
 @pytest.mark.timers
-async def test_a_name_without_ipv6_is_missed_only_if_it_has_no_ipv4(tmp_path: Path) -> None:
-    names = GTM, "static.example.com", "z.example.com"
+async def test_a_name_without_ipv6_is_missed_only_if_it_was_enabled_and_has_no_ipv4(tmp_path: Path) -> None:
+    names = "new.example.com", GTM, "static.example.com", "z.example.com"
     disabled = [given.domain(name, type="AAAA", enabled=False) for name in names]
-    async with serving(tmp_path, *BY_CARRIER, *disabled) as clients:
+    async with serving(tmp_path, *BY_CARRIER, *(given.domain(name, type="AAAA") for name in names[1:])) as clients:
+        # The history must not expire, so this write has the present time.
+        await clients.harness.store.write([*map(edit_of, disabled)], by="a test", why="", at=time.time())
         await clients.harness.put(given.zone("example.com", given.records("static", "A", "192.0.2.9")))
         host, port = clients.server
 

@@ -1,4 +1,4 @@
-"""Reports disabled access domains that are still queried, and for which the zone has no records.
+"""Reports access domains that were in use, are disabled and still queried, and for which the zone has no records.
 
 The engine counts queries only for enabled access domains. So while any access domain is disabled, this loop looks for
 empty responses among sampled queries.
@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Callable, Mapping, Sequence
+from contextlib import suppress
 
 import dns.rcode
 from dns.rdatatype import RdataType
@@ -16,13 +17,16 @@ from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.documents.values.dns_name import parse_name
 from trunkline.engine import Sample
+from trunkline.errors import StoreUnreadable
 from trunkline.impact.name_counts import names_of
 from trunkline.impact.typed_names import typed_name
+from trunkline.node.disabled_times import past_of
 from trunkline.node.loops.loop import WATCH_CPU_SHARE, Loop, Now, Outcome
 from trunkline.node.loops.sampling import possible_keys
 from trunkline.node.problems import Finding
 from trunkline.reasons.reason import Reason
 from trunkline.results.problem_types import DISABLED_NAMES
+from trunkline.store.contract import Store
 
 CLEAR_DELAY = 300.0
 """A name is no longer reported after this many seconds without an empty response. By default, resolvers cache an empty
@@ -36,9 +40,12 @@ class DisabledNameWatch(Loop):
     interval = 1.0
     max_cpu_share = WATCH_CPU_SHARE
 
-    def __init__(self, config: Callable[[], Config]) -> None:
+    def __init__(self, config: Callable[[], Config], store: Callable[[], Store]) -> None:
         super().__init__()
         self._config = config
+        self._store = store
+        self._was_in_use: dict[str, bool] = {}
+        """By key, for the disabled access domains that were queried or seen enabled."""
         self._domains: Mapping[str, AccessDomain] = {}
         self._disabled: Mapping[str, int] = {}
         """By key: the revision in which each disabled access domain was first seen disabled."""
@@ -64,11 +71,16 @@ class DisabledNameWatch(Loop):
         config = self._config()
         if config.access_domains is not self._domains:
             self._disabled = await asyncio.to_thread(self._find_disabled, config)
+            just_disabled = (key for key in self._disabled if key in self._domains and self._domains[key].enabled)
+            in_use = (key for key in self._disabled if self._was_in_use.get(key))
+            self._was_in_use = dict.fromkeys((*in_use, *just_disabled), True)
             self._domains = config.access_domains
+        for key in (self._unanswered_at.keys() & self._disabled.keys()) - self._was_in_use.keys():
+            self._was_in_use[key] = not await self._is_new(config.access_domains[key])
         self._unanswered_at = {
             key: at
             for key, at in self._unanswered_at.items()
-            if key in self._disabled
+            if self._was_in_use.get(key)
             and now.monotonic - at < CLEAR_DELAY
             and not _leaves_ipv4(config.access_domains[key], config)
         }
@@ -80,6 +92,11 @@ class DisabledNameWatch(Loop):
         revisions = {str(self._disabled[key]) for key in self._unanswered_at}
         objects = {AccessDomain.kind: set(self._unanswered_at)}
         return Outcome(findings=[Finding(DISABLED_NAMES, reason, revisions, objects=objects)])
+
+    async def _is_new(self, domain: AccessDomain) -> bool:
+        with suppress(StoreUnreadable):
+            return (await past_of(domain, self._store())).was_never_enabled
+        return False
 
     def _find_disabled(self, config: Config) -> dict[str, int]:
         keys = [key for key, domain in config.access_domains.items() if not domain.enabled]

@@ -64,7 +64,7 @@ class Watches:
         """The faults of web sites whose checks pass."""
         self.shared_names = SharedNameWatch(prober, monitoring.health, self.name_record, common.cluster)
         """Asks servers for the names that no monitor asks for."""
-        self.disabled_names = DisabledNameWatch(answers.config)
+        self.disabled_names = DisabledNameWatch(answers.config, lambda: storage.documents.store)
         self.hidden_clients = HiddenClientWatch(common.engine.queries_by_line, answers.state)
         """Finds out whether the node sees the addresses of resolvers."""
         sample_readers = (self.disabled_names, self.overload.senders, self.hidden_clients)
