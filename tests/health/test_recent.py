@@ -5,6 +5,7 @@ from __future__ import annotations
 from hypothesis import given
 from hypothesis import strategies as st
 
+from tests.support.given import override
 from trunkline.health.observation import Report, Task
 from trunkline.health.recent import MAX_RECENT_CHECKS, Recent
 from trunkline.reasons.reason import text
@@ -74,3 +75,13 @@ def test_checks_of_removed_tasks_are_removed() -> None:
     recent.note(checked(10.0))
     recent.forget([TASK])
     assert recent.of(TASK, MAX_RECENT_CHECKS) == {}
+
+
+def test_a_restart_during_a_drain_does_not_lower_the_uptime():
+    recent = Recent()
+    recent.note(checked(10.0))
+    recent.overrides = {"server-1": override("server-1", "drain")}
+    recent.note(checked(20.0, None, TaskState.ALERT))
+    recent.overrides = {}
+    recent.note(checked(30.0))
+    assert recent.counts()["server-1"][:2] == (11_000, 11_000)

@@ -58,7 +58,7 @@ async def read_servers(
     def read() -> tuple[ServerStatus, ...]:
         servers = [find_server(config, name, caller.teams)] if name else [*config.servers.grouped(config.addresses)]
         loads = present_loads(node.traffic.queries, published, (), ())
-        return server_statuses(servers, published, loads, node.lost_pages)
+        return server_statuses(servers, published, loads, node.lost_pages, node.monitoring.health.verdicts)
 
     return await asyncio.to_thread(read)
 

@@ -81,7 +81,8 @@ def availability_rows(availability: NameAvailability) -> list[tuple[LineAvailabi
     """The availability of each line. Regions with the same figures share a row, which has their summary."""
     from trunkline.documents.line_summary import merge_regions  # slow to import
 
-    return merge_regions(availability.lines, attrgetter("line"), attrgetter("seconds", "interrupted", "unknown"))
+    lines = availability.lines if availability.was_enabled else ()
+    return merge_regions(lines, attrgetter("line"), attrgetter("seconds", "interrupted", "unknown"))
 
 
 def users_of(timeline: Timeline) -> Reason:

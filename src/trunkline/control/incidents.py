@@ -8,6 +8,7 @@ import time
 from collections.abc import Iterator
 from contextlib import suppress
 from datetime import UTC, datetime
+from functools import reduce
 from itertools import islice
 
 from trunkline.control.lookup import find_keys
@@ -16,8 +17,9 @@ from trunkline.errors import BadRequest, NotFound, StoreUnreadable
 from trunkline.impact.history.availability import WINDOW, UnknownTime, availability_of
 from trunkline.impact.history.grouping import ID_FORMAT
 from trunkline.impact.history.incident import Incident
-from trunkline.impact.history.summary import described
+from trunkline.impact.history.summary import common_spans, described
 from trunkline.impact.problems.effects import ANY
+from trunkline.node.disabled_times import Past, past_of
 from trunkline.node.events.gaps import watched_lines
 from trunkline.node.events.incidents import IncidentRecord
 from trunkline.node.node import Node
@@ -28,9 +30,6 @@ from trunkline.steering.choose import configured_lines
 
 MAX_SPREAD = 60.0
 """Seconds by which two nodes may differ in when they detect the same incident."""
-
-MAX_WRITES = 1000
-"""The number of recent writes in which the creation of an access domain is searched."""
 
 
 def list_incidents(
@@ -80,7 +79,9 @@ async def name_availability(
     if since is None:
         recorded = record.complete_since(now)
         since = max(end - WINDOW, recorded) if recorded <= end else end - WINDOW
-    created = min([await _created_after(node, domain, since) for domain in domains])
+    pasts = [await _past(node, domain, since) for domain in domains]
+    created = min(past.created or since for past in pasts)
+    disabled = reduce(common_spans, ([(created, past.created or since), *past.disabled] for past in pasts))
     period = (created if created <= end else since), end
     pools = [config.pools[pool] for domain in domains for pool in domain.settings.pool_names]
     addresses = {member.address for pool in pools for member in pool.addresses}
@@ -89,7 +90,9 @@ async def name_availability(
     lines -= node.line_tables.current.table.unknown_states - config.lines.keys()
     incidents = record.tracker.incidents.all()
     return await asyncio.to_thread(
-        lambda: availability_of(domains[0].name, lines, incidents, unknown, period, now, watched_lines(config))
+        lambda: availability_of(
+            domains[0].name, lines, incidents, unknown, period, now, watched_lines(config), disabled
+        )
     )
 
 
@@ -106,13 +109,10 @@ def record_extent(node: Node) -> RecordExtent:
     return RecordExtent(since, () if has_expired else tuple(older))
 
 
-async def _created_after(node: Node, domain: AccessDomain, since: float) -> float:
-    """When the access domain was created; `since` if it existed by then, or if the history cannot be read."""
+async def _past(node: Node, domain: AccessDomain, since: float) -> Past:
     with suppress(StoreUnreadable):
-        writes = await node.store.history(kind=domain.kind, key=domain.key, since=since, limit=MAX_WRITES)
-        if writes and writes[-1].changes[0].before is None:
-            return writes[-1].at
-    return since
+        return await past_of(domain, node.store, since)
+    return Past(None, [])
 
 
 def _overlaps(incident: Incident, since: float, until: float) -> bool:

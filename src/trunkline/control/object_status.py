@@ -22,7 +22,7 @@ from trunkline.documents.kind_names import ACCESS_DOMAIN_TYPES
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.pool import Address, Pool
 from trunkline.documents.sites import find_site
-from trunkline.health.address_status import Verdicts, checked_endpoints, tasks_of
+from trunkline.health.address_status import Verdicts, checked_endpoints, latest_reason, tasks_of
 from trunkline.health.observation import Report, Task
 from trunkline.health.status import Health, Status
 from trunkline.health.utilisation import figure_of
@@ -93,7 +93,7 @@ def address(node: Node, name: str) -> AddressStatus:
     status = node.lost_pages.address_status(name, checked)
     document = config.addresses[name]
     held_reason = _held_reason(published, name)
-    reason = held_reason or status.reason
+    reason = held_reason or latest_reason(document, status, config, node.monitoring.health.verdicts)
     endpoints = checked_endpoints(document, config, published.availability.resolutions)
     tasks = tuple(_task(node, task, _other_endpoint(task, endpoint, document)) for task, endpoint in endpoints.items())
     flaps = node.flapping.get(name)

@@ -13,6 +13,7 @@ from trunkline.documents.config import Config
 from trunkline.documents.drains.drain_tags import given_tag
 from trunkline.documents.pool import Pool
 from trunkline.documents.servers import Server
+from trunkline.health.address_status import Verdicts, latest_reason
 from trunkline.health.status import Health
 from trunkline.impact.analyses import dead_ends_of
 from trunkline.impact.problems.lost_pages import NO_LOST_PAGES, LostPages
@@ -28,7 +29,11 @@ MAX_NAMED_PARTS = 3
 
 
 def server_statuses(
-    servers: Iterable[Server], published: EngineState, loads: Loads, lost: LostPages = NO_LOST_PAGES
+    servers: Iterable[Server],
+    published: EngineState,
+    loads: Loads,
+    lost: LostPages = NO_LOST_PAGES,
+    verdicts: Verdicts | None = None,
 ) -> tuple[ServerStatus, ...]:
     """The status of these servers of the published configuration, by name. Call it in a thread."""
     config = published.compiled.config
@@ -44,7 +49,7 @@ def server_statuses(
         addresses = sorted(address.name for address in server.addresses)
         pools = pools_using(addresses, config)
         names, name_count = names_using(tuple(pool.name for pool in pools))
-        state, reason = server_state(server, published, lost)
+        state, reason = server_state(server, published, lost, verdicts)
         endpoints = sorted({(address.type, address.endpoint) for address in server.addresses})
         site = config.sites.site_of.get(server)
         return ServerStatus(
@@ -66,9 +71,11 @@ def server_statuses(
     return tuple(map(status_of, sorted(servers, key=lambda server: server.name)))
 
 
-def server_state(server: Server, published: EngineState, lost: LostPages) -> tuple[str, Reason]:
+def server_state(
+    server: Server, published: EngineState, lost: LostPages, verdicts: Verdicts | None = None
+) -> tuple[str, Reason]:
     """The state and its reason. Only addresses in use count. Their health is as checked, also while the brake keeps
-    them in answers."""
+    them in answers. With `verdicts`, the reason has the latest latency."""
     if not any(address.enabled for address in server.addresses):
         return "disabled", published.availability.addresses[server.addresses[0].name].reason
     if not server.types:
@@ -93,8 +100,11 @@ def server_state(server: Server, published: EngineState, lost: LostPages) -> tup
         worst = next(filter(lost.by_address.__contains__, impaired), impaired[0])
         cause = statuses[worst].reason
         return "degraded", Reason("server_impaired", names=tuple(parts[:MAX_NAMED_PARTS]), more=more, cause=cause)
-    checked = next((status for status in statuses.values() if status.health is Health.OK), None)
-    return ("up", checked.reason) if checked else ("not monitored", first.reason)
+    config = published.config
+    for name, status in statuses.items():
+        if status.health is Health.OK:
+            return "up", latest_reason(config.addresses[name], status, config, verdicts) if verdicts else status.reason
+    return "not monitored", first.reason
 
 
 def _shares(addresses: Set[str], pools: Iterable[Pool], config: Config) -> Iterator[int]:

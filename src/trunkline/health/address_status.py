@@ -116,6 +116,14 @@ def address_status(
     return replace(status, tolerated=tuple(_health_of(address, config, assumed, resolutions) for assumed in tolerant))
 
 
+def latest_reason(address: Address, status: Status, config: Config, verdicts: Verdicts) -> Reason:
+    """The reason of a published status, with the latency of the latest check. A new latency is never published."""
+    if status.health is not Health.OK:
+        return status.reason
+    latest = address_status(address, config, verdicts)
+    return latest.reason if latest.health is Health.OK and latest.reason.code == status.reason.code else status.reason
+
+
 def _health_of(address: Address, config: Config, verdicts: Verdicts, resolutions: Resolutions) -> Status:
     """The status without the decisions of operators."""
     if address.flatten:

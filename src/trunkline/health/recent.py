@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 from array import array
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping
 from math import inf, isnan, nan
 from operator import add
 from statistics import median
 from typing import NamedTuple
 
+from trunkline.documents.pool import Override
 from trunkline.health.observation import Report, Task
 from trunkline.results.checks import Check, TaskState
 
@@ -49,6 +50,8 @@ class Recent:
 
     def __init__(self) -> None:
         self._checks: dict[Task, dict[str, _Checks]] = {}
+        self.overrides: Mapping[str, Override] = {}
+        """By address. The time in which one is drained does not count towards its uptime."""
 
     def note(self, report: Report) -> None:
         """Adds the check of a report, unless that check is already known or the report has no check."""
@@ -62,7 +65,11 @@ class Recent:
         if checks is None:
             checks = _Checks()
             self._checks.setdefault(report.task, {})[report.place] = checks
-        checks.add(checked_at, report.latency, report.state, failed=report.steadiness.last_failed)
+        override = self.overrides.get(report.task.address)
+        is_drained = override is not None and override.state == "drain"
+        checks.add(
+            checked_at, report.latency, report.state, failed=report.steadiness.last_failed, is_drained=is_drained
+        )
 
     def forget(self, tasks: Iterable[Task]) -> None:
         """Removes the checks of deleted tasks."""
@@ -107,9 +114,9 @@ class _Checks:
         self.counts = 0, 0, 0, 0.0
         """The fields of CheckCounts. A plain tuple is quicker to make."""
 
-    def add(self, at: float, latency: float | None, state: TaskState, *, failed: bool) -> None:
+    def add(self, at: float, latency: float | None, state: TaskState, *, failed: bool, is_drained: bool) -> None:
         seconds = min(abs(at - self.at[-1]), MAX_SECONDS_PER_CHECK) if self.at else 1
-        milliseconds = round(1000 * seconds)
+        milliseconds = 0 if is_drained else round(1000 * seconds)
         checked, up, answered, latencies = self.counts
         if state is not TaskState.ALERT:
             up += milliseconds

@@ -185,6 +185,7 @@ class HealthChecks:
 
     def _use(self, basis: _Basis, tasks: _ChangedTasks) -> None:
         self._assigned = basis
+        self.health.recent.overrides = basis.config.overrides
         self._settling.clear()
         self._settled.clear()
         _, changed = self.health.expect(tasks.expected, self.now(), tasks.former)

@@ -191,6 +191,7 @@ class NameAvailability:
     """The availability of a name in a period. By default that is the last 30 days, or since the node's record began.
 
     `unknown_seconds` is how long this node was not running meanwhile. Incidents of that time are missing.
+    `disabled_seconds` do not count. If they are the whole period, the percentages say nothing.
     """
 
     name: str
@@ -199,6 +200,11 @@ class NameAvailability:
     unknown_seconds: float
     incidents: int
     lines: tuple[LineAvailability, ...]
+    disabled_seconds: float = 0.0
+
+    @property
+    def was_enabled(self) -> bool:
+        return not self.disabled_seconds or self.disabled_seconds < self.until - self.since
 
 
 @dataclass(frozen=True)

@@ -160,3 +160,13 @@ def test_a_hint_has_only_examples_of_many_servers(run, gtm, command):
         output = succeed(run, f"{command} {' '.join(names)} --for 1h --reason disks")
         assert "s1, s2, s3 and 9 more" in output
         assert "s9" not in output
+
+
+def test_only_the_time_in_which_a_name_was_enabled_has_an_availability(run, gtm):
+    succeed(run, f"scenario multi-isp idle.example.com --zone example.com --mobile {ONE}")
+    assert "was not enabled in this period" in succeed(run, "log incidents --name idle.example.com")
+    succeed(run, "enable idle.example.com")
+    succeed(run, "disable idle.example.com")
+    disabled, enabled = gtm.history("access_domain", "idle.example.com/A", limit=2)
+    found = gtm.availability("idle.example.com")
+    assert found.until - found.since - found.disabled_seconds == pytest.approx(disabled.at - enabled.at, abs=1e-4)

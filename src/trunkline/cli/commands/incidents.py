@@ -126,7 +126,7 @@ def _render_availability(availability: NameAvailability) -> output.Output:
         clients = str(regions or line.line)
         unknown = str(duration(math.ceil(line.unknown_seconds)))
         rows.add_row(clients, percent_text(line.percent.low), str(length_of(line.seconds)), unknown)
-    yield rows
+    yield rows if availability.was_enabled else "the name was not enabled in this period"
     if unknown_seconds := math.ceil(availability.unknown_seconds):
         yield f"unknown for up to {duration(unknown_seconds)}, in which this node was not running or kept no record"
     if any(line.unknown_seconds > availability.unknown_seconds for line in availability.lines):

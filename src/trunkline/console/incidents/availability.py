@@ -73,6 +73,8 @@ class AvailabilityPanel(RefreshTask):
 
 
 def _table(t: Translator, availability: NameAvailability) -> Markup:
+    if not availability.was_enabled:
+        return html_tag("p", {}, t("The name was not enabled in this period."))
     titles = (t("Line"), t("Available at least"), t("Without service"), t("Unknown"))
     head = html_tag("tr", {}, *(html_tag("th", {"scope": "col"}, title) for title in titles))
     rows = (_row(t, line, regions) for line, regions in availability_rows(availability))

@@ -29,9 +29,9 @@ from trunkline.documents.zones.rules import cname_targets
 from trunkline.documents.zones.wildcard_gaps import wildcard_below
 from trunkline.engine import Engine
 from trunkline.errors import NotFound
-from trunkline.health.address_status import Verdicts, address_status
+from trunkline.health.address_status import Verdicts, address_status, latest_reason
 from trunkline.health.availability import Availability, pool_status
-from trunkline.health.status import Health, Status
+from trunkline.health.status import Status
 from trunkline.health.tally import RECOVERING
 from trunkline.lines.catalogue import canonical
 from trunkline.lines.table import LineTable, Match
@@ -280,9 +280,8 @@ def _addresses(
         if status_on_all_lines.is_split:  # the address is up for some lines and down for others: say which lines
             split_reason = status_on_all_lines.reason
             reason = split_reason if reason is status.reason else several([reason, split_reason])
-        if reason is status.reason and status.health is Health.OK:
-            present = address_status(config.addresses[ref.address], config, state.verdicts)
-            reason = present.reason if present.reason.code == reason.code else reason
+        if reason is status.reason:
+            reason = latest_reason(config.addresses[ref.address], status, config, state.verdicts)
         if decision.choice.hold and ref.address in decision.choice.hold.servers:
             reason = Reason("held_failing", cause=reason)
         yield Considered(

@@ -11,7 +11,14 @@ from trunkline.documents.regions import (
 from trunkline.health.by_line import category_of
 from trunkline.impact.history.failures import Interruption
 from trunkline.impact.history.incident import Incident
-from trunkline.impact.history.summary import Span, possible_spans, seconds_without_service, total_length, within
+from trunkline.impact.history.summary import (
+    Span,
+    common_spans,
+    possible_spans,
+    seconds_without_service,
+    total_length,
+    within,
+)
 from trunkline.impact.problems.effects import ANY
 from trunkline.lines.catalogue import DEFAULT, ancestors
 from trunkline.results.incidents import Bounds, LineAvailability, NameAvailability
@@ -35,6 +42,7 @@ class _Window(NamedTuple):
     since: float
     until: float
     now: float
+    disabled: Sequence[Span]
 
 
 def availability_of(
@@ -45,9 +53,10 @@ def availability_of(
     period: Span,
     now: float,
     watched: Iterable[str] = (),
+    disabled: Iterable[Span] = (),
 ) -> NameAvailability:
     """The availability in a period: for the `lines` of the name, the `watched` ones, and all others whose users had no
-    service or may have had none."""
+    service or may have had none. The times in which the name was `disabled` do not count."""
     since, until = period
     interruptions: list[Interruption] = []
     incident_count = 0
@@ -61,10 +70,10 @@ def availability_of(
     recorded = {*(part.audience.line for part in interruptions), *(time.line for time in unknown)}
     recorded.update(*(part.audience.excluded or () for part in interruptions))
     named = sorted({*configured, *watched, *recorded} - {ANY, DEFAULT})
-    window = _Window(since, until, now)
+    window = _Window(since, until, now, within(disabled, since, until))
     rows = [_of_line(line, configured, interruptions, unknown, window) for line in (*named, DEFAULT if named else ANY)]
     stopped = total_length(_unknown_on({ANY}, unknown, window))
-    return NameAvailability(name, since, until, stopped, incident_count, tuple(rows))
+    return NameAvailability(name, since, until, stopped, incident_count, tuple(rows), total_length(window.disabled))
 
 
 def _of_line(
@@ -75,7 +84,7 @@ def _of_line(
     window: _Window,
 ) -> LineAvailability:
     """What concerned only some users of the line counts towards the upper bound of the seconds, not the lower one."""
-    since, until, now = window
+    since, until, now, disabled = window
     wider_lines = {ANY, line, *(set(ancestors(line)) - {DEFAULT})}
     in_region: list[Interruption] = []
     if line in subregions():
@@ -90,12 +99,13 @@ def _of_line(
     low = seconds_without_service(of_all_users, since, until, now).low
     interrupted = within(possible_spans([*on_line, *of_some], now), since, until)
     unseen = _unknown_on(wider_lines, unknown, window)
-    in_doubt = total_length(within([*interrupted, *unseen], since, until))
-    length = (until - since) or 1.0
+    in_doubt = within([*interrupted, *unseen], since, until)
+    doubted = total_length(in_doubt) - total_length(common_spans(in_doubt, disabled))
+    length = (until - since - total_length(disabled)) or 1.0
     return LineAvailability(
         line=line,
         seconds=Bounds(low, total_length(interrupted)),
-        percent=Bounds(100 * (1 - in_doubt / length), 100 * (1 - low / length)),
+        percent=Bounds(100 * (1 - doubted / length), 100 * (1 - min(low, doubted) / length)),
         unknown_seconds=total_length(unseen),
         interrupted=tuple(Bounds(*span) for span in interrupted[-MAX_SPANS:]),
         unknown=tuple(Bounds(*span) for span in unseen[-MAX_SPANS:]),

@@ -137,6 +137,11 @@ def within(spans: Iterable[Span], since: float, until: float) -> list[Span]:
     return _joined((max(start, since), min(end, until)) for start, end in spans)
 
 
+def common_spans(spans: Sequence[Span], others: Sequence[Span]) -> list[Span]:
+    """The times that are in both lists."""
+    return [part for other in others for part in within(spans, *other)]
+
+
 def total_length(spans: Iterable[Span]) -> float:
     """The seconds in spans that do not overlap."""
     return sum(end - start for start, end in spans)
