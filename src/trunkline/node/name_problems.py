@@ -25,6 +25,7 @@ from trunkline.reasons.reason import Reason, several
 from trunkline.reasons.shell import shell_arguments
 from trunkline.results.problem_types import (
     FAILED_SITE_PASSES,
+    SERVER_CERTIFICATE_EXPIRES,
     SERVER_CERTIFICATE_REFUSED,
     SHARED_NAME_FAILS,
     UNEXPECTED_STATUS,
@@ -131,10 +132,19 @@ def _reason(problem_type: ProblemType, shown: Shown, faults: NameFaults, config:
     if problem_type is SHARED_NAME_FAILS:
         return Reason("shared_name_fails", causes=named, more=more, name=_name_that_could_leave(serving, config))
     if problem_type is not SERVER_CERTIFICATE_REFUSED:
-        return Reason("server_certificates", causes=named, more=more)
+        will_move = problem_type is SERVER_CERTIFICATE_EXPIRES and all(_moves_at_expiry(one, config) for one in serving)
+        remedy = Reason("renew_before_failover") if will_move else None
+        return Reason("server_certificates", causes=named, more=more, remedy=remedy)
     if not remedy and all(visit.domain for visit in serving):
         remedy = Reason("install_certificate_of_name", gap=f"{NO_WEB_SITE}:{min(serving).name}")
     return Reason("refused_certificates", causes=named, more=more, remedy=remedy)
+
+
+def _moves_at_expiry(visit: Visit, config: Config) -> bool:
+    monitor = config.monitors.get(visit.task.monitor)
+    address = config.addresses.get(visit.task.address)
+    is_decisive = address is not None and address.mode == "auto" and len(address.monitors) == 1
+    return is_decisive and not visit.domain and isinstance(monitor, TlsMonitor) and monitor.verify
 
 
 def _name_that_could_leave(shown: Shown, config: Config) -> str | None:

@@ -48,7 +48,8 @@ def server_certificate(tls: Any, name: str, own_roots: str | None = None) -> See
     if examined is None:
         return None
     expires, lifetime, refusal, chain_size = examined
-    return SeenCertificate(expires.timestamp() - now, lifetime, expires.date().isoformat(), refusal, chain_size)
+    at = expires.timestamp()
+    return SeenCertificate(at - now, lifetime, expires.date().isoformat(), refusal, chain_size, at)
 
 
 @lru_cache(MAX_CACHED)

@@ -10,6 +10,7 @@ from trunkline.documents.contact_group import Event
 from trunkline.documents.team import Team
 from trunkline.health.events import node_message
 from trunkline.node.loops.team_alerts import TeamAlerts
+from trunkline.reasons.reason import Reason
 
 pytestmark = pytest.mark.anyio
 
@@ -283,3 +284,13 @@ async def test_a_lost_page_is_not_resolved_by_deleting_its_check(tmp_path, is_re
         site.configure(given.address("a", SERVERS["a"]))
     assert await site.settled() == {"unexpected_status": "warning"}
     assert (site.record.reported.as_ended(problem).reason.code == "closed_unrepaired") != is_repaired
+
+
+async def test_the_failure_of_a_verifying_check_replaces_the_notice_of_the_expiry(tmp_path):
+    site = WebSite(tmp_path, verify=True)
+    site.symptoms = {(name, SERVERS["a"], "here"): "expires" for name in (CHECKED, SHARED)}
+    await site.settled()
+    assert "its users will be moved" in site.message
+    site.spoil(CHECKED, Reason("certificate_untrusted", error=Reason("certificate_expired")), "a")
+    site.configure(verify=True, down=["a"])
+    assert await site.settled(1) == {}

@@ -75,7 +75,10 @@ class WebSite:
         self.symptoms = {(name, SERVERS[server], location): symptom for server in servers for location in locations}
 
     async def check(self, monitor, endpoint, port, location="here"):
-        result = monitor.judge(reply_with(self.symptoms.get((monitor.host, endpoint, location))))
+        symptom = self.symptoms.get((monitor.host, endpoint, location))
+        if isinstance(symptom, Reason):
+            return Observation(False, symptom)
+        result = monitor.judge(reply_with(symptom))
         return Observation(result.ok, result.reason)
 
     async def step(self):

@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from datetime import UTC
 
 from trunkline.documents.monitors.requests import CheckResult, SeenCertificate
 from trunkline.reasons.durations import DAY
-from trunkline.reasons.reason import Reason, several
+from trunkline.reasons.reason import SHOWN, Reason, several
+from trunkline.reasons.times import date_of
 
 NOTICE_SHARE = 1 / 6
 """By default, an expiry is reported in this last share of a certificate's life. ACME clients renew at a third."""
@@ -39,6 +41,9 @@ def expiry_of(certificate: SeenCertificate | None, notice_days: int) -> Reason |
     if seconds_left >= (notice_days * DAY or usual_notice):
         return None
     date = certificate.date
+    if seconds_left <= 0:
+        return Reason("certificate_expired", date=date)
     if seconds_left < DAY:
-        return Reason("certificate_expired" if seconds_left <= 0 else "certificate_expires_today", date=date)
+        with_hour = f"{date_of(certificate.expires, UTC):%Y-%m-%d %H:%M} UTC" if certificate.expires else None
+        return Reason("certificate_expires_today", date=date, **{SHOWN + "date": with_hour})
     return Reason("certificate_expires", days=int(seconds_left // DAY), date=date)

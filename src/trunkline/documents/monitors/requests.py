@@ -86,6 +86,8 @@ class SeenCertificate(NamedTuple):
     refusal: Reason | None = None
     """Why browsers refuse it, apart from its expiry."""
     chain_size: int = 0
+    expires: float | None = None
+    """In seconds since the epoch."""
 
 
 @dataclass(frozen=True, slots=True)

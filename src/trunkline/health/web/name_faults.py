@@ -332,6 +332,16 @@ class NameFaults:
             self.ending[visit, problem_type] = replace(fault, ended_at=now)
             self._just_ended.add(visit)
 
+    def note_expiry(self, visit: Visit) -> None:
+        """Drops the notices of a certificate whose expiry now fails this check. That failure has its own problem."""
+        overtaken = visit, SERVER_CERTIFICATE_EXPIRES
+        if overtaken in self.faults:
+            identity = _identity(visit, self.faults[overtaken])
+            for key in [key for key, fault in self.faults.items() if _identity(key[0], fault) == identity]:
+                del self.faults[key]
+                self.results.pop(key[0], None)
+            self.was_repaired[SERVER_CERTIFICATE_EXPIRES.code] = False
+
     def settle(self, now: float) -> None:
         """Drops suspicions of servers that are out, the faults that a failover has replaced, and the ending faults of
         names whose state is known again."""

@@ -99,6 +99,9 @@ class PassedCheckWatch(Loop):
         failure is no longer unexpected."""
         faults = self._faults
         faults.obstacles[visit] = _NO_REPORT
+        report = self._health.reports.get(visit.task, {}).get(visit.location)
+        if report and not elsewhere and "certificate_expired" in report.reason.codes:
+            faults.note_expiry(visit)
         if any(response and not response.flaws for response in elsewhere):
             faults.give_up(visit, now)
         elif fault := faults.faults.get((visit, UNEXPECTED_STATUS)):

@@ -209,9 +209,8 @@ TEXTS = {
     "certificate_of_servers": Text("{servers}: {cause}", "{servers}：{cause}"),
     "server_certificates": Text(
         "{causes:; }[; and {more} more] | renew the certificate and reload the web server: browsers refuse an expired "
-        "certificate, and the server stays in answers",
-        "{causes:；}[；另有 {more} 项] | "
-        "请更新证书并重新加载 Web 服务器：浏览器会拒绝过期的证书，而该服务器仍留在解析结果中",
+        "certificate",
+        "{causes:；}[；另有 {more} 项] | 请更新证书并重新加载 Web 服务器：浏览器会拒绝过期的证书",
     ),
     "dns_ok": Text("{rcode} in {milliseconds} ms", "{rcode}，用时 {milliseconds} ms"),
     "dns_rcode": Text("{rcode}, expected {expected}", "{rcode}，期望 {expected}"),

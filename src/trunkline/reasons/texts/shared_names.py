@@ -105,7 +105,11 @@ TEXTS = {
         "所有参与解析的服务器都没有 {name} 的有效证书，请安装证书及其中间证书。如果这是有意的长期变更，请运行 "
         "`trunkline doctor --accept {gap} --reason TEXT`",
     ),
-    "on_server_out": Text("{cause} (now down or drained)", "{cause}（现已故障或摘流）"),
+    "renew_before_failover": Text(
+        "renew the certificate and reload the web server, or its users will be moved if another server works",
+        "请更新证书并重新加载 Web 服务器，否则证书过期后，只要还有可用的服务器，其用户就会被切换",
+    ),
+    "on_server_out": Text("{cause}; the server is now down or drained", "{cause}；该服务器现已故障或被摘除"),
     "faults_of_servers_out": Text(
         "{causes:; }[; and {more} more] | repair this before the server returns; a good response ends the problem",
         "{causes:；}[；另有 {more} 项] | 请在服务器恢复使用前修复；收到正常响应后问题即结束",
