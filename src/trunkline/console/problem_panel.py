@@ -9,11 +9,12 @@ from urllib.parse import quote
 
 from nicegui import ui
 
+from trunkline.console.drafts.summary import past_fields
 from trunkline.console.forms.dialog import open_form
 from trunkline.console.i18n import Translator
 from trunkline.console.page import PageContext
 from trunkline.console.parts.data_table import Rows
-from trunkline.console.parts.formatting import object_path, server_path
+from trunkline.console.parts.formatting import document_title, object_path, server_path
 from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, icon, item, join_markup, span, unbroken
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.relative_time import duration
@@ -30,7 +31,9 @@ from trunkline.console.parts.state import (
     chip,
 )
 from trunkline.console.parts.widgets import Text, on_page
+from trunkline.console.previews.undo import undo_revision
 from trunkline.console.problem_grid import grid_markup, grid_title
+from trunkline.console.readers import MAX_CHANGES
 from trunkline.console.servers.actions import Action
 from trunkline.console.take_out.actions import (
     SHORT_OVERRIDE,
@@ -192,6 +195,9 @@ class _Card:
     def __init__(self, ctx: PageContext) -> None:
         self._ctx = ctx
         self._owned: object = None
+        self._edits: dict[int | None, list[Markup]] = {}
+        """The edited fields of the revision just before the failure, by that revision."""
+        self._edit_reader = RefreshTask(self._read_edits)
         with ui.element("li") as self._card:
             self._label = MarkupElement("span", classes="problem-label")
             self._heading = MarkupElement("div", classes="problem-summary")
@@ -204,10 +210,13 @@ class _Card:
     def show(self, problem: ListedProblem) -> None:
         ctx = self._ctx
         t = ctx.t
+        self._problem = problem
+        self._edit_reader.request_for(problem.revision)
+        edits = self._edits.get(problem.revision, ())
         state = NO_PAGE if _lost_page(problem) else LABELS.get(problem.kind, NODE_PROBLEM)
         self._card.classes(replace=f"panel problem-{state.code}")
         self._label.show(chip(t, state))
-        self._heading.show(_heading(t, problem))
+        self._heading.show(_heading(t, problem), *edits)
         self._grid.show(grid_markup(t, problem.grid) if problem.grid else "")
         self._sentences.show(*_details(t, problem))
         self._details.set_visibility(bool(self._sentences.markup))
@@ -216,7 +225,24 @@ class _Card:
             self._owned = owned
             with self._actions.clear(), if_addresses_are_owned(ctx, owned):
                 self._buttons = Rows[str, Action](ui.element("div").classes("row"), self._draw_button)
-        self._buttons.show(dict(_actions(ctx, problem)))
+        actions = dict(_actions(ctx, problem))
+        if problem.revision and edits and ctx.may_change("monitor"):
+            actions = {t("Undo"): partial(undo_revision, ctx, problem.revision), **actions}
+        self._buttons.show(actions)
+
+    async def _read_edits(self) -> None:
+        ctx = self._ctx
+        t = ctx.t
+        if revision := self._problem.revision:
+            writes = await ctx.call(ctx.client.history, before=revision + 1, limit=1, changes=MAX_CHANGES)
+            self._edits[revision] = []
+            for change in writes[0].changes if writes else ():
+                if change.before and change.after:
+                    fields = past_fields(t, change.kind, change.before, change.after)
+                    title = document_title(t, change.kind, change.key)
+                    self._edits[revision].append(html_tag("p", {"class": "quiet"}, title, t(": "), fields))
+            if not self._card.is_deleted:
+                self.show(self._problem)
 
     def _draw_button(self, label: str) -> None:
         ui.button(label, on_click=on_page(lambda: self._buttons.current[label]())).props("outline dense")

@@ -41,7 +41,7 @@ class ProblemReader:
         worst = (replace(problem, addresses=problem.addresses[:most]) for problem in listed.problems[:limit])
         title = partial(node.answering.servers.title, in_pool=True)
         titled = (replace(problem, titles=tuple(map(title, problem.addresses))) for problem in worst)
-        problems = tuple(_with_start(node, problem) for problem in titled)
+        problems = tuple(_with_revision(node, _with_start(node, problem)) for problem in titled)
         if grids and any(problem.cause for problem in problems):
             async with self._lock:
                 problems = await asyncio.to_thread(_with_grids, node, problems, grids)
@@ -87,6 +87,11 @@ def _result_of(report: Report) -> LocationResult:
     steadiness = report.steadiness
     is_down = report.state is TaskState.ALERT
     return LocationResult(report.place, is_down, steadiness.failed_share, steadiness.fails_often, report.since)
+
+
+def _with_revision(node: Node, problem: ListedProblem) -> ListedProblem:
+    incident = node.alerting.incidents.open.get(problem.incident)
+    return replace(problem, revision=incident.revision) if incident else problem
 
 
 def _with_start(node: Node, problem: ListedProblem) -> ListedProblem:

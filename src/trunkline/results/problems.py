@@ -92,6 +92,7 @@ class ListedProblem:
     `further_names`   the number of further names, on which the cause has a milder effect
     `fault`           what is down: a site, a server with several names, or only some of its names
     `titles`          the machine of each of the `addresses`
+    `revision`        the change just before the failure, if there was one
     """
 
     id: str
@@ -118,6 +119,7 @@ class ListedProblem:
     fault: str = ""
     fault_reason: Reason | None = None
     titles: tuple[str, ...] = ()
+    revision: int | None = None
 
 
 @dataclass(frozen=True)

@@ -59,11 +59,15 @@ def availability_of(
     service or may have had none. The times in which the name was `disabled` do not count."""
     since, until = period
     interruptions: list[Interruption] = []
+    unproven: list[UnknownTime] = []
     incident_count = 0
     for incident in incidents:
         of_name = (part for part in incident.interruptions if name in part.names and part.began.low <= until)
         recent = [part for part in of_name if not part.ended or part.ended.high > since]
-        interruptions += recent
+        if incident.is_unproven:
+            unproven += (UnknownTime(part.audience.line, *possible_spans([part], now)[0]) for part in recent)
+        else:
+            interruptions += recent
         incident_count += bool(recent)
     unknown = [time for time in unknown if time.since < until and since < (time.until or now)]
     configured = frozenset(lines)
@@ -71,8 +75,9 @@ def availability_of(
     recorded.update(*(part.audience.excluded or () for part in interruptions))
     named = sorted({*configured, *watched, *recorded} - {ANY, DEFAULT})
     window = _Window(since, until, now, within(disabled, since, until))
-    rows = [_of_line(line, configured, interruptions, unknown, window) for line in (*named, DEFAULT if named else ANY)]
     stopped = total_length(_unknown_on({ANY}, unknown, window))
+    unknown += unproven
+    rows = [_of_line(line, configured, interruptions, unknown, window) for line in (*named, DEFAULT if named else ANY)]
     return NameAvailability(name, since, until, stopped, incident_count, tuple(rows), total_length(window.disabled))
 
 

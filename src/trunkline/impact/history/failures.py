@@ -89,6 +89,7 @@ class Failure:
                       all `locations`; both are 0 in records of earlier releases
     `clock_step`      the seconds by which the clock was set meanwhile. All times but `logged_at` have moved with it
     `is_continued`    whether the machine had failed already, and an edit has given it this address or brought it back
+    `is_unproven`     whether `revision` has made the check ask for a foreign name, so that users may be well
     """
 
     incident: str
@@ -110,6 +111,7 @@ class Failure:
     failing_locations: int = 0
     locations: int = 0
     is_continued: bool = False
+    is_unproven: bool = False
 
     @property
     def id(self) -> FailureId:

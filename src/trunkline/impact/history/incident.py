@@ -109,6 +109,11 @@ class Incident:
         return max(failure.revision for failure in self.failures) or None
 
     @cached_property
+    def is_unproven(self) -> bool:
+        """Whether only checks for a foreign name have failed."""
+        return all(failure.is_unproven for failure in self.failures)
+
+    @cached_property
     def failed_percent(self) -> int | None:
         """The highest share of failed checks, if all servers have failed only some of their checks."""
         shares = {failure.cause: failure.failed_percent for failure in self.failures if failure.failed_percent}
@@ -132,7 +137,7 @@ class Incident:
         if sentence.code not in ("down_for_users", "was_down"):
             return sentence
         parameters = dict(sentence.parameters)
-        if self.doubted_location and sentence.code == "down_for_users":
+        if (self.doubted_location or self.is_unproven) and sentence.code == "down_for_users":
             users = parameters.pop("users")
             return Reason("users_may_be_affected", users=users, **parameters)
         down = self.down_names or _names_in(period for period in self.interruptions if period.audience.level == "down")
@@ -218,9 +223,9 @@ def last_end(ends: Sequence[Bounds | None]) -> Bounds | None:
 
 
 def _interruptions_of(failure: Failure) -> Iterator[Interruption]:
-    """If only some checks have failed, perhaps for being slow, no time is certain to have been without service."""
+    """If only some checks have failed, or those for a foreign name, no time is certain to have lacked service."""
     for period in failure.interruptions:
-        if failure.failed_percent and period.ended:
+        if (failure.failed_percent or failure.is_unproven) and period.ended:
             yield replace(period, ended=Bounds(min(period.began.high, period.ended.low), period.ended.high))
         else:
             yield period

@@ -168,7 +168,7 @@ class IncidentNews:
 
     def _find_last_outage_length(self, id: str) -> Reason | None:
         incident = self.find(id)
-        if incident and incident.worst_partial_failure:
+        if incident and (incident.worst_partial_failure or incident.is_unproven):
             return None
         return last_outage_length(incident.interruptions if incident else (), self._now)
 

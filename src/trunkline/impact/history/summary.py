@@ -64,7 +64,7 @@ def described(incident: Incident, gaps: Iterable[ReportGap], now: float, naming:
     shown = naming.shown(frozenset(period.names for period in interruptions))
     timelines = _timelines(interruptions, now)
     partial = incident.worst_partial_failure
-    summary = _summary(interruptions, timelines, now, naming, has_upper_bound=partial is None)
+    summary = _summary(interruptions, timelines, now, naming, has_upper_bound=not (partial or incident.is_unproven))
     summary = incident.as_far_as_known(summary, naming.config)
     if partial and incident.failed_percent:
         summary = _about_checks("with_failed_checks", partial, summary=summary)

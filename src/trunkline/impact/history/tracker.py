@@ -34,6 +34,7 @@ from trunkline.impact.history.exposure import (
 from trunkline.impact.history.failures import Failure, FailureId, Interruption, Onset, recovery_time, relapse_onset
 from trunkline.impact.history.following import Difference, Follower
 from trunkline.impact.history.grouping import Incidents
+from trunkline.impact.problems.checked_pages import asks_for_other_site
 from trunkline.impact.problems.effects import ANY, MAX_IN_SENTENCE
 from trunkline.impact.problems.lost_pages import NO_LOST_PAGES, LostPages
 from trunkline.results.incidents import Bounds, LoggedIncident
@@ -478,6 +479,7 @@ class IncidentTracker:
             return self.incidents.store(replace(last, reason=reason, parts=parts, lines=lines))
         if last and last.ended and last.ended.low <= step.at:  # otherwise the clock was set back
             began = _onset_after(onset, last.ended.low)
+        revision = 0 if is_continued else self._revision_before(cause, began, config, is_checked=is_checked)
         failure = Failure(
             incident="",
             cause=cause,
@@ -488,11 +490,12 @@ class IncidentTracker:
             endpoint=config.addresses[name].endpoint if status else "",
             lines=lines,
             is_checked=is_checked,
-            revision=0 if is_continued else self._revision_before(cause, began, config, is_checked=is_checked),
+            revision=revision,
             failed_percent=onset.failed_percent,
             failing_locations=onset.failing_locations,
             locations=onset.locations,
             is_continued=is_continued,
+            is_unproven=bool(revision and is_checked) and asks_for_other_site(name, reason, revision, config),
         )
         return self.incidents.add(failure, config)
 

@@ -47,6 +47,21 @@ def uncertain_names(names: Collection[str], failures: Mapping[str, Reason], conf
     return Reason("name_and_perhaps_more", name=min(checked.values()), more=more, count=len(names) - len(checked))
 
 
+def asks_for_other_site(address: str, cause: Reason, revision: int, config: Config) -> bool:
+    """Whether the checks of an address fail since this revision changed them, and ask for none of its names."""
+    monitors = _web_monitors([address], config)
+    changed = [
+        monitor for monitor in monitors if monitor.host and config.revisions.get(("monitor", monitor.name)) == revision
+    ]
+    if len(changed) < len(config.addresses[address].monitors) or not (changed and _may_spare_other_names(cause)):
+        return False
+    keys = (key for pool in config.pools_of_address.get(address, ()) for key in config.domains_of_pool.get(pool, ()))
+    names = (config.access_domains[key].name for key in keys)
+    return _hosts_of(changed).isdisjoint(
+        host_for(typed) for name in names for typed in (name, *typed_names(name, config))
+    )
+
+
 def _web_monitors(addresses: Iterable[str], config: Config) -> list[WebMonitor]:
     monitors = (config.monitors[ref.monitor] for name in addresses for ref in config.addresses[name].monitors)
     return [monitor for monitor in monitors if isinstance(monitor, WebMonitor)]

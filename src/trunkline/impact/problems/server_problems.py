@@ -481,7 +481,7 @@ def _short_cause(problem: ObjectProblem) -> Reason | None:
 
 def _result_of_check(problem: ObjectProblem) -> Iterator[Reason]:
     """The first innermost cause, such as "no answer within 2 s", if there is one."""
-    return islice((cause for cause in causes_in(problem.reason) if isinstance(cause, Reason)), 1)
+    return islice((cause for cause in causes_in(problem.reason, is_cause=True) if isinstance(cause, Reason)), 1)
 
 
 def _details(problem: ObjectProblem, config: Config) -> Reason:

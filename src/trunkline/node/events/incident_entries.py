@@ -43,6 +43,7 @@ OPTIONAL_FIELDS = (
     "failing_locations",
     "locations",
     "is_continued",
+    "is_unproven",
 )
 """Fields of a failure that are logged as they are. Entries of earlier releases lack them."""
 
