@@ -28,12 +28,13 @@ from trunkline.console.new_domain.name_inputs import WAYS, public_address
 from trunkline.console.new_domain.scenario_inputs import MAIN_FIELDS, MORE_FIELDS, TEXTS
 from trunkline.console.new_domain.site_rows import SITES
 from trunkline.console.pages.new_access_domain import KINDS
+from trunkline.reasons.reason import Reason
 from trunkline.replication.remote_node import MEMBER
 from trunkline.results.nodes import DnsListener, Member, NodeRole
 from trunkline.scenarios.presets import SCENARIOS, read_scenario
 
 NAME = "www.gtm.example.com"
-MAX_CLICKS = 10
+MAX_CLICKS = 12
 
 
 def test_every_scenario_has_its_inputs_and_texts() -> None:
@@ -98,7 +99,9 @@ def page(browser: Browser, t: Translator) -> Iterator[Page]:
 
 @pytest.mark.skipif(not shutil.which("dig"), reason="needs dig")
 @in_both_languages
-def test_the_tutorial_takes_at_most_ten_clicks_on_an_empty_node(page: Page, t: Translator, tmp_path: Path) -> None:
+def test_the_tutorial_takes_few_clicks_on_an_empty_node_with_a_wrong_protocol(
+    page: Page, t: Translator, tmp_path: Path
+) -> None:
     port = free_port()
     with running_servers(port) as servers, running_node(tmp_path / "state") as node:
         eventually(node.is_ready)
@@ -112,11 +115,11 @@ def test_the_tutorial_takes_at_most_ten_clicks_on_an_empty_node(page: Page, t: T
             expect(page.get_by_role("textbox", name=t("Zone"), exact=True)).to_have_value("gtm.example.com")
             for carrier, address in (("Mobile", MOBILE), ("Telecom", TELECOM), ("Unicom", UNICOM)):
                 type_into(page, t(f"China {carrier} addresses"), address)
-            page.get_by_text(t("More"), exact=True).filter(visible=True).click()
+            expect(field(page, t("Or the servers of this name"))).to_have_count(0)
             type_into(page, t("Pool names"), "Mobile, Telecom, Unicom, Global")
-            type_into(page, t("URL to check"), f"http://www.example.com:{port}")
+            type_into(page, t("URL to check"), f"https://www.example.com:{port}")
             button(page, t("Create")).click()
-            expect(page.locator(".q-field--error")).to_contain_text("ns1.gtm.example.com")  # as in New zone
+            expect(page.locator(".q-field--error")).to_contain_text(t.reason(Reason("enter_node_address")))
             expect(field(page, t("Name server addresses"))).to_be_focused()
             type_into(page, t("Name server addresses"), "127.0.0.1")
             pools = page.locator(".new-objects tbody tr")
@@ -131,6 +134,11 @@ def test_the_tutorial_takes_at_most_ten_clicks_on_an_empty_node(page: Page, t: T
             assert client.get("access_domain", f"{NAME}/A").body["all_down"] == "responding"
             assert client.get("access_domain", f"{NAME}/A").body["fail_over_alone"]
             assert client.get("monitor", "www check").body["status_threshold"] == 400
+            expect(page.locator("main tbody").first).to_contain_text(f"https://www.example.com:{port}/")
+            button(page, t("Edit the check …")).click()
+            page.get_by_role("dialog").get_by_text("HTTPS", exact=True).click()
+            page.get_by_role("option", name="HTTP", exact=True).click()
+            button(page, t("Save")).click()
             expect(page.locator(".chip.state-ok")).to_have_count(3)
             button(page, t("Enable {name}", name=NAME)).click()
 

@@ -12,6 +12,7 @@ from trunkline.console.console_state import ConsoleState, DocumentId
 from trunkline.console.diagnostics.query_form import page_url
 from trunkline.console.drafts.draft import DocumentEdit, Draft
 from trunkline.console.drafts.session import apply_draft
+from trunkline.console.forms.dialog import open_form
 from trunkline.console.i18n import Translator
 from trunkline.console.new_domain.hosted_zone import hosted_zone, name_servers
 from trunkline.console.page import PageContext
@@ -19,15 +20,16 @@ from trunkline.console.parts.data_table import Cell, TableRows, draw_table
 from trunkline.console.parts.formatting import NEW_DOMAIN_PATH, object_path
 from trunkline.console.parts.refresh import DocumentUpdates, RefreshTask
 from trunkline.console.parts.state import UNKNOWN, chip, state_of
-from trunkline.console.parts.widgets import Text, copy_button, panel
+from trunkline.console.parts.widgets import Text, copy_button, on_page, panel
 from trunkline.console.previews.confirm import confirm_action, confirm_plan, draw_warning
 from trunkline.console.previews.harm import as_previewed
 from trunkline.console.shared_pools import names_without_ipv6
 from trunkline.documents.access_domain import AccessDomain
+from trunkline.documents.monitors.http import WebMonitor
 from trunkline.documents.values.dns_name import with_parents
 from trunkline.reasons.reason import Reason
 from trunkline.results.diagnostics import ProbeRow
-from trunkline.results.status import AddressStatus
+from trunkline.results.status import AddressStatus, TaskStatus
 from trunkline.scenarios.way_in import alias_of, cname_record, delegation_records, is_whole_domain, parent_of
 
 MAX_VISIBLE_LINES = 25
@@ -47,11 +49,15 @@ class GoingLive:
         self._ids = [DocumentId.of(of_type) for of_type in domains]
         self._queried_name = domain.name.replace("*", "any", 1)
         self._shown_warnings: list[str] = []
+        self._state = ConsoleState()
         self._probe = RefreshTask(self._read_answers)
         with panel(t("{name} was created", name=domain.name)):
             titles = t("Address"), t("State"), t("Reason")
             self._addresses = TableRows[str, AddressStatus](draw_table(titles), self._address_cells)
             self._warnings = ui.element("div").props("aria-live=polite")
+            with ui.element("div").classes("actions") as self._repair:
+                self._only_http = Text("p", t("If the servers have only HTTP, change the protocol of the check."))
+                ui.button(t("Edit the check …"), on_click=on_page(self._edit_check)).props("outline")
             with ui.element("div").classes("actions") as self._enabling:
                 Text("p", t("Enable the name when its servers are up."), "quiet")
                 ui.button(t("Enable {name}", name=domain.name), on_click=self._enable).props("autofocus")
@@ -108,6 +114,10 @@ class GoingLive:
             draw_copyable(t, "CNAME", cname_record(alias, self._domain.name)).props("wrap=off")
 
     def _show(self, state: ConsoleState) -> None:
+        self._state = state
+        failed = _failed_checks(*state.addresses)
+        self._repair.set_visibility(bool(failed))
+        self._only_http.set_visibility(any(self._url_of(task).startswith("https:") for task in failed))
         self._addresses.show({row.name: row for row in state.addresses})
         self._show_warnings(state)
         domains = [domain for domain in map(state.documents.get, self._ids) if isinstance(domain, AccessDomain)]
@@ -131,7 +141,25 @@ class GoingLive:
     def _address_cells(self, row: AddressStatus) -> tuple[str | Cell, ...]:
         awaits_first_check = bool(row.tasks) and not any(task.state for task in row.tasks)
         state = UNKNOWN if awaits_first_check else state_of(row)
-        return Cell(row.name, tag="th"), chip(self._t, state), self._t.reason(row.reason)
+        t = self._t
+        result = t.reason(row.reason)
+        for task in _failed_checks(row)[:1]:
+            if task.reason.code == "refused":
+                result = t("port {port} refuses the connection", port=task.port)
+            result = t(": ").join(filter(None, (self._url_of(task), result)))
+        return Cell(row.name, tag="th"), chip(t, state), result
+
+    def _url_of(self, task: TaskStatus) -> str:
+        monitor = self._state.documents.get(DocumentId("monitor", task.monitor))
+        return (
+            f"{monitor.protocol}://{monitor.host}{monitor.path}"
+            if isinstance(monitor, WebMonitor) and monitor.host
+            else ""
+        )
+
+    async def _edit_check(self) -> None:
+        for task in _failed_checks(*self._state.addresses)[:1]:
+            await open_form(self._ctx, "monitor", task.monitor)
 
     def _answer_cells(self, row: ProbeRow) -> tuple[str | Cell, ...]:
         answer = ", ".join(row.answer) or row.rcode
@@ -164,6 +192,10 @@ class GoingLive:
         if status and status.dns and rows_by_line:
             first_row = next(iter(rows_by_line.values()))
             self._dig.set_value(dig_command(status.dns[0], self._queried_name, domain.type, first_row.asker))
+
+
+def _failed_checks(*addresses: AddressStatus) -> list[TaskStatus]:
+    return [task for address in addresses for task in address.tasks if task.state == "alert"]
 
 
 async def put_into_service(ctx: PageContext, draft: Draft, state: ConsoleState) -> bool:

@@ -73,12 +73,12 @@ MAIN_FIELDS = (
     Field("centres", "Addresses"),
     Field("weights", "Weights of the data centres", "such as 3, 1; empty: equal"),
     SEQUENCE_MODE,
+    Field("pool_names", "Pool names", "optional; in the order of the preview below, separated by commas"),
     Field("servers_of", "Or the servers of this name", "such as www.example.com; the checks stay separate"),
 )
 
 MORE_FIELDS = (
     Field("ttl", "TTL", "empty: to suit the health check"),
-    Field("pool_names", "Pool names", "in the order of the table below, separated by commas"),
     Field("prefix", "Beginning of the objects' names", "empty: from the domain name"),
 )
 
@@ -120,7 +120,7 @@ class ScenarioInputs:
         self._scenario = scenario
         self._schemas = Schema.of(schema_of(scenario)).properties
         for name, control in self._inputs.items():
-            control.set_visibility(name in self._schemas)
+            control.set_visibility(name in self._schemas and (name != "servers_of" or self._ctx.state.has_domains))
         self._sites.set_visibility(SITES in self._schemas)
         if "weights" in self._schemas:
             self._hint.set_text(t("Commas separate servers, semicolons data centres: 192.0.2.1, 192.0.2.2; 192.0.2.3"))

@@ -12,6 +12,7 @@ from trunkline.documents.values.words import plain_punctuation
 from trunkline.documents.zones.targets import nameserver_problems
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import DocumentError, Problem
+from trunkline.reasons.reason import Reason
 from trunkline.scenarios.way_in import address_type
 
 SERVER_FIELD = "records.0"
@@ -68,6 +69,8 @@ def first_zone(name: str, servers: Sequence[str], glue: Sequence[tuple[str, str]
         return zone
     if zone.contents.problems:  # the node will refuse these records and say why
         return zone
-    if problems := [Problem("", ADDRESS_FIELD, problem.reason) for problem in nameserver_problems(zone.contents)]:
-        raise DocumentError(problems)
+    if any(nameserver_problems(zone.contents)):
+        raise DocumentError(
+            [Problem("", ADDRESS_FIELD, Reason("enter_node_address" if len(servers) == 1 else "enter_node_addresses"))]
+        )
     return zone

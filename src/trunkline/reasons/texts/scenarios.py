@@ -106,6 +106,8 @@ TEXTS = {
         "use --pools-of",
         "{names:、} 已被操作员下线，而新域名会解析到该服务器 | 请先将其恢复，或改用 --pools-of",
     ),
+    "enter_node_address": Text("Enter this node's public IP address.", "请填写本节点的公网 IP 地址。"),
+    "enter_node_addresses": Text("Enter the public IP address of each node.", "请填写各节点的公网 IP 地址。"),
     "checks_ask_for": Text(
         "checks ask for {host}[, with the path {path}] | if users type another name, make it the host of the "
         "monitor {monitor}",
