@@ -160,6 +160,11 @@ def test_the_tutorial_takes_few_clicks_on_an_empty_node_with_a_wrong_protocol(
             page.locator("main").get_by_role("link", name=t("Probe")).click()
             expect(page.locator("main")).to_contain_text(UNICOM)
             assert 0 < int(page.evaluate("sessionStorage.clicks")) <= MAX_CLICKS
+            for path in ("/", f"/domains/{NAME}/A", "/zones/gtm.example.com"):
+                Console(url).go(page, path)
+                records = page.locator(".provider-records")
+                expect(field(records, t("Delegation"))).to_have_value(delegation)
+                expect(field(records, "CNAME")).to_have_value(f"www.example.com. CNAME {NAME}.")
 
 
 @in_both_languages

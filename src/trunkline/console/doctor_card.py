@@ -9,6 +9,7 @@ from functools import partial
 from nicegui import ui
 
 from trunkline.client import Client
+from trunkline.console.new_domain.hosted_zone import ProviderRecords
 from trunkline.console.page import PageContext
 from trunkline.console.parts.data_table import Rows
 from trunkline.console.parts.fields import Fields, fill_in
@@ -141,7 +142,7 @@ class DoctorCard(RefreshTask):
         with ui.element("li"):
             with ui.element("div"):
                 Text("p", summary, "name")
-                Text("p", t("The check below says which records are missing."))
+                ProviderRecords(self._ctx, ui.element("div"))
             with ui.element("div").classes("row"):
                 ui.link(t("Zones"), "/zones")
                 self._draw_ignore_button(summary, WAY_IN)

@@ -15,7 +15,6 @@ WORDS = {
     "At your DNS provider, delegate the zone, and then point the names at it": (
         "在 DNS 服务商处添加 NS 记录（委派），再把业务域名指向接入域名"
     ),
-    "The check below says which records are missing.": "点击下方的“立即检查”，可查看还缺少哪些记录。",
     "Invite {name}": "邀请 {name}",
     "Replace the invitation of {name}": "作废并重新邀请 {name}",
     "Open the page": "去处理",

@@ -14,7 +14,8 @@ from trunkline.console.drafts.draft import DocumentEdit, Draft
 from trunkline.console.forms.dialog import PREVIEW_DELAY
 from trunkline.console.i18n import Translator
 from trunkline.console.new_domain.form import cancel_form
-from trunkline.console.new_domain.going_live import draw_copyable, put_into_service
+from trunkline.console.new_domain.going_live import put_into_service
+from trunkline.console.new_domain.hosted_zone import draw_copyable
 from trunkline.console.new_domain.scenario_inputs import left_out_notes
 from trunkline.console.page import PageContext, browser_storage
 from trunkline.console.parts.data_table import Cell, draw_row, draw_table

@@ -13,26 +13,22 @@ from trunkline.console.diagnostics.query_form import page_url
 from trunkline.console.drafts.draft import DocumentEdit, Draft
 from trunkline.console.drafts.session import apply_draft
 from trunkline.console.forms.dialog import open_form
-from trunkline.console.i18n import Translator
-from trunkline.console.new_domain.hosted_zone import hosted_zone, name_servers
+from trunkline.console.new_domain.hosted_zone import draw_copyable, draw_delegation, hosted_zone, name_servers
 from trunkline.console.page import PageContext
 from trunkline.console.parts.data_table import Cell, TableRows, draw_table
 from trunkline.console.parts.formatting import NEW_DOMAIN_PATH, object_path
 from trunkline.console.parts.refresh import DocumentUpdates, RefreshTask
 from trunkline.console.parts.state import UNKNOWN, chip, state_of
-from trunkline.console.parts.widgets import Text, copy_button, on_page, panel
+from trunkline.console.parts.widgets import Text, on_page, panel
 from trunkline.console.previews.confirm import confirm_action, confirm_plan, draw_warning
 from trunkline.console.previews.harm import as_previewed
 from trunkline.console.shared_pools import names_without_ipv6
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.monitors.http import WebMonitor
-from trunkline.documents.values.dns_name import with_parents
 from trunkline.reasons.reason import Reason
 from trunkline.results.diagnostics import ProbeRow
 from trunkline.results.status import AddressStatus, TaskStatus
-from trunkline.scenarios.way_in import alias_of, cname_record, delegation_records, is_whole_domain, parent_of
-
-MAX_VISIBLE_LINES = 25
+from trunkline.scenarios.way_in import alias_of, cname_record, is_whole_domain
 
 
 class GoingLive:
@@ -81,27 +77,13 @@ class GoingLive:
         zone = await hosted_zone(self._ctx, self._domain.name)
         servers, glue = await name_servers(self._ctx, zone)
         with self._live, panel(self._t("Send users to it")):
-            self._draw_delegation(zone, servers, glue)
+            draw_delegation(self._t, zone, servers, glue)
             self._draw_cname(alias_of(self._domain.name, zone, next(iter(self._domain.public_names), host)))
             if self._domain.type == "AAAA" and (names := await names_without_ipv6(self._ctx, self._domain.name)):
                 label = self._t("Add IPv6 to the other names on these pools ({count})", count=len(names))
                 with ui.element("p"):
                     ui.link(label, page_url(NEW_DOMAIN_PATH, {"pools_of": self._domain.name, "type": "AAAA"}))
         await DocumentUpdates(self._ctx, lambda: self._ids, self._show).follow(self._ctx)
-
-    def _draw_delegation(self, zone: str, servers: list[str], glue: list[tuple[str, str]]) -> None:
-        t = self._t
-        if is_whole_domain(zone):
-            Text("p", t.reason(Reason("whole_domain", zone=zone)), "whole-domain")
-        else:
-            step = "Unless {zone} is delegated already, add these records at the DNS provider of {parent}."
-            Text("p", t(step, zone=zone, parent=parent_of(zone)))
-            draw_copyable(t, t("Delegation"), *delegation_records(zone, servers, glue)).props("wrap=off")
-            if outside := tuple(server for server in servers if zone not in with_parents(server)):
-                Text("p", t.reason(Reason("nameservers_outside", names=outside, zone=zone)), "quiet")
-        for server in servers:
-            if zone in with_parents(server) and server not in dict(glue):
-                draw_warning(t.reason(Reason("nameserver_without_address", name=server)))
 
     def _draw_cname(self, alias: str) -> None:
         t = self._t
@@ -209,15 +191,6 @@ async def put_into_service(ctx: PageContext, draft: Draft, state: ConsoleState) 
     with as_previewed(None):
         await write(reason)
     return True
-
-
-def draw_copyable(t: Translator, label: str, *lines: str) -> ui.textarea:
-    """Draws lines of text with a button that copies them."""
-    rows = min(len(lines), MAX_VISIBLE_LINES) or 1
-    with ui.element("div").classes("copyable"):
-        field = ui.textarea(label, value="\n".join(lines)).props(f"readonly rows={rows}").classes("mono")
-        copy_button(t, field, Text("span").props("role=status"))
-    return field
 
 
 def dig_command(listening_at: str, name: str, type_: str, client: str) -> str:

@@ -22,12 +22,13 @@ from trunkline.console.health import draw_checks
 from trunkline.console.hosts import draw_host_table, hosts_of
 from trunkline.console.i18n import Translator
 from trunkline.console.incidents.availability import AvailabilityPanel
+from trunkline.console.new_domain.hosted_zone import ProviderRecords
 from trunkline.console.object_sections import draw_history
 from trunkline.console.page import Page, PageContext
 from trunkline.console.parts.formatting import OBJECT_PATHS, kind_name, object_path
 from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, span
 from trunkline.console.parts.state import chip
-from trunkline.console.parts.widgets import Text, icon_button, named
+from trunkline.console.parts.widgets import Text, icon_button, named, panel
 from trunkline.console.series_panels import draw_present_traffic, draw_queries_of
 from trunkline.console.sites.panel import SitePanel
 from trunkline.console.teams import draw_owner_note
@@ -48,6 +49,8 @@ async def build(ctx: PageContext) -> None:
         canvas = Canvas(ctx, element, name_facts, sharing, sites)
     draw_queries_of(ctx, f"{ctx.path['name']}/{ctx.path['type']}")
     AvailabilityPanel(ctx, ctx.path["name"])
+    with panel(ctx.t("Send users to it")) as records:
+        ProviderRecords(ctx, records, ctx.path["name"])
     edit.on_click(partial(canvas.forms.open, canvas.id))
     canvas.session.tasks.append(sites)
     await canvas.session.start()

@@ -1,4 +1,4 @@
-"""The section Delegation of a zone's page: a switch for watching the delegation, and the last check's result."""
+"""The section Delegation of a zone's page: the records for the provider, a switch for the watch, and its result."""
 
 from __future__ import annotations
 
@@ -6,6 +6,7 @@ from collections.abc import Callable
 
 from nicegui import ui
 
+from trunkline.console.new_domain.hosted_zone import ProviderRecords
 from trunkline.console.page import PageContext
 from trunkline.console.parts.markup import MarkupElement, html_tag, span
 from trunkline.console.parts.refresh import RefreshTask
@@ -27,6 +28,7 @@ class DelegationSection(RefreshTask):
         self._zone = zone
         t = ctx.t
         with panel(t("Delegation"), "delegation") as self.section:
+            ProviderRecords(ctx, ui.element("div"), zone().name)
             self.switch = ui.switch(t("Watch the delegation"), value=on, on_change=lambda event: switch(event.value))
             self.switch.set_enabled(ctx.may_change_object(zone()))
             hint = t("Queries the parent zone and the name servers every ten minutes, and alerts if they do not fit.")
