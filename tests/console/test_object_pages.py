@@ -49,14 +49,21 @@ def test_addresses_are_filtered_by_the_keyboard(open_page: Open) -> None:
 
 def test_a_pool_is_renamed_with_all_references_to_it(open_page: Open, console: TutorialConsole) -> None:
     page = open_page("/pools/Mobile")
-    page.get_by_role("button", name="Rename …").click()
-    page.get_by_label("New name").fill("Telecom")
-    page.get_by_role("button", name="Rename", exact=True).click()
+    newest_period = page.locator(".periods time").first.inner_text()
+    page.get_by_role("button", name="Edit …").click()
+    page.get_by_label("Name", exact=True).fill("Telecom")
+    page.get_by_role("button", name="Save", exact=True).click()
     expect(page.get_by_role("alert").filter(has_text="Telecom")).to_be_visible()
-    page.get_by_label("New name").fill("Mobile South")
-    page.get_by_role("button", name="Rename", exact=True).click()
+    page.get_by_label("Name", exact=True).fill("Mobile South")
+    page.get_by_role("button", name="Save", exact=True).click()
     expect(page).to_have_url(re.compile("/pools/Mobile%20South$"))
     expect(page.get_by_role("link", name="gtm.example.com A")).to_be_visible()
+    expect(page.locator(".revisions li").first).to_contain_text("renamed Pool Mobile to Mobile South")
+    expect(page.locator(".revisions li").nth(1)).to_be_visible()
+    expect(page.locator(".periods")).to_contain_text(newest_period)
+    expect(open_page("/", locale="zh-CN").locator(".recent li").first).to_contain_text(
+        "将地址池 Mobile 改名为 Mobile South"
+    )
     with console.tutorial.node.client() as client:
         client.rename("pool", "Mobile South", "Mobile")
 

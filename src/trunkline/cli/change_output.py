@@ -234,6 +234,8 @@ def _document_changes(changes: Iterable[DocumentChange]) -> Iterator[Text]:
 
 def changed_objects(write: HistoryEntry) -> str:
     """What a write of the history did, in one line: "changed pool Mobile, deleted address old and 3 more"."""
+    if write.renamed:
+        return f"renamed {write.renamed.kind} {write.renamed.before} to {write.renamed.after}"
     titles = [f"{action_of(row)} {document_title(row.kind, row.title or row.key)}" for row in write.changes]
     return ", ".join(titles) + (f" and {write.left_out:,} more" if write.left_out else "")
 

@@ -10,7 +10,7 @@ from itertools import product
 
 from trunkline.console.i18n import KINDS, Translator
 from trunkline.console.labels.field_names import translated_change
-from trunkline.console.parts.formatting import document_title, domain_list, object_path, shorten_list
+from trunkline.console.parts.formatting import document_title, domain_list, kind_name, object_path, shorten_list
 from trunkline.console.parts.markup import Markup, html_tag, join_markup, span
 from trunkline.console.parts.relative_time import format_time
 from trunkline.console.parts.state import (
@@ -29,7 +29,7 @@ from trunkline.documents.editing.differences import body_changes, new_value_text
 from trunkline.documents.field_change import FieldChange
 from trunkline.documents.kind_names import SECTION_OF, plural_of
 from trunkline.reasons.reason import Reason
-from trunkline.results.documents import ChangeGroup, HistoryEntry, RecordedChange
+from trunkline.results.documents import ChangeGroup, HistoryEntry, RecordedChange, Renaming
 from trunkline.results.logs import ChangedAnswers, LoggedAlert, LoggedDelivery, LoggedMoment, LoggedStatus
 
 MAX_SHOWN = 3
@@ -161,6 +161,9 @@ def write(row: HistoryEntry, t: Translator) -> Markup:
     reason = span(t.change_reason(row.why), "name") if row.why else span(t("no reason given"), "quiet")
     author = span(f" · {row.by} · {t('Revision {n}', n=row.revision)}", "quiet")
     changes = [_change(t, change) for change in row.changes]
+    if row.renamed:
+        renaming = _expandable(renaming_text(t, row.renamed), *_first_lines(t, changes, row.left_out))
+        return _entry(t, row.at, WRITE, reason, author, renaming)
     groups = [_text_line(_group_text(t, group), "change-group") for group in row.groups]
     return _entry(t, row.at, WRITE, reason, author, *groups, *_first_lines(t, changes, row.left_out))
 
@@ -202,6 +205,11 @@ def _as_local_time(t: Translator, value: str) -> str:
         at = datetime.fromisoformat(value).timestamp() if ":" in value else float(value)
         return format_time(t, at)
     return value
+
+
+def renaming_text(t: Translator, renamed: Renaming) -> str:
+    """`renamed Pool A to B`."""
+    return t("renamed {what} to {name}", what=f"{kind_name(t, renamed.kind)} {renamed.before}", name=renamed.after)
 
 
 def change_kind(change: RecordedChange) -> str:

@@ -31,6 +31,7 @@ from trunkline.console.parts.state import (
     task_state,
 )
 from trunkline.console.parts.widgets import Text
+from trunkline.console.readers import health_log_of
 from trunkline.console.series_panels import strip_part
 from trunkline.results.checks import CheckedTask, LocationStatus
 from trunkline.results.logs import LoggedStatus
@@ -197,7 +198,7 @@ def draw_health_history(session: DraftSession, id: DocumentId) -> Update:
     period_list = MarkupElement("ol", classes="periods")
 
     async def read() -> None:
-        log = await ctx.call(ctx.client.log, LoggedStatus, kind=id.kind, key=id.key, limit=MAX_PERIODS)
+        log = await ctx.call(health_log_of, ctx.client, id, MAX_PERIODS)
         history = periods(t, log, time.time())
         parts = []
         for period in reversed(history):  # the strip has the oldest period on the left

@@ -17,7 +17,7 @@ from trunkline.console.console_state import STATUS_TYPES, ConsoleState, Document
 from trunkline.console.drafts.draft import USER_KINDS, Draft, members, parse_document, values_of
 from trunkline.console.drafts.session import DraftSession, Update
 from trunkline.console.drafts.summary import past_fields
-from trunkline.console.event_markup import change_kind
+from trunkline.console.event_markup import change_kind, renaming_text
 from trunkline.console.forms.escapes import with_escapes
 from trunkline.console.forms.related import RelatedDocuments, failover_time
 from trunkline.console.health import draw_checks, draw_health_history, draw_monitor_checks
@@ -32,6 +32,7 @@ from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.relative_time import ago
 from trunkline.console.parts.state import DISABLED, OVERLOADED, UNKNOWN, UP, chip, state_of
 from trunkline.console.parts.widgets import Text
+from trunkline.console.readers import history_of
 from trunkline.console.series_panels import draw_traffic, draw_uptime
 from trunkline.documents.document import Document
 from trunkline.documents.kinds import KINDS
@@ -274,7 +275,7 @@ def draw_history(session: DraftSession, id: DocumentId) -> Update:
         rows = ui.element("ul").classes("revisions")
 
     async def read() -> None:
-        revisions = await session.ctx.call(session.ctx.client.history, *id, limit=MAX_REVISIONS)
+        revisions = await session.ctx.call(history_of, session.ctx.client, id, MAX_REVISIONS)
         if not rows.is_deleted:
             with rows.clear():
                 for row in revisions:
@@ -287,10 +288,12 @@ def draw_history(session: DraftSession, id: DocumentId) -> Update:
 def _draw_revision(session: DraftSession, id: DocumentId, row: HistoryEntry, newest: int) -> None:
     """`newest` is the latest revision of the document."""
     t = session.ctx.t
-    change = next(change for change in row.changes if (change.kind, change.key) == id)
+    change = row.changes[0]
     before = change.before
     after = change.after
     summary = past_fields(t, id.kind, before, after) if before and after else t(change_kind(change))
+    if row.renamed:
+        summary = renaming_text(t, row.renamed)
     with ui.element("li"):
         MarkupElement("div", span(f"{row.revision} · {row.by} · "), ago(t, row.at), span(f" · {summary}"))
         if row.why:
@@ -303,10 +306,10 @@ def _draw_revision(session: DraftSession, id: DocumentId, row: HistoryEntry, new
 async def _restore(session: DraftSession, id: DocumentId, body: Json, newest: int) -> None:
     """Puts an earlier version of a document into the draft."""
     await session.ctx.wait_for_revision(newest)
-    # A stored body lacks the fields of the key, so they are added.
+    # A stored body lacks the fields of the key, or has a former name.
     name, _, type = id.key.partition("/")
     key = {"name": name, "type": type} if type else {"name": name}
-    session.change_document(parse_document(id.kind, key | body))
+    session.change_document(parse_document(id.kind, body | key))
 
 
 Section = Callable[[DraftSession, DocumentId], Update | None]

@@ -24,6 +24,7 @@ from trunkline.console.console_state import (
 )
 from trunkline.errors import NotFound
 from trunkline.results.documents import HistoryEntry
+from trunkline.results.logs import LoggedStatus
 from trunkline.results.problems import ProblemList
 from trunkline.results.servers import ServerGroups
 from trunkline.results.status import StatusRows
@@ -139,6 +140,30 @@ class NodeReader:
             with self._lock:
                 self._duration += time.monotonic() - began
         return result.result()
+
+
+def history_of(client: Client, id: DocumentId, limit: int, before: int | None = None) -> list[HistoryEntry]:
+    """The last writes of a document, newest first, also under its former names."""
+    writes = []
+    for write in client.history(*id, limit=limit, before=before):
+        writes.append(write)
+        if write.renamed and write.renamed.after == id.key and len(writes) < limit:
+            former = DocumentId(id.kind, write.renamed.before)
+            return writes + history_of(client, former, limit - len(writes), write.revision)
+    return writes
+
+
+def health_log_of(client: Client, id: DocumentId, limit: int) -> list[LoggedStatus]:
+    """The last statuses of an address or a pool, newest first, also under its former names."""
+    log: list[LoggedStatus] = []
+    key = id.key
+    until = None
+    for write in history_of(client, id, limit):
+        if write.renamed and write.renamed.after == key:
+            log += client.log(LoggedStatus, kind=id.kind, key=key, limit=limit, since=write.at, until=until)
+            key = write.renamed.before
+            until = write.at
+    return [*log, *client.log(LoggedStatus, kind=id.kind, key=key, limit=limit, until=until)][:limit]
 
 
 def _rows_by_id(status: StatusRows) -> dict[DocumentId, ObjectStatus]:

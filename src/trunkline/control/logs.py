@@ -29,7 +29,7 @@ from trunkline.node.events.moments import moment_entry
 from trunkline.node.store_session import StoreSession
 from trunkline.reasons.reason import Reason, read_reason
 from trunkline.results.answers import AnswerChange
-from trunkline.results.documents import ChangeGroup, HistoryEntry, RecordedChange
+from trunkline.results.documents import ChangeGroup, HistoryEntry, RecordedChange, Renaming
 from trunkline.results.logs import (
     ChangedAnswers,
     Logged,
@@ -210,11 +210,13 @@ async def history(
         visible_changes = [visibility.of(change, write.revision) for change in write.changes]
         if changes is not None:
             visible_changes = [_without_equal_fields(change) for change in visible_changes]
-        return HistoryEntry(write.revision, write.at, write.by, write.why, tuple(visible_changes), write.left_out)
+        entry = HistoryEntry(write.revision, write.at, write.by, write.why, tuple(visible_changes), write.left_out)
+        return replace(entry, renamed=renamings[write.revision])
 
     if ending := identity_ending(filters.get("by") or ""):
         filters |= {"by": None, "by_ending": ending}
     writes = await documents.store.history(changes=changes, not_by=SIGN_IN_AUTHOR, **filters)
+    renamings = {write.revision: await _renaming_in(write, documents.store) for write in writes}
     config = documents.config
     owners = await FormerOwners.read(documents.store, config) if reader.is_team_operator else FormerOwners(config)
     visibility = _Visibility(reader, config, owners)
@@ -224,6 +226,19 @@ async def history(
     return tuple(
         [replace(history_entry(write), groups=await _groups_of(documents, write, visibility)) for write in writes]
     )
+
+
+async def _renaming_in(write: Write, store: Store) -> Renaming | None:
+    """The store has a rename as a creation and a deletion. A filter may have left only one of them in `write`."""
+    created_or_deleted = (change.kind for change in write.changes if change.before is None or change.after is None)
+    kind = next((kind for kind in created_or_deleted if kind in ("pool", "address", "monitor")), None)
+    of_kind = await store.history(kind=kind, before=write.revision + 1, limit=1, changes=2) if kind else ()
+    if not of_kind or of_kind[0].left_out or len(of_kind[0].changes) != 2:
+        return None
+    new, old = sorted(of_kind[0].changes, key=lambda change: change.after is None)
+    if new.before or old.after or not (old.before and new.after):
+        return None
+    return Renaming(new.kind, old.key, new.key) if {**old.before, "name": ""} == {**new.after, "name": ""} else None
 
 
 async def _groups_of(documents: StoreSession, write: Write, visibility: _Visibility) -> tuple[ChangeGroup, ...]:

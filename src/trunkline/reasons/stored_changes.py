@@ -35,10 +35,11 @@ def _patterns() -> list[tuple[re.Pattern[str], str]]:
 
 
 def _pattern_of(template: str) -> re.Pattern[str]:
-    """Matches the sentences of a template, if each of its parameters is one word."""
+    """Matches the sentences of a template, if each of its parameters is one word. Only a rename may have more."""
     pattern = ""
     for literal, name, _, _ in Formatter().parse(template):
         pattern += re.escape(literal)
         if name:
-            pattern += rf"(?P<{name}>\S+)"
+            may_have_spaces = "{new_name}" in template and name != "kind"
+            pattern += rf"(?P<{name}>.+)" if may_have_spaces else rf"(?P<{name}>\S+)"
     return re.compile(pattern)

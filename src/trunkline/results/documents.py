@@ -190,6 +190,15 @@ class ChangeGroup:
 
 
 @dataclass(frozen=True)
+class Renaming:
+    """A write has replaced the object `before` with an equal one that is named `after`."""
+
+    kind: str
+    before: str
+    after: str
+
+
+@dataclass(frozen=True)
 class HistoryEntry:
     """One write: who, when (seconds since the epoch), why, and each object before and after.
 
@@ -205,6 +214,7 @@ class HistoryEntry:
     changes: tuple[RecordedChange, ...]
     left_out: int = 0
     groups: tuple[ChangeGroup, ...] = ()
+    renamed: Renaming | None = None
 
 
 @dataclass(frozen=True)

@@ -216,7 +216,8 @@ async def _show_referrers(t: Translator, id: DocumentId, referrers: Sequence[Doc
 class FormButtons:
     """The buttons that edit a document, or add a new member to it. Saving one of their forms changes the draft."""
 
-    def __init__(self, session: DraftSession) -> None:
+    def __init__(self, session: DraftSession, renamed: Callable[[DocumentId], None]) -> None:
+        self._renamed = renamed
         self._session = session
         self._t = session.ctx.t
 
@@ -234,7 +235,10 @@ class FormButtons:
     async def open(self, id: DocumentId) -> None:
         """Opens the form of an existing document."""
         if self._session.document(id) is not None:
-            self._add_to_draft(await self._form(id.kind, id.key).ask())
+            saved = await self._form(id.kind, id.key).ask()
+            self._add_to_draft(saved)
+            if saved and saved.key != id.key:
+                self._renamed(DocumentId(id.kind, saved.key))
 
     async def _add(self, owner: DocumentId) -> None:
         """Opens the form of a new document, which is then added to `owner`."""

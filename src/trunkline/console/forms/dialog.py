@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Awaitable, Callable, Iterator
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 
 from nicegui import ui
@@ -193,9 +193,17 @@ class FormDialog:
         """The new documents that the form refers to."""
         return self._related.created_for(references(self._kind, self._values), self._draft)
 
+    @property
+    def _new_name(self) -> str:
+        """Empty unless the user has changed the name of an existing document."""
+        name = str(self._values.get("name") or self._values.get("endpoint", "")).strip()
+        return name if self._key and self._kind in USER_KINDS and name != self._key else ""
+
     def _document(self) -> Document:
         """The form's content as a document. Raises DocumentError."""
         body = applicable(self._kind, self._values)
+        if self._new_name:
+            body["name"] = self._key  # a rename is a write of its own
         if self._kind == "address" and not body.get("name"):
             body["name"] = body.get("endpoint", "")
         return parse_document(self._kind, body)
@@ -231,6 +239,11 @@ class FormDialog:
                 await self._related.read_missing(self._ctx, [DocumentId.of(self._document())])
             draft = self._draft | self._changes().changes
             plan = await self._ctx.call(self._ctx.client.plan, draft.documents())
+            if self._key and self._new_name:
+                if not self._can_apply:
+                    raise field_error("name", self._t("Apply or discard the draft before you change a name."))
+                renaming = await self._ctx.call(self._ctx.client.plan_rename, self._kind, self._key, self._new_name)
+                plan = replace(plan, warnings=(*plan.warnings, *renaming.warnings))
         except TrunklineError as error:
             if self._shows_errors:
                 self._controls.show_error(error)
@@ -240,7 +253,9 @@ class FormDialog:
 
     async def _return_changes(self) -> None:
         self._shows_errors = True
-        if await self._controls.finish() and await self._plan() is not None:
+        if self._new_name and self._can_apply:
+            self._ctx.show_error_text(self._t("A draft cannot hold a new name. Use Save."))
+        elif await self._controls.finish() and await self._plan() is not None:
             self._close(self._changes())
 
     async def _save(self) -> None:
@@ -257,22 +272,27 @@ class FormDialog:
         if not await self._preview.ensure_seen():
             return
         saved = self._changes()
-        if not saved.changes.changes:  # the user has changed nothing
+        if not (saved.changes.changes or self._new_name):  # the user has changed nothing
             self._close(saved)
             return
         plan = await self._plan()  # health may have changed since the preview
         if plan is None or not await confirm_harm(self._t, plan.harm, self._t("Save")):
             return
+        ctx = self._ctx
+        why = self._reason_input.value or ""
         try:
-            with as_previewed(plan.harm):
-                applied = await apply_draft(self._ctx, saved.changes, self._state, self._reason_input.value or "")
+            if saved.changes.changes:
+                with as_previewed(plan.harm):
+                    applied = await apply_draft(ctx, saved.changes, self._state, why)
+            if self._new_name:
+                applied = await ctx.write(ctx.client.rename, self._kind, saved.key, self._new_name, why=why)
         except Conflict as error:
             await self._rebase(saved)
             self._ctx.show_error(error)  # not beside the fields, because the next preview clears errors there
         except TrunklineError as error:
             self._controls.show_error(error)
         else:
-            self._close(SavedForm(saved.key, saved.changes, applied))
+            self._close(SavedForm(self._new_name or saved.key, saved.changes, applied))
 
     async def _rebase(self, saved: SavedForm) -> None:
         """After a conflict, reads the document again and shows that version with this form's changes on top."""
@@ -280,8 +300,9 @@ class FormDialog:
         id = DocumentId(self._kind, saved.key)
         self._state = await self._ctx.read_documents([id, *id.other_types(), *saved.changes.used()])
         self._original = self._state.documents.get(id)
+        typed_name = {"name": self._new_name} if self._new_name else {}
         self._values.clear()
-        self._values.update(change.values_on(self._original))
+        self._values.update(change.values_on(self._original), **typed_name)
         self._controls.draw()
         self._save_input()
         await self._preview.show()

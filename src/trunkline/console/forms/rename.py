@@ -1,4 +1,4 @@
-"""The dialog that renames an object or a server."""
+"""The dialog that renames a server."""
 
 from __future__ import annotations
 

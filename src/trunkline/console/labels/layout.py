@@ -191,7 +191,7 @@ ACCESS_DOMAIN = Layout(
 
 POOL = Layout(
     (
-        Field("name", "Name", only_new=True),
+        Field("name", "Name"),
         Field(
             "type",
             "Type of its addresses",
@@ -215,7 +215,7 @@ ADDRESS = Layout(
     (
         Field("endpoint", "IP address or domain name"),
         Field("flatten", "Flatten to IP addresses", applies=has_host_name),
-        Field("name", "Name", "empty: the same as the address", only_new=True),
+        Field("name", "Name", "empty: the same as the address"),
     ),
     "monitors",
     (
@@ -254,7 +254,7 @@ PAYLOAD_HINT = r"text, with \r\n for a line end, or hex: 00 ff"
 
 MONITOR = Layout(
     (
-        Field("name", "Name", only_new=True),
+        Field("name", "Name"),
         Field(
             "protocol",
             "Protocol",

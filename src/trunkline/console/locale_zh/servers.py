@@ -18,7 +18,6 @@ WORDS = {
     "Remove …": "移除…",
     "This server does not exist, or has been removed.": "该服务器不存在，或已被移除。",
     "An address of the server {name}": "服务器 {name} 的一个地址",
-    "Rename the address …": "重命名地址…",
     "Change its share …": "修改用户比例…",
     "No page": "页面打不开",
     "Users of {names} get no page": "用户打不开 {names} 的页面",

@@ -100,7 +100,7 @@ class Canvas:
         titles = (t("Lines"), t("Access domain"), t("Pools"), t("Addresses"), t("Monitors"))
         on_drop = self._dropped if _may_change(ctx) else None
         self._drawing = Drawing(t, titles, self._choose, on_drop)
-        self.forms = FormButtons(session)
+        self.forms = FormButtons(session, renamed=self._choose)
         parts = (
             OperationButtons(session, self.id).draw,
             self.forms.draw,

@@ -14,7 +14,7 @@ from nicegui import ui
 from trunkline.console.console_state import CACHED_STATES
 from trunkline.console.doctor_card import DoctorCard
 from trunkline.console.drafts.storage import draft_paths
-from trunkline.console.event_markup import change_kind
+from trunkline.console.event_markup import change_kind, renaming_text
 from trunkline.console.i18n import Translator
 from trunkline.console.page import Page, PageContext
 from trunkline.console.parts import formatting
@@ -28,6 +28,7 @@ from trunkline.console.series_panels import draw_queries_by_line
 from trunkline.console.servers.board import ServerBoard
 from trunkline.documents.kind_names import SECTION_OF
 from trunkline.errors import TrunklineError
+from trunkline.reasons.stored_changes import read_change_reason
 from trunkline.results.documents import HistoryEntry, RecordedChange
 
 ACTIONS = {
@@ -135,6 +136,9 @@ def _recent_row(t: Translator, change: _Change, now: int) -> Markup:
 
 
 def _write(t: Translator, write: HistoryEntry) -> _Change:
+    if write.renamed:
+        own_reason = "" if read_change_reason(write.why) else write.why
+        return _Change(write.at, f"{write.by} {renaming_text(t, write.renamed)}", own_reason)
     more = f" +{write.left_out}" if write.left_out else ""
     return _Change(write.at, f"{write.by} {describe_changes(t, write.changes)}{more}", t.change_reason(write.why))
 

@@ -15,7 +15,6 @@ from trunkline.console.diagnostics.query_form import page_url, set_page_url
 from trunkline.console.drafts.draft import USER_KINDS
 from trunkline.console.drafts.session import DraftSession, Update
 from trunkline.console.forms.dialog import open_form
-from trunkline.console.forms.rename import ask_and_rename
 from trunkline.console.health import latencies, location_names, milliseconds, unsteady_note, worst_result
 from trunkline.console.hosts import endpoint_of
 from trunkline.console.i18n import Translator
@@ -191,20 +190,17 @@ class ObjectPage:
         ctx = self._ctx
         t = self._t
         id = self._id
-        rename = partial(rename_object, ctx, id)
         domains_url = page_url("/domains", id.as_filter())
         with ui.element("div").classes("row object-actions"):
             with ui.element("div").classes("row row-actions"):
-                ui.button(t("Edit …"), icon="edit", on_click=lambda: open_form(ctx, *id)).props("dense")
-                if id.kind != "address":
-                    ui.button(t("Rename …"), on_click=rename).props("outline dense")
+                ui.button(t("Edit …"), icon="edit", on_click=partial(_edit, ctx, id)).props("dense")
                 if id.kind == "pool":
                     ui.button(t("Its access domains")).props("outline dense").props["href"] = domains_url
             buttons = OperationButtons(self.session)
             if id.kind != "address":
                 return buttons.draw(id)
             show_domains = partial(ui.navigate.to, domains_url)
-            own_actions: dict[str, Action] = {t("Its access domains"): show_domains, t("Rename the address …"): rename}
+            own_actions: dict[str, Action] = {t("Its access domains"): show_domains}
             return buttons.draw_with_menu(id, self._server_actions | own_actions)
 
 
@@ -235,10 +231,10 @@ def _silence_note(t: Translator, silence: Silence) -> Markup:
     return span(t("Silenced until {when} by {by}: {why}", when=when, by=silence.by, why=silence.reason), "block")
 
 
-async def rename_object(ctx: PageContext, id: DocumentId) -> None:
-    """Renames a pool, an address or a monitor, updates all references to it, and opens its page under the new name."""
-    if new_name := await ask_and_rename(ctx, *id):
-        leave_page(object_path(id.kind, new_name))
+async def _edit(ctx: PageContext, id: DocumentId) -> None:
+    name = await open_form(ctx, *id)
+    if name and name != id.key:
+        leave_page(object_path(id.kind, name))
 
 
 class ObjectTable:
