@@ -36,7 +36,7 @@ from trunkline.documents.values.ip_text import is_address
 from trunkline.errors import Conflict, DocumentError, Problem, StoreUnreadable
 from trunkline.impact.gaps.locations import other_carrier
 from trunkline.node.node import Node
-from trunkline.reasons.reason import Reason
+from trunkline.reasons.reason import UNNAMED, Reason
 from trunkline.replication.call_back import first_reached
 from trunkline.replication.members import Members
 from trunkline.replication.membership import require_replaceable
@@ -49,9 +49,6 @@ public_router = APIRouter(prefix="/join", tags=["joining"], responses=ERROR_RESP
 
 MAX_BODY = 4096
 """The maximum bytes of a request without a token."""
-
-UNNAMED = "here"
-"""The name of a single node without --location."""
 
 
 class NewInvitation(Part):

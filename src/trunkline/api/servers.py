@@ -30,6 +30,7 @@ from trunkline.documents.editing.server_requests import SERVER, AddServer, Chang
 from trunkline.documents.reading.read import read_document
 from trunkline.errors import NotReady
 from trunkline.node.node import Node
+from trunkline.reasons.titles import TitleTable
 from trunkline.results.documents import ApplyResult, Plan
 from trunkline.results.servers import ServerGroups, ServerStatus, SiteServers
 from trunkline.results.status import AddressStatus
@@ -43,6 +44,12 @@ Body = TypeVar("Body", bound=Part)
 async def read_server_groups(node: ThisNode) -> ServerGroups:
     """With more than 24 servers, those of a group that have the same state share a row."""
     return await asyncio.to_thread(server_groups, node.published, node.lost_pages, node.traffic.recorder.tables["24h"])
+
+
+@router.add("GET /servers/titles", VIEWERS, "How texts for people name each address")
+async def read_titles(node: ThisNode) -> TitleTable:
+    """An address is named after its machine."""
+    return await asyncio.to_thread(lambda: node.stored.servers.table)
 
 
 @router.add("GET /servers", VIEWERS, "The servers, with their state, names and load")

@@ -15,6 +15,7 @@ from trunkline.cli.hints import with_hints
 from trunkline.cli.moves import move_lines
 from trunkline.cli.output import MAX_ROWS, STYLES, Output, count, document_title, first_names, more, table, with_count
 from trunkline.cli.session import Session
+from trunkline.cli.titles import name_of, sentence
 from trunkline.cli.traffic import render_loads
 from trunkline.client.answer_groups import AnswerGroup, R, answer_text, group_answers
 from trunkline.errors import Problem, TrunklineError
@@ -196,7 +197,7 @@ def changed_answers(
         before = _answer_cell(answer_text(change, after=False))
         after = _answer_cell(answer_text(change, after=True))
         clients = change.line if list_all else str(change.regions or change.line)
-        rows.add_row(first_names(group.access_domains), clients, before, after, change.because)
+        rows.add_row(first_names(group.access_domains), clients, before, after, sentence(change.reason))
     yield ""
     yield rows
     if not list_all:
@@ -223,7 +224,9 @@ def _document_changes(changes: Iterable[DocumentChange]) -> Iterator[Text]:
 
     changed = [change for change in changes if change.what in SIGNS]
     for change in changed[:MAX_ROWS]:
-        title = f"{SIGNS[change.what]} {document_title(change.kind, change.key)}"
+        is_own_name = change.kind == "address" and change.what != "changed"  # a file or a rename has given it
+        key = change.key if is_own_name else name_of(change.kind, change.key)
+        title = f"{SIGNS[change.what]} {document_title(change.kind, key)}"
         timing = f": {change.timing}" if change.timing else ""
         yield Text.assemble((title, STYLES[change.what]), timing)
         fields = difference_lines(change.differences, change.fields)

@@ -193,6 +193,7 @@ def _open_session(
     # These modules are imported late, so that `--help` does not load them.
     from trunkline.cli.kinds import with_suggestion
     from trunkline.cli.node_client import NodeClient, with_origin
+    from trunkline.cli.titles import titles_from
 
     node_address.refuse_state_as_filter(context, state)
     token = node_address.given_token(context, token, token_file)
@@ -203,7 +204,8 @@ def _open_session(
         print_error(plain_http_warning([node.url]))
     with with_origin(node), NodeClient(node, token, timeout=REQUEST_TIMEOUT, keeps_json=as_json) as client:
         try:
-            yield Session(client, terminal(), as_json, has_token=token is not None)
+            with titles_from(client.titles):
+                yield Session(client, terminal(), as_json, has_token=token is not None)
         except NotFound as error:
             raise with_suggestion(client, error) from None
         except Unauthorized as error:

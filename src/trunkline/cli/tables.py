@@ -12,7 +12,9 @@ from rich.text import Text
 
 from trunkline.cli import output
 from trunkline.cli.hints import hint
+from trunkline.cli.titles import name_of, sentence
 from trunkline.client import Json
+from trunkline.reasons.reason import UNNAMED
 from trunkline.reasons.shell import shell_arguments
 
 if TYPE_CHECKING:
@@ -37,7 +39,7 @@ def _many_access_domains(rows: Iterable[DomainStatus]) -> RenderableType:
     for row in rows:
         records = sorted({record for line in row.answers for record in line.answer})
         answers = Text(output.first_names(records, limit=3)) if records else Text("records of the zone", "dim")
-        reason = "" if row.health == "ok" and row.available else row.because
+        reason = "" if row.health == "ok" and row.available else sentence(row.reason)
         result.add_row(_with_team(f"{row.name}/{row.type}", row.team), output.state_text(row.state), answers, reason)
     return Group(result, Text(f"  the answer for each line: {hint('trunkline show NAME')}", "dim"))
 
@@ -56,23 +58,25 @@ def _access_domains(rows: Sequence[DomainStatus]) -> RenderableType:
         reason_above = ""
         for answer, regions in merge_regions(row.answers, attrgetter("line"), attrgetter("answer", "because")):
             clients = str(regions or answer.line)
-            result.add_row(name, state, clients, ", ".join(answer.answer), output.ditto(answer.because, reason_above))
+            reason = sentence(answer.reason)
+            result.add_row(name, state, clients, ", ".join(answer.answer), output.ditto(reason, reason_above))
             name = ""  # only the first row of an access domain shows its name and state
             state = Text()
-            reason_above = answer.because
+            reason_above = reason
     return result
 
 
 def _pools(rows: Iterable[PoolStatus]) -> RenderableType:
     result = output.table("pool", "state", "health", "policy", "addresses", "reason")
     for row in rows:
-        active_address = row.on_duty
+        addresses = [name_of("address", name, in_pool=True) for name in row.addresses]
+        active_address = name_of("address", row.on_duty or "", in_pool=True)
         policy = f"{row.policy}, {active_address} is active" if active_address else row.policy
         if row.sticky:
             policy += ", sticky"
-        reason = "" if row.health == "ok" else row.because
+        reason = "" if row.health == "ok" else sentence(row.reason)
         name = _with_team(f"{row.name} ({row.site})" if row.site else row.name, row.team)
-        result.add_row(name, _state(row), output.health_text(row.health), policy, ", ".join(row.addresses), reason)
+        result.add_row(name, _state(row), output.health_text(row.health), policy, ", ".join(addresses), reason)
     return result
 
 
@@ -82,7 +86,7 @@ def _addresses(rows: Iterable[AddressStatus]) -> RenderableType:
         since = max((task.since for task in row.tasks if task.since), default=None)
         time = output.time_cell(since) if since else ""
         health = _address_health(row)
-        name = _with_team(row.name, row.team)
+        name = _with_team(name_of("address", row.name), row.team)
         address_state = output.state_text("held") if row.held else _state(row)
         result.add_row(name, row.endpoint, address_state, output.health_text(health), time, _address_reason(row))
         for line_status in row.lines:
@@ -212,7 +216,8 @@ def results_by_location(address: AddressStatus) -> RenderableType:
             state = "unsteady" if report.unsteady and report.state == "ok" else report.state
             if not report.counts:
                 detail += "; does not count now"
-            result.add_row(monitor, port, report.place, output.health_text(state), since, detail)
+            location = "this node" if report.place == UNNAMED and len(task.places) == 1 else report.place
+            result.add_row(monitor, port, location, output.health_text(state), since, detail)
             monitor = ""  # only the first row of a task shows its monitor and port
             port = ""
     return result
@@ -258,7 +263,7 @@ def _maintenance(rows: Iterable[Json]) -> RenderableType:
         planned = read_known_fields(Maintenance, row)
         starts, ends = map(output.time_cell, planned.upcoming)
         repeats = f"{planned.repeat}, {planned.time_zone}" if planned.repeat else ""
-        result.add_row(planned.name, starts, ends, repeats, planned.by, planned.reason)
+        result.add_row(name_of("address", planned.name), starts, ends, repeats, planned.by, planned.reason)
     return result
 
 
@@ -311,11 +316,11 @@ COLUMNS: Mapping[str, Mapping[str, str]] = {
 """For each kind without a status: the title of each column, and the field that it shows."""
 
 
-def _documents(columns: Mapping[str, str], rows: Iterable[Json]) -> RenderableType:
+def _documents(kind: str, columns: Mapping[str, str], rows: Iterable[Json]) -> RenderableType:
     titles = [output.time_column(title) if field in TIME_FIELDS else title for title, field in columns.items()]
     result = output.table(*titles)
     for row in rows:
-        values = {**row, "name": _with_team(row["name"], row.get("team"))}
+        values = {**row, "name": _with_team(name_of(kind, row["name"]), row.get("team"))}
         result.add_row(*(_cell(field, values.get(field)) for field in columns.values()))
     return result
 
@@ -332,6 +337,6 @@ TABLES: Mapping[str, Callable[[Any], RenderableType]] = {
     "maintenance": _maintenance,
     "place": _locations,
     "settings": _settings,
-    **{kind: partial(_documents, columns) for kind, columns in COLUMNS.items()},
+    **{kind: partial(_documents, kind, columns) for kind, columns in COLUMNS.items()},
 }
 """The function that makes the table of each kind. It takes statuses if the kind has them, and otherwise documents."""

@@ -13,7 +13,7 @@ from trunkline.cli.errors import TEST_FAILED, print_error
 from trunkline.client import Client
 from trunkline.errors import Conflict
 from trunkline.reasons.check_results import CANNOT_CHECK
-from trunkline.reasons.reason import Reason
+from trunkline.reasons.reason import UNNAMED, Reason
 
 if TYPE_CHECKING:
     from trunkline.results.checks import CheckedTask
@@ -145,7 +145,8 @@ def _why_not_passed(address: str, task: TaskStatus, voted: Set[_CheckId]) -> str
     if not reports:
         return f"no location runs the monitor {task.monitor}: {task.detail}"
     awaited = [report for report in reports if (address, task.monitor, task.port, report.place) not in voted]
+    is_alone = [report.place for report in reports] == [UNNAMED]
     if failing := next((report for report in awaited if report.last_failed), None):
-        return f"{failing.result} (from {failing.place})"
-    places = ", ".join(report.place for report in awaited)
-    return f"fewer than {NEW_CHECKS} new checks from {places}" if awaited else None
+        return str(failing.result) if is_alone else f"{failing.result}, from {failing.place}"
+    origin = "" if is_alone else " from " + ", ".join(report.place for report in awaited)
+    return f"fewer than {NEW_CHECKS} new checks{origin}" if awaited else None

@@ -6,6 +6,7 @@ from collections.abc import Sequence
 
 from trunkline import results
 from trunkline.client.http import HttpConnection
+from trunkline.reasons.titles import TitleTable
 
 
 class ServerClient(HttpConnection):
@@ -18,6 +19,10 @@ class ServerClient(HttpConnection):
     def server_groups(self) -> results.servers.ServerGroups:
         """The servers in use in a few rows, by site or carrier."""
         return self.read(results.servers.ServerGroups, "GET", "/v1/servers/groups")
+
+    def titles(self) -> TitleTable:
+        """How texts for people name each address."""
+        return self.read(TitleTable, "GET", "/v1/servers/titles")
 
     def server(self, name: str) -> results.servers.ServerStatus:
         """One server; raises NotFound."""

@@ -153,7 +153,7 @@ def _add_page(page: Page, pages: tuple[Page, ...], feeds: Feeds) -> None:
             # The token could not be checked. The frame is drawn for a user without permissions, and shows the error.
             user = Holder(name="?", role=Role.VIEWER, permissions=Permissions())
             login_error = error
-        t = replace(translator_for(request), lines=feed.lines)
+        t = replace(translator_for(request), lines=feed.lines, titles=lambda: feed.titles)
         ctx = PageContext(t, feed, user, path=dict(request.path_params), query=dict(request.query_params))
         ui.on_exception(ctx.show_error)
         register_tab(user.name, partial(feeds.renew, feed, token))
@@ -182,7 +182,7 @@ def _add_search(pages: tuple[Page, ...], feeds: Feeds) -> None:
         state = await feed.current_state() if feed else None
         if feed is None or state is None or state.is_unauthorized:
             return Response(status_code=401)
-        t = replace(translator_for(request), lines=feed.lines)
+        t = replace(translator_for(request), lines=feed.lines, titles=lambda: feed.titles)
         text = text[: search.MAX_LENGTH]
         documents: list[Match] = []
         with suppress(TrunklineError):  # the frame reports that the node does not respond

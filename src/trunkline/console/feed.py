@@ -26,6 +26,7 @@ from trunkline.documents.kind_names import SECTION_OF
 from trunkline.documents.line import CustomLine
 from trunkline.errors import Forbidden, NotFound, TrunklineError, Unauthorized
 from trunkline.reasons.reason import Reason, reason_of
+from trunkline.reasons.titles import TitleTable
 from trunkline.results.checks import LocationStatus
 from trunkline.results.line_table import CatalogueLine
 from trunkline.results.status import Changes
@@ -79,6 +80,7 @@ class Feed:
         self.state: ConsoleState | None = None
         self.lines: dict[str, CatalogueLine] = {}
         """Code → line of the node's catalogue."""
+        self.titles = TitleTable()
         self._locations = Rows(LocationStatus)
         self._second_read_at = math.inf
         """The monotonic time at which the state is read again even without a change; infinite if no read is due."""
@@ -235,6 +237,8 @@ class Feed:
             return replace(previous_state, status=status, read_at=time.time(), error=None, is_unauthorized=False)
         if revision != previous_state.revision or not revision:
             documents = stored_documents(dict(self._sections_of_small_kinds()))
+            with suppress(NotFound):  # an older node
+                self.titles = self._timer.received(self.client.titles())
             custom_lines = ConsoleState(documents=documents).of_kind(CustomLine)
             if not self.lines or custom_lines != previous_state.of_kind(CustomLine):
                 self.lines.update((line.code, line) for line in self.client.catalogue())

@@ -59,7 +59,7 @@ def draw_checks(t: Translator, id: DocumentId, section: ui.element) -> Callable[
     """
 
     def show(state: ConsoleState) -> None:
-        pager.show(results_of(state.addresses, id))
+        pager.show(results_of(t, state.addresses, id))
         row = state.rows.get(id)
         lines = row.lines if isinstance(row, AddressStatus | PoolStatus) else ()
         line_rows.show({health.line: health for health in lines})
@@ -86,7 +86,7 @@ def draw_monitor_checks(ctx: PageContext, name: str, section: ui.element) -> Sta
 
     def show(page: StatusPage[AddressStatus]) -> None:
         section.set_visibility(bool(page.count))
-        show_results(results_of(page.rows, DocumentId("monitor", name)))
+        show_results(results_of(ctx.t, page.rows, DocumentId("monitor", name)))
 
     with section.set_visibility(False):
         show_results = _draw_table(ctx.t)
@@ -109,7 +109,7 @@ def _draw_table(t: Translator) -> Callable[[Sequence[Result]], None]:
     return lambda results: rows.show({(result.subject, result.report.place): result for result in results})
 
 
-def results_of(addresses: Iterable[AddressStatus], id: DocumentId) -> list[Result]:
+def results_of(t: Translator, addresses: Iterable[AddressStatus], id: DocumentId) -> list[Result]:
     """The check results in `addresses` that belong to the address or monitor `id`, failed checks first."""
     results: list[Result] = []
     for address in addresses:
@@ -119,7 +119,7 @@ def results_of(addresses: Iterable[AddressStatus], id: DocumentId) -> list[Resul
                 monitor = f"{task.monitor}:{task.port}" if task.port else task.monitor
                 results += [Result(monitor + endpoint, report) for report in task.places]
             elif id == ("monitor", task.monitor):
-                results += [Result(address.name + endpoint, report) for report in task.places]
+                results += [Result(t.name("address", address.name) + endpoint, report) for report in task.places]
     return sorted(results, key=lambda result: task_state(result.report) not in (DOWN, UNSTEADY))
 
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field
 from datetime import UTC, timedelta, timezone, tzinfo
@@ -19,9 +19,10 @@ from trunkline.errors import Conflict, DocumentError, Problem
 from trunkline.reasons.catalogue import CHINESE_TEMPLATES, TEMPLATES
 from trunkline.reasons.chinese import chinese_language, place_in_chinese
 from trunkline.reasons.direction import without_direction_marks
-from trunkline.reasons.reason import ENGLISH, Language, Reason, reason_of
+from trunkline.reasons.reason import ENGLISH, UNNAMED, Language, Reason, reason_of
 from trunkline.reasons.stored_changes import read_change_reason
 from trunkline.reasons.times import date_of
+from trunkline.reasons.titles import TitleTable
 from trunkline.results.line_table import CatalogueLine
 
 LANGUAGES: Mapping[str, str] = {"en": "English", "zh": "中文"}
@@ -86,6 +87,7 @@ class Translator:
     language: str = "en"
     zone: tzinfo | None = None
     lines: Mapping[str, CatalogueLine] = field(default_factory=dict, compare=False)
+    titles: Callable[[], TitleTable] = field(default=TitleTable, compare=False)
 
     def __call__(self, english: str, **values: object) -> str:
         """Translates a text and fills in its values. A text without a translation, such as a name, stays as it is."""
@@ -109,9 +111,13 @@ class Translator:
         summary = self.reason(regions)
         return summary[:1].upper() + summary[1:]
 
+    def name(self, kind: str, key: str) -> str:
+        """The name of an object. An address has that of its machine."""
+        return self.titles().of_object(kind, key)
+
     def location(self, name: str) -> str:
         """The name of a location. A single node's own location is named `here` unless the user chose a name."""
-        return self("this node") if name == "here" else name
+        return self("this node") if name == UNNAMED else name
 
     def time(self, at: float, form: str = TIME_FORMAT) -> str:
         """Date and time in the user's time zone. `at` is Unix time."""
@@ -137,7 +143,8 @@ class Translator:
 
     def reason(self, reason: Reason) -> str:
         """The reason as a sentence."""
-        return without_direction_marks(self._reasons(reason))
+        titles = self.titles()
+        return without_direction_marks(self._reasons(titles.retitled(reason) if titles.alone else reason))
 
     def without_remedy(self, reason: Reason) -> str:
         """Only what is wrong."""
@@ -150,7 +157,9 @@ class Translator:
 
     def located_problem(self, problem: Problem) -> str:
         """A problem with its document and field in front."""
-        place = place_in_chinese(problem.place) if self.language == "zh" else problem.place
+        kind, space, key = problem.place.partition(" ")
+        place = kind + space + self.name(kind, key)
+        place = place_in_chinese(place) if self.language == "zh" else place
         return ": ".join(filter(None, (place, problem.field, self.problem(problem))))
 
     def refusal(self, error: Exception) -> str:

@@ -76,7 +76,7 @@ class LinkList:
 
     def _draw(self, id: DocumentId) -> Callable[[Link], None]:
         item = MarkupElement("li")
-        anchor = html_tag("a", {"href": object_path(*id)}, display_name(*id))
+        anchor = html_tag("a", {"href": object_path(*id)}, display_name(self._t, *id))
 
         def show(link: Link) -> None:
             state = state_of(link.row) if link.row else UNKNOWN

@@ -28,6 +28,7 @@ from trunkline.documents.zones.zone import Zone
 from trunkline.node.events.moments import moment_entry
 from trunkline.node.store_session import StoreSession
 from trunkline.reasons.reason import Reason, read_reason
+from trunkline.reasons.titles import KINDS_OF_ADDRESSES
 from trunkline.results.answers import AnswerChange
 from trunkline.results.documents import ChangeGroup, HistoryEntry, RecordedChange, Renaming
 from trunkline.results.logs import (
@@ -293,8 +294,7 @@ class _Visibility(NamedTuple):
         """A change of the write with this revision, as the reader sees it."""
         before = self._body(change, change.before, revision - 1)
         after = self._body(change, change.after, revision)
-        is_of_address = change.kind in ("address", "override", "silence", "maintenance")
-        title = self.config.servers.title(change.key) if is_of_address else ""
+        title = self.config.servers.title(change.key) if change.kind in KINDS_OF_ADDRESSES else ""
         return RecordedChange(change.kind, change.key, before, after, title)
 
     def _body(self, change: StoredChange, body: Body | None, revision: Revision) -> Body | None:

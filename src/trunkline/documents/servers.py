@@ -14,31 +14,15 @@ from collections import Counter, defaultdict
 from collections.abc import Collection, Container, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property
-from typing import Any
 from unicodedata import normalize
 
 from trunkline.documents.containers.index import Referrers
 from trunkline.documents.pool import Address
-from trunkline.reasons.reason import SHOWN, Reason
+from trunkline.reasons.reason import Reason
+from trunkline.reasons.titles import Titles, TitleTable
 
 Title = str | Reason
 """An address, a server, or one IP version of a server."""
-
-_ABOUT_MEMBERS = frozenset(
-    {"selected", "first_available", "in_turn", "share", "network_gets", "stays_active", "active_member_kept"}
-    | {"fastest", "not_measured", "not_ranked", "kept_until_gain_lasts", "spill_share", "spill_share_full"}
-    | {"address_down", "addresses_down", "address_down_for", "servers_full", "no_location_on_line"}
-)
-_ABOUT_ADDRESSES = _ABOUT_MEMBERS.union(
-    ("address_fails", "address_passes", "address_fails_often", "address_degraded", "fails_for", "still_fails_for"),
-    ("used_unchecked", "up_unchecked", "passes_with_fault", "alert_disabled", "alert_moved", "flapping"),
-    (f"{users}_{when}_get" for users in ("all", "clients", "regions") for when in ("now", "still")),
-    ("overload", "load_stated", "main_sender", "unnoticed_no_monitor", "unnoticed_manual", "unnoticed_forced_up"),
-)
-_NAMING = frozenset(
-    {"address", "addresses", "name", "names", "other", "after", "servers", "too_coarse", "without_spill"}
-)
-"""The parameters in which reasons with those codes name addresses."""
 
 
 @dataclass(frozen=True, eq=False)
@@ -74,7 +58,7 @@ class Server:
         return {type_: Counter(one.endpoint for one in used if one.type == type_) for type_ in {*self.types.values()}}
 
 
-class Servers:
+class Servers(Titles):
     """The servers of one configuration."""
 
     def __init__(self, addresses: Mapping[str, Address], pools_of_address: Referrers, used_pools: Referrers) -> None:
@@ -177,28 +161,19 @@ class Servers:
         is_version = alike.total() == 1 and type_ != "domain"
         return f"{server.name} {type_}" if is_version else f"{server.name} ({name})"
 
-    def retitled(self, reason: Reason, outer_key: str = "", *, only_adds: bool = False) -> Reason:
-        """The reason with the `title` of each address. A member with the name of a pool may be that pool, and stays."""
-        in_pool = reason.code in _ABOUT_MEMBERS
+    def server_name(self, name: str) -> str:
+        return self.of(name).name
 
-        def shown(key: str, value: Any) -> Any:
-            if isinstance(value, tuple):
-                members = [shown(key, member) for member in value]
-                return tuple(dict.fromkeys(members) if key == "after" else members)
-            is_name = (outer_key or reason.code in _ABOUT_ADDRESSES) and key in _NAMING
-            if isinstance(value, Reason):
-                return self.retitled(value, key if is_name else "", only_adds=only_adds)
-            if is_name and "after" in (key, outer_key):  # what users get instead is always a whole server
-                return self.of(value).name
-            is_address = is_name and (key.startswith("address") or value not in self._used_pools)
-            return self.title(value, in_pool=in_pool) if is_address else value
+    def is_pool(self, name: str) -> bool:
+        return name in self._used_pools
 
-        parameters = dict(reason.parameters)
-        for key, value in reason.parameters:
-            is_for_programs = key in _NAMING and (only_adds or "after" not in (key, outer_key))
-            if (titled := shown(key, value)) != value:
-                parameters[SHOWN + key if is_for_programs else key] = titled
-        return Reason(reason.code, **parameters)
+    @cached_property
+    def table(self) -> TitleTable:
+        """All titles, for a reader that has no configuration."""
+        titles = [(name, self.title(name), self.title(name, in_pool=True)) for name in self._addresses]
+        alone = {name: title for name, title, _ in titles if title != name}
+        in_pool = {name: shorter for name, title, shorter in titles if shorter != title}
+        return TitleTable(alone, in_pool, tuple(filter(self.is_pool, alone)))
 
     def names(self, addresses: Iterable[str]) -> list[str]:
         """The names of the servers of these addresses."""

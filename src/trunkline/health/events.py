@@ -286,7 +286,7 @@ def alert_message(
         sentences.append(Reason("stable_again"))
     elif change.stays_down:
         sentences.append(Reason("stays_down"))
-    sentences += status_sentences(change)
+    sentences += map(config.servers.retitled, status_sentences(change))
     sentences += _related_object_sentences(kind, key, config, users)
     return AlertReasons(title, Reason("message", sentences=tuple(sentences)))
 
@@ -343,7 +343,8 @@ def _related_object_sentences(kind: Subject, key: str, config: Config, users: Us
         yield Reason("endpoint_is", endpoint=config.addresses[key].endpoint)
         yield _listed("pools_holding", "in_no_pool", config.pools_of_address.get(key, ()))
     elif kind == "pool" and key in config.pools:
-        yield _listed("addresses_held", "holds_no_address", [ref.address for ref in config.pools[key].addresses])
+        members = [ref.address for ref in config.pools[key].addresses]
+        yield config.servers.retitled(_listed("addresses_held", "holds_no_address", members))
     enabled_count = sum(count for settings, count in users.settings.items() if settings.enabled)
     yield _listed("access_domains_using", "unused", users.first, enabled_count)
 
@@ -364,13 +365,13 @@ def node_message(event: Event, node: str, problem_type: ProblemType, problem: Re
 
 
 def _fault_title(node: str, problem_type: ProblemType, problem: Reason) -> Reason:
-    """Names the fault, and the node that has it unless all nodes do."""
+    """Names the fault, and the node that has it unless all nodes do. A single `node` has no name."""
     code = problem_type.title or f"fault_{problem_type.code}"
     if code not in TEMPLATES:
-        return Reason("node_problem", node=node)
+        return Reason("node_problem", node=node) if node else Reason("single_node_problem")
     wanted = names_in(TEMPLATES[code])
     fault = Reason(code, **{name: value for name, value in problem.parameters if name in wanted})
-    return fault if problem_type.shared else Reason("on_node", title=fault, node=node)
+    return fault if problem_type.shared or not node else Reason("on_node", title=fault, node=node)
 
 
 def _spill_message(event: Event, problem: Reason) -> AlertReasons:

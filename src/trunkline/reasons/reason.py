@@ -48,6 +48,9 @@ _SPACE_AFTER_COUNT = re.compile(r"(另外 [\d,]+ [个台项][一-鿿]{0,3}) (?=[
 SHOWN = "shown_"
 """A parameter `shown_address` takes the place of `address` in the sentence. Programs and commands get `address`."""
 
+UNNAMED = "here"
+"""The location of a single node that was given no name. Sentences leave it out as an optional `place`."""
+
 REMEDY = " | "
 """Separates the message in a template from the remedy, which says how to correct the problem."""
 
@@ -249,6 +252,8 @@ class Language:
     def parts(self, reason: Reason, *, in_brackets: bool = False) -> tuple[str, str]:
         """The sentence without its remedy, and the remedy. A parameter `remedy` replaces the template's remedy."""
         values = dict(reason.parameters)
+        if values.get("place") == UNNAMED and "place" not in required_names(self.templates[reason.code]):
+            del values["place"]
         form_key = (in_brackets, reason.code, *values)
         form = self._forms.get(form_key)
         if form is None:

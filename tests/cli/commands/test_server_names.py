@@ -170,3 +170,9 @@ def test_only_the_time_in_which_a_name_was_enabled_has_an_availability(run, gtm)
     disabled, enabled = gtm.history("access_domain", "idle.example.com/A", limit=2)
     found = gtm.availability("idle.example.com")
     assert found.until - found.since - found.disabled_seconds == pytest.approx(disabled.at - enabled.at, abs=1e-4)
+
+
+def test_a_file_with_the_name_of_a_server_gets_that_of_its_address(run):
+    create(run, WWW)
+    done = run("apply", "-", typed="pools: [{name: new, type: IPv4, addresses: [mobile-1]}]", COLUMNS="300")
+    assert "mobile-1 is a server: write the name of its address, 'www Mobile 1'" in done.output

@@ -44,6 +44,7 @@ from trunkline.cli.options import AllNodes, DryRun, IfRevision, Reason
 from trunkline.cli.output import Output, count, document_title, state_text
 from trunkline.cli.servers import server_meant, single_key
 from trunkline.cli.session import Session
+from trunkline.cli.titles import name_of
 from trunkline.documents.kind_names import SECTION_OF
 from trunkline.errors import DocumentError, NotFound, TrunklineError
 from trunkline.reasons.shell import shell_arguments
@@ -215,7 +216,7 @@ def _set_enabled(
 
     def render(result: ApplyResult) -> Output:
         state = state_text("enabled" if enabled else "disabled")
-        title = document_title(kind, key)
+        title = document_title(kind, name_of(kind, key))
         if result.documents:
             yield Text.assemble(f"{title} is ", state, f"; revision {result.revision}: {effect_of(result)}")
         else:
@@ -247,7 +248,7 @@ def _remaining_overrides(client: NodeClient, kind: str, key: str) -> Output:
         name = override["name"]
         if name in names and override["state"] != "up":
             state = "drained" if override["state"] == "drain" else "forced down"
-            yield Text(f"{name} is still {state}: {override['reason']}", "yellow")
+            yield Text(f"{name_of('address', name)} is still {state}: {override['reason']}", "yellow")
             yield "to put it back: " + hint(f"trunkline undrain {shell_arguments(name)}")
 
 

@@ -32,6 +32,7 @@ from trunkline.cli.output import (
     table,
 )
 from trunkline.cli.session import Session
+from trunkline.cli.titles import name_of, sentence
 from trunkline.cli.traffic import render_loads
 from trunkline.errors import NotReady
 
@@ -178,7 +179,10 @@ def _pools(result: Explanation) -> Tree:
 
 def _candidate(candidate: Considered, reason: str) -> Text:
     sign = Text("✔ ", "green") if candidate.chosen else Text("· ", "dim")
-    name = Text(candidate.name, "bold" if candidate.chosen else "")
+    name = Text(
+        name_of("address" if candidate.endpoint else "pool", candidate.name, in_pool=True),
+        "bold" if candidate.chosen else "",
+    )
     endpoint = f" {candidate.endpoint}" if candidate.endpoint else ""
     lines = f" [{', '.join(candidate.lines)}]" if candidate.lines else ""
     is_unchecked = candidate.health == "ok" and "cannot_check" in candidate.reason.codes
@@ -194,7 +198,7 @@ def _choice_and_reason(candidate: Considered) -> str:
 
 
 def _reason(candidate: Considered) -> str:
-    return reason_beside(candidate.health, candidate.because)
+    return reason_beside(candidate.health, sentence(candidate.reason))
 
 
 def _answer(row: Explanation | ProbeRow) -> Text:

@@ -121,7 +121,9 @@ def _change(change: RecordedChange, *, with_values: bool) -> Text:
     from trunkline.documents.editing.differences import body_changes, change_text  # slow to import
 
     action = action_of(change)
-    text = Text(f"{SIGNS[action]} {output.document_title(change.kind, change.key)}", output.STYLES[action])
+    text = Text(
+        f"{SIGNS[action]} {output.document_title(change.kind, change.title or change.key)}", output.STYLES[action]
+    )
     if action != "changed":
         return text
     if with_values:

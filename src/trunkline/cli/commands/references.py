@@ -10,6 +10,7 @@ from rich.text import Text
 from trunkline.cli.kinds import full_keys, kinds_only, name_after_kind, read_kind
 from trunkline.cli.output import document_title, kind_title, table
 from trunkline.cli.session import Session
+from trunkline.cli.titles import name_of
 
 
 def references(
@@ -35,5 +36,9 @@ def references(
         return
     rows = table("kind", "name", "through")
     for referrer in result.referrers:
-        rows.add_row(kind_title(referrer.kind), referrer.key, referrer.through or Text("directly", "dim"))
+        link_kind, space, link = referrer.through.partition(" ")
+        through = link_kind + space + name_of(link_kind, link)
+        rows.add_row(
+            kind_title(referrer.kind), name_of(referrer.kind, referrer.key), through or Text("directly", "dim")
+        )
     session.print(result, [rows])

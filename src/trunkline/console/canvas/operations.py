@@ -197,13 +197,13 @@ def _menu_item(label: str, action: Action) -> None:
 async def _show_referrers(t: Translator, id: DocumentId, referrers: Sequence[DocumentId], count: int) -> bool:
     """Lists some of the documents that refer to a document, as links, and says how many others there are.
     Returns whether the user wants to remove the server of an address instead."""
-    with titled_dialog(t("{name} is in use", name=id.key), "plan") as dialog:
+    with titled_dialog(t("{name} is in use", name=t.name(*id)), "plan") as dialog:
         Text("p", t("It can be deleted when nothing refers to it any more. Remove it first from:"))
         with ui.element("ul").classes("users"):
             for kind, key in referrers:
                 with ui.element("li"):
                     Text("span", f"{kind_name(t, kind)} ", "quiet")
-                    ui.link(display_name(kind, key), object_path(kind, key))
+                    ui.link(display_name(t, kind, key), object_path(kind, key))
             if count > len(referrers):
                 Text("li", t("… and {count} more", count=count - len(referrers)), "quiet")
         with ui.element("div").classes("actions"):

@@ -234,7 +234,7 @@ def _member_card(t: Translator, kind: str, member: Considered, is_chosen: bool, 
     else:
         state = UNAVAILABLE
     reason = several([member.reason, member.check_warning]) if member.check_warning else member.reason
-    return Card(DocumentId(kind, member.name), member.name, state, facts, t.reason(reason))
+    return Card(DocumentId(kind, member.name), t.name(kind, member.name), state, facts, t.reason(reason))
 
 
 def _address_edge(pool: Considered, address: Card) -> Edge:

@@ -59,7 +59,7 @@ class _Choice:
         for row in page.rows:
             endpoint = row.endpoint if isinstance(row, AddressStatus) else ""
             is_exact = bool(typed) and typed in (row.name, endpoint)
-            options.append(Option(row.name, row.name, endpoint, is_exact))
+            options.append(Option(row.name, self._ctx.t.name(self._kind, row.name), endpoint, is_exact))
         return sorted(options, key=lambda option: not option.is_exact)
 
     async def _add(self, name: str) -> None:
@@ -78,8 +78,8 @@ class _Choice:
             return self._ctx.t.reason(Reason("site", site=name))
         if self._kind == "cut":
             address, _, line = name.rpartition(":")
-            return f"{self._ctx.t.line(line)} → {address}"
-        return LineNames(self._ctx.t).label(name) if self._kind == "line" else name
+            return f"{self._ctx.t.line(line)} → {self._ctx.t.name('address', address)}"
+        return LineNames(self._ctx.t).label(name) if self._kind == "line" else self._ctx.t.name(self._kind, name)
 
 
 class SimulateView:
@@ -178,20 +178,22 @@ class SimulateView:
         t = self._t
         lost_pool_groups = group_answers(simulation.own_lines_lost).groups
         fallback_groups = group_answers(simulation.fallen_back).groups
+        title_of = t.titles().title
         effects = {
-            t("Addresses down"): simulation.addresses_out,
+            t("Addresses down"): [*map(title_of, simulation.addresses_out)],
             t("Down for some lines"): [
-                f"{name} ({', '.join(map(t.line, lines))})" for name, lines in simulation.down_for.items()
+                f"{title_of(name)} ({', '.join(map(t.line, lines))})" for name, lines in simulation.down_for.items()
             ],
             t("Still answered, because too few locations would notice"): [
-                name for name in simulation.ignored_cuts if name not in simulation.unchecked_for
+                title_of(name) for name in simulation.ignored_cuts if name not in simulation.unchecked_for
             ],
             t("Unnoticed, because no location on the line checks it"): [
-                f"{name} ({', '.join(map(t.line, lines))})" for name, lines in simulation.unchecked_for.items()
+                f"{title_of(name)} ({', '.join(map(t.line, lines))})"
+                for name, lines in simulation.unchecked_for.items()
             ],
             t("Pools down"): simulation.pools_out,
-            t("Forced up by an override"): simulation.kept_by_hand,
-            t("Not monitored, so the failure would go unnoticed"): simulation.unnoticed,
+            t("Forced up by an override"): [*map(title_of, simulation.kept_by_hand)],
+            t("Not monitored, so the failure would go unnoticed"): [*map(title_of, simulation.unnoticed)],
             t("Lines that lose their own pools"): [
                 f"{_first_and_count(group.access_domains)} · {t.line(group.row.line)}" for group in lost_pool_groups
             ],

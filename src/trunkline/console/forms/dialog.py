@@ -131,7 +131,8 @@ class FormDialog:
             with suppress(TrunklineError):  # a draft can be edited while the node does not respond
                 users = await names_using(self._ctx, DocumentId.of(self._original))
         # The title of a new document is the label of its button, without the ellipsis.
-        title = self._t("Edit {name}", name=self._key) if self._key else self._t(NEW_LABELS[self._kind]).rstrip(" …")
+        name = self._t.name(self._kind, self._key or "")
+        title = self._t("Edit {name}", name=name) if name else self._t(NEW_LABELS[self._kind]).rstrip(" …")
         with titled_dialog(title, "form-dialog kept") as self._dialog:
             self._dialog.props("persistent")
             if last_input is not None:

@@ -116,6 +116,7 @@ class MemberTable:
         name = reference[self._kind]
         is_ordered = self._kind != "monitor"
         detail = detail_of(self._form.related.document(DocumentId(self._kind, name)))
+        name = t.name(self._kind, name)
         with ui.element("li").props("draggable=true") as row:
             with ui.element("div").classes("member-name"):
                 position_text = Text("span", "", "quiet") if is_ordered else None

@@ -62,13 +62,14 @@ class RelatedDocuments:
         similar_names = [
             name
             for name, detail in detail_by_name.items()
-            if name not in exact_names and has_words(f"{name} {detail}", typed)
+            if name not in exact_names and has_words(f"{name} {ctx.t.name(kind, name)} {detail}", typed)
         ]
         # Names that begin with the text come first.
         similar_names.sort(key=lambda name: (not name.casefold().startswith(typed.casefold()), name.casefold()))
         names = [*exact_names, *similar_names][:MAX_SUGGESTIONS]
         options = [
-            Option(name, label=name, detail=detail_by_name[name], is_exact=name in exact_names) for name in names
+            Option(name, label=ctx.t.name(kind, name), detail=detail_by_name[name], is_exact=name in exact_names)
+            for name in names
         ]
         if endpoint is None or exact_names:
             return options

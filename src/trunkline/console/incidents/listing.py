@@ -30,7 +30,7 @@ def incident_state(incident: LoggedIncident) -> State:
 def incident_row(t: Translator, incident: LoggedIncident) -> Markup:
     """An item of a list with the class `incident-list`."""
     link = html_tag("a", {"href": f"/incidents/{quote(incident.id, safe='')}"}, t.reason(incident.summary_reason))
-    named = [cause.name for cause in incident.causes[:MAX_NAMED_CAUSES]]
+    named = [t.name(cause.kind, cause.name) for cause in incident.causes[:MAX_NAMED_CAUSES]]
     more = f" +{incident.cause_count - len(named)}" if incident.cause_count > len(named) else ""
     cause = t.reason(incident.cause_reason) if incident.cause_reason and len(named) > 1 else ", ".join(named) + more
     facts = html_tag("span", {"class": "quiet block"}, ago(t, incident.began.high), " · ", cause)

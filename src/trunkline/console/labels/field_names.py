@@ -56,6 +56,9 @@ def translated_change(t: Translator, kind: str, change: FieldChange) -> FieldCha
     # A path such as pools.North.weight has a top-level field, the name of a member, and a field of that member.
     top_field, _, inner_path = change.field.partition(".")
     member, _, last_field = inner_path.rpartition(".")
+    if (kind, top_field) == ("pool", "addresses"):
+        inner_path = t.name("address", inner_path)
+        member = t.name("address", member)
     has_mapping = any(isinstance(side, Mapping) for side in sides)
     if t.language == "en":
         references, member_kind = REFERENCES.get(kind, ("", ""))

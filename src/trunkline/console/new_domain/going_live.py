@@ -17,6 +17,7 @@ from trunkline.console.new_domain.hosted_zone import draw_copyable, draw_delegat
 from trunkline.console.page import PageContext
 from trunkline.console.parts.data_table import Cell, TableRows, draw_table
 from trunkline.console.parts.formatting import NEW_DOMAIN_PATH, object_path
+from trunkline.console.parts.markup import span, with_note
 from trunkline.console.parts.refresh import DocumentUpdates, RefreshTask
 from trunkline.console.parts.state import UNKNOWN, chip, state_of
 from trunkline.console.parts.widgets import Text, on_page, panel
@@ -129,7 +130,7 @@ class GoingLive:
             if task.reason.code == "refused":
                 result = t("port {port} refuses the connection", port=task.port)
             result = t(": ").join(filter(None, (self._url_of(task), result)))
-        return Cell(row.name, tag="th"), chip(t, state), result
+        return Cell(with_note(span(t.name("address", row.name)), row.endpoint), tag="th"), chip(t, state), result
 
     def _url_of(self, task: TaskStatus) -> str:
         monitor = self._state.documents.get(DocumentId("monitor", task.monitor))

@@ -210,7 +210,7 @@ def _override_note(t: Translator, override: OverrideStatus | None) -> Iterator[M
     if override and override.state == "drain":
         yield from (span(t.reason(gap.reason), "block") for gap in override.gaps)
         if override.still_answered:
-            names = shorten_list([display_name("access_domain", key) for key in override.still_answered])
+            names = shorten_list([display_name(t, "access_domain", key) for key in override.still_answered])
             text = span(t("still in the answers of {names}, because nothing else is available", names=names))
             yield html_tag("strong", {}, text)
         elif override.drained_at is not None:
@@ -347,7 +347,7 @@ class ObjectTable:
         state = state_of(row)
         is_server = self._kind == "address" and not self._is_searched()
         path = server_path(row.name) if is_server else object_path(self._kind, row.name)
-        link = html_tag("a", {"class": "name", "href": path}, row.name)
+        link = html_tag("a", {"class": "name", "href": path}, t.name(self._kind, row.name))
         reason = "" if state is DISABLED else reason_text(t, row)
         cells: list[str | Cell] = [
             Cell(with_note(link, with_team(t, summary(t, row), row.team)), tag="th"),
@@ -358,7 +358,7 @@ class ObjectTable:
         ]
         if self._kind != "monitor":
             cells.append(self._rate(row.name))
-        cells.append(Cell(_referrer_links(self._kind, row), title=t("Used by")))
+        cells.append(Cell(_referrer_links(t, self._kind, row), title=t("Used by")))
         return cells
 
     def _rate(self, name: str) -> Markup:
@@ -375,12 +375,12 @@ class ObjectTable:
         return join_markup(chip(self._t, worst.state), latency, share, since)
 
 
-def _referrer_links(kind: str, row: ObjectStatus) -> Markup:
+def _referrer_links(t: Translator, kind: str, row: ObjectStatus) -> Markup:
     """Links to the first few documents that use the object, followed by `+N` if N more documents use it."""
     referrer_kind = USER_KINDS[kind]
     referrers = NO_REFERRERS if isinstance(row, DomainStatus) else row.referrers
     parts = [
-        html_tag("a", {"class": "item", "href": object_path(referrer_kind, key)}, display_name(referrer_kind, key))
+        html_tag("a", {"class": "item", "href": object_path(referrer_kind, key)}, display_name(t, referrer_kind, key))
         for key in referrers.some
     ]
     if left_out := referrers.count - len(parts):

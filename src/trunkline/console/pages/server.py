@@ -14,7 +14,7 @@ from trunkline.console.diagnostics.query_form import page_url
 from trunkline.console.i18n import Translator
 from trunkline.console.page import Page, PageContext
 from trunkline.console.pages.objects import ObjectPage
-from trunkline.console.parts.formatting import object_path, server_path, shorten_list
+from trunkline.console.parts.formatting import address_list, object_path, server_path
 from trunkline.console.parts.markup import Markup, MarkupElement, facts, html_tag, item, span
 from trunkline.console.parts.price import draw_price
 from trunkline.console.parts.refresh import RefreshTask
@@ -56,7 +56,7 @@ class ServerPage(RefreshTask):
             self._show_planned = draw_planned(ctx, lambda name: name in self._all_addresses)
             for name in charted:
                 with ui.element("section").classes("panel"):
-                    draw_uptime_of(ctx, name, f" · {name}")
+                    draw_uptime_of(ctx, name, " · " + t.name("address", name))
             with panel(t("Names")):
                 self._names = MarkupElement("ul", classes="server-parts")
             with panel(t("Addresses")):
@@ -85,7 +85,7 @@ class ServerPage(RefreshTask):
         self._state.show(state_markup(ctx, server), html_tag("dl", {"class": "facts"}, facts(figures)), *orders)
         names = {name: page_url("/domains", {"search": name}) for name in server.names}
         self._names.show(*_links(t, names, server.name_count))
-        addresses = {name: object_path("address", name) for name in server.addresses[:MAX_ADDRESSES]}
+        addresses = {t.name("address", name): object_path("address", name) for name in server.addresses[:MAX_ADDRESSES]}
         self._addresses.show(*_links(t, addresses, len(server.addresses)))
         self._show_planned(ctx.state)
         self._price.request_for(ctx.state.revision)
@@ -101,7 +101,7 @@ def _order_note(t: Translator, order: ServerOrder, server: ServerStatus) -> Mark
     if order.ends:
         parts.append(t("ends at {when}", when=format_time(t, order.ends)))
     if len(order.addresses) < len(server.addresses):
-        parts.append(shorten_list(order.addresses))
+        parts.append(address_list(t, order.addresses))
     return span(" · ".join(filter(None, parts)), "block")
 
 
@@ -143,7 +143,7 @@ async def build(ctx: PageContext, *, is_whole: bool) -> None:
         ctx.run_every(LOADS_INTERVAL, page.run_once)
         await page.follow(ctx)
     else:
-        Text("h1", address)
+        Text("h1", ctx.t.name("address", address))
         if server:
             with ui.element("p"):
                 ui.link(ctx.t("An address of the server {name}", name=server.name), server_path(address))

@@ -65,13 +65,18 @@ def kind_name(t: Translator, kind: str) -> str:
 
 def document_title(t: Translator, kind: str, key: str) -> str:
     """`Pool Mobile`, in Chinese `地址池 Mobile`."""
-    return f"{kind_name(t, kind)} {key}"
+    return f"{kind_name(t, kind)} {t.name(kind, key)}"
 
 
 def shorten_list(items: Sequence[object]) -> str:
     """The first items, and how many more there are: `127.0.0.1, 127.0.0.2, 127.0.0.3, 127.0.0.4 +46`."""
     more = f" +{len(items) - MAX_LISTED}" if len(items) > MAX_LISTED else ""
     return ", ".join(map(str, items[:MAX_LISTED])) + more
+
+
+def address_list(t: Translator, names: Sequence[str]) -> str:
+    """The first addresses, by their machines."""
+    return shorten_list([t.name("address", name) for name in names])
 
 
 NEW_DOMAIN_PATH = "/domains/new"
@@ -103,9 +108,9 @@ def document_at(path: str) -> tuple[str, str] | None:
     return None
 
 
-def display_name(kind: str, key: str) -> str:
+def display_name(t: Translator, kind: str, key: str) -> str:
     """The name of a document without its kind: `gtm.example.com A` for an access domain."""
-    return key.replace("/", " ") if kind == "access_domain" else key
+    return key.replace("/", " ") if kind == "access_domain" else t.name(kind, key)
 
 
 MAX_NAMES = 500

@@ -12,7 +12,7 @@ from trunkline.console.feed import Listener
 from trunkline.console.i18n import Translator
 from trunkline.console.page import PageContext
 from trunkline.console.parts.data_table import Rows
-from trunkline.console.parts.formatting import shorten_list
+from trunkline.console.parts.formatting import address_list, shorten_list
 from trunkline.console.parts.markup import MarkupElement, span
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.relative_time import format_time
@@ -58,7 +58,7 @@ def _grouped(planned: Iterable[Maintenance]) -> list[Work]:
 def _draw_work(ctx: PageContext, work: Work) -> None:
     t = ctx.t
     names = [maintenance.name for maintenance in work]
-    title = shorten_list(names)
+    title = address_list(t, names)
     first = work[0]
     details = f" · {_times(t, first)} · {first.reason}"
     with ui.element("li").classes("row between"):

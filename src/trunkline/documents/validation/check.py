@@ -148,15 +148,15 @@ def _problems_of(
         case Override() if document.name not in config.addresses:
             # `apply --prune` keeps overrides, so the address may have been deleted on purpose.
             alternative = Reason("or_clear_override", name=document.name)
-            return [missing("name", "address", document.name, config.addresses, alternative)]
+            return [_missing_address("name", document.name, config, alternative)]
         case Maintenance() if document.name not in config.addresses:
             alternative = Reason("or_delete_maintenance", name=document.name)
-            return [missing("name", "address", document.name, config.addresses, alternative)]
+            return [_missing_address("name", document.name, config, alternative)]
         case Maintenance() if document.time_zone and not document.zone:
             return [FieldProblem("time_zone", Reason("unknown_time_zone", name=document.time_zone))]
         case Silence() if document.name not in config.addresses:
             alternative = Reason("or_end_silence", name=document.name)
-            return [missing("name", "address", document.name, config.addresses, alternative)]
+            return [_missing_address("name", document.name, config, alternative)]
         case Settings():
             return _settings_problems(document, config)
     return ()
@@ -235,7 +235,7 @@ def _pool_problems(pool: Pool, config: Config, known_lines: Container[str]) -> F
         field = f"addresses.{index}.address"
         address = config.addresses.get(ref.address)
         if address is None:
-            yield missing(field, "address", ref.address, config.addresses)
+            yield _missing_address(field, ref.address, config)
             continue
         if mismatch := _type_mismatch(address, pool):
             yield FieldProblem(field, mismatch)
@@ -379,3 +379,12 @@ def _domain_name_problems(name: str) -> Iterator[Reason]:
         yield Reason("address_as_name", name=name)
     elif name and (host := host_in_url(name)):
         yield Reason("not_a_domain_name", given=name, remedy=Reason("write", name=host))
+
+
+def _missing_address(field: str, name: str, config: Config, alternative: Reason | None = None) -> FieldProblem:
+    """People read the names of servers everywhere, and so may write one in a file."""
+    problem = missing(field, "address", name, config.addresses, alternative)
+    if meant := sorted(address.name for server in config.servers.named(name) for address in server.addresses):
+        remedy = Reason("write_address_of_server", name=name, names=tuple(map(repr, meant[:4])))
+        return FieldProblem(field, problem.reason.with_remedy(remedy))
+    return problem

@@ -178,7 +178,7 @@ def weak_point(installation: Installation) -> Findings:
             effects_by_server.setdefault(point.failures[0].name, point.reason)
             commands[point.failures[0].name] = point.command
     for name, effect in effects_by_server.items():
-        summary = Reason("gap_weak_point", name=name, effect=effect)
+        summary = installation.config.servers.retitled(Reason("gap_weak_point", name=name, effect=effect))
         if effect.code == "unnoticed_manual":
             change = FieldChange(Address.kind, name, {"mode": "auto"})
             yield Finding(name, summary, Reason("close_manual_mode"), [change])

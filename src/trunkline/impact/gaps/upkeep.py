@@ -138,7 +138,8 @@ def no_backup(installation: Installation) -> Findings:
     file = f"trunkline-{datetime.fromtimestamp(installation.now, UTC):%Y-%m-%d}.backup"
     command = f"trunkline backup {file} --state {shell_word(installation.state_folder)}"
     summary = Reason("gap_old_backup", at=newest) if newest else Reason("gap_no_backup")
-    yield Finding("", summary, Reason("close_no_backup", location=installation.location), [command])
+    location = installation.location if len(nodes) > 1 else None
+    yield Finding("", summary, Reason("close_no_backup", location=location), [command])
 
 
 def old_line_table(installation: Installation) -> Findings:

@@ -87,6 +87,7 @@ class Reporter:
         problems: Problems | None = None,
         *,
         node: str = "",
+        is_unnamed: bool = False,
         problem_delay: float = PROBLEM_DELAY,
         situation: Situation | None = None,
         is_sender: Callable[[], bool] = lambda: True,
@@ -105,6 +106,7 @@ class Reporter:
         self.log = EventLog(self._problems, self._observers)
         self.clocks = ClockWatch(self._incidents, self.log, self._clock_stepped, self._observers)
         self._node = node
+        self._shown_node: Callable[[], str] = lambda: "" if is_unnamed and len(config().nodes) <= 1 else node
         self._gate = Gate(self._observers)
         self._statuses = StatusTracker()
         self._alerts = AlertSender(
@@ -187,7 +189,7 @@ class Reporter:
         """Sends the alert about a problem to a team, unless the team has no contact that needs it."""
         now = time.time()
         key = ALL_NODES if problem.type.shared else self._node
-        alert = team_alert(news, self._node, key, problem.type, problem.reason, self._config(), now)
+        alert = team_alert(news, self._shown_node(), key, problem.type, problem.reason, self._config(), now)
         if alert.groups:
             self._send(PendingEvents(now, alerts=[alert]))
 
@@ -327,7 +329,9 @@ class Reporter:
         key = ALL_NODES if newest.type.shared else self._node
         reported = self._reported.pop(problem.code, None)
         was_critical = bool(reported and reported.is_critical)
-        alert = node_alert(event, self._node, key, newest.type, newest.reason, config, now, was_critical=was_critical)
+        alert = node_alert(
+            event, self._shown_node(), key, newest.type, newest.reason, config, now, was_critical=was_critical
+        )
         if newest.failing:
             alert = with_users(alert, reported, self._incident_of(newest, now))
         if event is Event.NODE_PROBLEM:

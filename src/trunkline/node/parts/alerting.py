@@ -23,6 +23,7 @@ from trunkline.node.parts.traffic import Traffic
 from trunkline.node.parts.watches import Watches
 from trunkline.node.problems import NodeProblem
 from trunkline.node.traffic.series_recorder import SERIES
+from trunkline.reasons.reason import UNNAMED
 from trunkline.results.logs import DeliveryResult
 
 
@@ -69,7 +70,8 @@ class Alerting:
             self.delivery,
             storage.config,
             common.problems,
-            node=platform.node() if common.place == "here" else common.place,
+            node=platform.node() if common.place == UNNAMED else common.place,
+            is_unnamed=common.place == UNNAMED,
             situation=situation,
             is_sender=lambda: common.cluster().is_responsible(),
             console_url=common.network.console_url,

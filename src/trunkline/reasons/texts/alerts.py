@@ -86,6 +86,7 @@ TEXTS = {
         "有监控判定其异常，但用户仍会解析到该地址",
     ),
     "node_problem": Text("node {node} has a problem", "节点 {node} 出现问题"),
+    "single_node_problem": Text("the node has a problem", "节点出现问题"),
     "node_recovered": Text("a problem of node {node} is resolved", "节点 {node} 的问题已消除"),
     "over": Text("Resolved problem: {cause}", "以下情况已消除：{cause}"),
     "message": Text("{sentences:\n}", "{sentences:\n}"),

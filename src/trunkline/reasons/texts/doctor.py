@@ -20,8 +20,8 @@ TEXTS = {
         "请先更正区域自己的记录（ns_records_differ），再在父域配置相同的记录，然后重新检查",
     ),
     "close_delegation_port": Text(
-        "resolvers query only port 53, so start {nodes:, } with --dns auto:53, unless that port is forwarded; {step}",
-        "Local DNS 只查询 53 端口，如果该端口没有转发，请用 --dns auto:53 启动 {nodes:、}；{step}",
+        "resolvers query only port 53, so use --dns auto:53[ on {nodes:, }], unless that port is forwarded; {step}",
+        "Local DNS 只查询 53 端口，如果该端口没有转发，请用 --dns auto:53 启动节点[ {nodes:、}]；{step}",
     ),
     "gap_name_not_steered": Text(
         "{name} does not lead to {target}: {causes:; }", "{name} 没有指向 {target}：{causes:；}"
@@ -343,9 +343,9 @@ TEXTS = {
         "磁盘一旦损坏，配置、历史、令牌和 DNSSEC 密钥都会丢失",
     ),
     "close_no_backup": Text(
-        "run this daily on the machine of this node ({location}), and keep the file on another machine; with a "
+        "run this daily on the machine of this node[ ({location})], and keep the file on another machine; with a "
         "package, `systemctl enable --now trunkline-backup.timer` makes a daily backup",
-        "请每天在本节点（{location}）所在的机器上运行以下命令，并把文件保存到其他机器；"
+        "请每天在本节点[（{location}）]所在的机器上运行以下命令，并把文件保存到其他机器；"
         "使用软件包时，`systemctl enable --now trunkline-backup.timer` 可开启每日备份",
     ),
     "gap_old_line_table": Text(
@@ -361,8 +361,8 @@ TEXTS = {
     ),
     "close_plan_warning": Text("change the object as the warning says", "请按警告的提示修改该对象"),
     "unchecked_ns_addresses": Text(
-        "{zone} has as many name servers as there are nodes, but the public addresses of {nodes:, } are unknown",
-        "{zone} 的 NS 服务器数量与节点数量一致，但 {nodes:、} 的公网地址未知",
+        "{zone} has as many name servers as there are nodes, but the public addresses[ of {nodes:, }] are unknown",
+        "{zone} 的 NS 服务器数量与节点数量一致，但[ {nodes:、} 的]公网地址未知",
     ),
     "unchecked_delegation_not_queried": Text("the delegation of {zone} has not been queried", "尚未查询 {zone} 的委派"),
     "unchecked_delegation": Text("the delegation of {zone}: {cause}", "{zone} 的委派：{cause}"),

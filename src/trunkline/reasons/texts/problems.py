@@ -99,6 +99,10 @@ TEXTS = {
     ),
     "read_as_boolean": Text("{given} is read as {value} | write {value}", "{given} 被当作 {value} | 请写 {value}"),
     # Remedies that replace the default remedy of a problem
+    "write_address_of_server": Text(
+        "{name} is a server: write the name of its address, {names: or }",
+        "{name} 是服务器：请填写其地址的名称 {names: 或 }",
+    ),
     "did_you_mean": Text("did you mean {name}?[ {alternative}]", "是否想写 {name}？[{alternative}]"),
     "valid": Text("valid: {names:, }", "可用的有：{names:、}"),
     "write": Text("write {name}", "请填写 {name}"),

@@ -4,13 +4,14 @@ from trunkline.reasons.texts import Text
 
 TEXTS = {
     "trial_worse": Text(
-        "node {place} gets a worse response than before this change: {cause} | "
+        "the node[ {place}] gets a worse response than before this change: {cause} | "
         "correct the address or the monitor, or prepare the server first",
-        "节点 {place} 得到的响应比变更前更差：{cause} | 请更正地址或监控，或先准备好服务器",
+        "节点[ {place} ]得到的响应比变更前更差：{cause} | 请更正地址或监控，或先准备好服务器",
     ),
     "trial_failed": Text(
-        "a trial at node {place} has failed: {cause} | correct the address or the monitor, or prepare the server first",
-        "节点 {place} 的预检未通过：{cause} | 请更正地址或监控，或先准备好服务器",
+        "a trial[ at node {place}] has failed: {cause} | "
+        "correct the address or the monitor, or prepare the server first",
+        "[节点 {place} 的]预检未通过：{cause} | 请更正地址或监控，或先准备好服务器",
     ),
     "trial_usual_status": Text(
         "check the monitor's host and path, and the server's firewall. If this status is normal, as for an API without "
@@ -49,9 +50,9 @@ TEXTS = {
     "trial_page": Text("{subjects} at {servers}: {causes:, }", "在 {servers} 上访问 {subjects}：{causes:，}"),
     "trial_status": Text("HTTP {status}", "HTTP {status}"),
     "trial_incomplete": Text(
-        "node {place} could not try {parts: and } at {servers}: {causes:; }"
+        "the node[ {place}] could not try {parts: and } at {servers}: {causes:; }"
         "[. Left out: {requests:; }][; and {more:,} more]",
-        "节点 {place} 未能在 {servers} 上预检 {parts:、}：{causes:；}[。未预检：{requests:；}][；另有 {more:,} 组]",
+        "节点[ {place} ]未能在 {servers} 上预检 {parts:、}：{causes:；}[。未预检：{requests:；}][；另有 {more:,} 组]",
     ),
     "trial_left_out_checks": Text("monitor {subjects} at {servers}", "{servers} 上的监控 {subjects}"),
     "trial_left_out_pages": Text("{subjects} at {servers}", "{servers} 上的 {subjects}"),
