@@ -157,7 +157,7 @@ async def test_each_channel_gets_alerts_and_tests_in_its_language() -> None:
         await send_test(contact)
     posted = chinese.got.get_nowait()
     assert (posted["title"], posted["type"]) == ("trunkline: web-1 对中国电信异常", "failure")
-    assert posted["message"].splitlines()[:2] == ["不可用：1 秒内无响应", "严重，2026-01-02 03:04:08 UTC"]
+    assert posted["message"].splitlines()[:2] == ["原因：1 秒内无响应", "严重，2026-01-02 03:04:08 UTC"]
     posted_in_english = english.got.get_nowait()
     assert posted_in_english["title"] == "trunkline: web-1 is down for China Telecom"
     assert posted_in_english.keys() == posted.keys()

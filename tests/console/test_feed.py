@@ -55,6 +55,8 @@ class Node:
                 status |= {"documents": {}, "dns": []}
                 body = {"revision": self.written, "status": status, "touched": None}
                 return httpx.Response(200, json=body, headers={"ETag": f'"{changes}"'})
+            case "/v1/servers/titles":
+                return httpx.Response(200, json={})
             case "/v1/contact_groups":
                 return httpx.Response(403, json={"error": "Forbidden", "message": "for admins", "problems": []})
             case _:

@@ -113,7 +113,7 @@ def follow(page, link, path):
 def invitation_of(page, name):
     button(page, t("Invite {name}", name=name)).click()
     command = field(page, t("Command")).input_value()
-    button(page, t("Copy")).click()
+    button(page.get_by_role("dialog"), t("Copy")).click()
     button(page, t("Close")).click()
     expect(page.get_by_role("dialog")).to_have_count(0)
     return command

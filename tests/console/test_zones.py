@@ -144,7 +144,7 @@ def test_a_zone_is_created_and_deleted_after_confirmation(open_page: Open, conso
     page.get_by_role("button", name="New zone").click()
     page.get_by_label("Domain name").fill("example.net")
     page.get_by_role("button", name="Create").click()
-    expect(page.get_by_role("alert").filter(has_text="ns1.example.net has no address in this zone")).to_be_visible()
+    expect(page.get_by_role("alert").filter(has_text="Enter this node's public IP address")).to_be_visible()
     page.get_by_label("Name server addresses").fill("192.0.2.300")
     page.get_by_role("button", name="Create").click()
     expect(page.get_by_role("alert").filter(has_text="'192.0.2.300' is not valid A data")).to_be_visible()

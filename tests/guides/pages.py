@@ -24,7 +24,7 @@ VARIABLE = (
     r"\d{4}-\d\d-\d\d \d\d:\d\d:\d\d( UTC([+-][\d:]+)?)?",
     r"\(UTC[^)]*\) *",
     r"(?<=revision )\d+",
-    r"(?<=, for )\d+ \w+$",
+    r"\d+ \w+(?= ago$)",
     r"(?<=trunkline undo )\d+",
     r"(?<=down for )[^:]+",
     r"(?<=after )[\d.]+ s",

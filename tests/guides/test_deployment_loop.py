@@ -30,6 +30,7 @@ pytestmark = [pytest.mark.anyio, pytest.mark.slow, pytest.mark.timers]
 
 NAME = "www.example.com"
 TTL = 1
+MAX_LINES = 8
 SERVERS = {f"web-{number}": f"127.0.7.{number}" for number in range(1, 6)}
 NGINX = """
 daemon off; master_process off; pid {folder}/{name}.pid;
@@ -93,16 +94,22 @@ class Site:
         (loop,) = commands_of_blocks("drains", "--when-up")
         variables = environment() | {"PYTHON": sys.executable, "LIMIT": limit}
         variables |= {"TRUNKLINE_URL": f"http://127.0.0.1:{self.node.http}", "TRUNKLINE_STATE": str(self.node.state)}
-        pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "text": True}
+        pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT, "text": True}
         reached = []
+        printed = []
         with subprocess.Popen(["sh", "-c", SHORTER_WAITS + loop], cwd=self.folder, env=variables, **pipes) as shell:
-            for name in (line.split()[1] for line in shell.stdout if line.startswith("deploy ")):
+            for line in shell.stdout:
+                if not line.startswith("deploy "):
+                    printed.append(line)
+                    continue
+                name = line.split()[1]
                 reached.append(name)
                 self.stop(name)
                 if is_slow:
                     self.wait_until_down(name)
                 self.start(name, status)
                 print(file=shell.stdin, flush=True)
+        assert len(printed) <= MAX_LINES * len(reached), printed
         return shell.returncode, reached
 
     @contextmanager

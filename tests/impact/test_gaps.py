@@ -436,7 +436,7 @@ def test_a_faulty_delegation_names_the_nodes_that_do_not_listen_on_port_53() -> 
     (gap,) = examined(
         planted(facts(nodes=nodes, delegations={ZONE: Observation(silent, [Fault(FAULTY, silent)])}))
     ).gaps
-    assert "start ns1 with --dns auto:53" in gap.remedy
+    assert "use --dns auto:53 on ns1" in gap.remedy
 
 
 @pytest.mark.slow_cases

@@ -80,9 +80,6 @@ def paragraph(reasons: AlertReasons, parts: Sequence[ServerPart], headline: Reas
     if len(parts) == 1:
         return AlertReasons(title, reasons.body)
     warnings = dict.fromkeys(warning for part in parts for warning in part.warnings)
-    usual_rates = {part.address: part.usual_rate for part in parts}
-    present_rates = {part.address: part.present_rate for part in parts}
-    load = MovedLoad(usual_rates, present_rates).reason(usual_rates, (), parts[0].faults.config.servers)
     for_all = {
         "drain_passes_brake": Reason("drain_passes_brake", address=parts[0].server.name),
         "with_server_again": Reason("with_server_again", count=without_server),
@@ -90,7 +87,7 @@ def paragraph(reasons: AlertReasons, parts: Sequence[ServerPart], headline: Reas
     replaced = (*_EFFECTS, *_LOADS, *_DETAILS, "replacement_in_doubt")
     others = [for_all.get(other.code, other) for other in sentences_of(reasons.body) if other.code not in replaced]
     is_one_server = len({part.server.name for part in parts}) == 1  # otherwise no server is left to move users to
-    moves = [*_effects(parts), *filter(None, [load])] if is_one_server else []
+    moves = _moves(parts) if is_one_server else []
     sentences = list(dict.fromkeys([*moves, *warnings, *others]))
     domains = sorted({key for part in parts for key in part.domains})
     details = [Reason("endpoint_is", endpoint=tuple(sorted({part.endpoint for part in parts})))]
@@ -98,6 +95,19 @@ def paragraph(reasons: AlertReasons, parts: Sequence[ServerPart], headline: Reas
         details.append(Reason("access_domains_using", names=tuple(domains)))
     sentences += details[: max(0, MAX_SENTENCES - len(sentences))]
     return AlertReasons(title, Reason("message", sentences=tuple(sentences)))
+
+
+def _moves(parts: Sequence[ServerPart]) -> list[Reason]:
+    usual_rates = {part.address: part.usual_rate for part in parts}
+    present_rates = {part.address: part.present_rate for part in parts}
+    load = MovedLoad(usual_rates, present_rates).reason(usual_rates, (), parts[0].faults.config.servers)
+    return [*_effects(parts), *filter(None, [load])]
+
+
+def common_sentences(body: Reason, parts: Sequence[ServerPart]) -> list[Reason]:
+    """The main sentences about several servers that are down alike, without the cause. `body` is that of the first."""
+    others = (one for one in example_sentences(body, parts) if one.code not in (*_EFFECTS, *_LOADS, "is_down"))
+    return [*_moves(parts), *others]
 
 
 def example_sentences(body: Reason, parts: Sequence[ServerPart]) -> list[Reason]:

@@ -18,10 +18,12 @@ from trunkline.alerts.language import alert_language
 from trunkline.alerts.limits import TextLimit
 from trunkline.alerts.servers import (
     ServerPart,
+    common_sentences,
     example_sentences,
     fault_of,
     name_fault_of,
     paragraph,
+    sentences_of,
     subject_of,
 )
 from trunkline.documents.contact_group import BAD, Event, LanguageCode, Severity
@@ -104,7 +106,7 @@ def _text_of_all(alerts: Sequence[Alert], limit: TextLimit, language_code: Langu
         alerts = [_summed_up(ordered, common_title), *others] if is_summed_up else [*ordered, *others]
     if alerts[0].is_end and not alerts[0].is_unchecked and _begins_failure(first_by_id[alerts[0].id]):
         title = language(Reason("failure_came_and_went", title=title))
-    alerts = [alert.written_in(language) for alert in alerts]
+    alerts = [_with_cause_first(alert).written_in(language) for alert in alerts]
     footer = _footer(alerts, language)
     if len(alerts) == 1:
         alert = alerts[0]
@@ -117,6 +119,22 @@ def _text_of_all(alerts: Sequence[Alert], limit: TextLimit, language_code: Langu
     if others:
         title = language(Reason("title_of_several", title=title, count=len(others)))
     return fit_message(title, limit, partial(_fit_alerts, alerts, language), footer)
+
+
+def _cause_of(alert: Alert) -> Reason | None:
+    """The sentence that says why an address or a pool is down."""
+    sentences = sentences_of(alert.reasons.body) if alert.reasons else ()
+    return next((sentence for sentence in sentences if sentence.code == "is_down"), None)
+
+
+def _with_cause_first(alert: Alert) -> Alert:
+    """The title has said what has failed, so the body begins with why. An example keeps its cause."""
+    cause = _cause_of(alert)
+    if not (alert.reasons and cause) or "server_as_example" in alert.reasons.body.codes:
+        return alert
+    others = (sentence for sentence in sentences_of(alert.reasons.body) if sentence != cause)
+    body = Reason("message", sentences=(Reason("cause_is", cause=dict(cause.parameters)["cause"]), *others))
+    return replace(alert, reasons=AlertReasons(alert.reasons.title, body))
 
 
 def _begins_failure(alert: Alert) -> bool:
@@ -248,12 +266,23 @@ def _summed_up(servers: Sequence[Alert], title: Reason) -> Alert:
         return first
     if len(servers) == 1:
         sentences = [first.reasons.title, first.reasons.body]
+    elif len(servers) <= MAX_IN_TITLE and (cause := _common_cause(servers)):
+        names = tuple(subject_of(alert.parts) for alert in servers)
+        details = common_sentences(first.reasons.body, _parts_of(servers))
+        failure = Reason("addresses_down", addresses=names, cause=dict(cause.parameters)["cause"])
+        sentences = [failure, *_names_of_incident(servers), *details]
     else:
         example = Reason("server_as_example", title=first.reasons.title)
         details = example_sentences(first.reasons.body, _parts_of(servers))
         sentences = [*_names_of_incident(servers), *_counts(servers), example, *details]
     severity = Severity.CRITICAL if any(alert.is_critical for alert in servers) else first.severity
     return replace(first, reasons=AlertReasons(title, Reason("message", sentences=tuple(sentences))), severity=severity)
+
+
+def _common_cause(servers: Sequence[Alert]) -> Reason | None:
+    """None unless all are simply down, for the same reason."""
+    cause, *others = {_cause_of(alert) if alert.parts and _is_plain(alert) else None for alert in servers}
+    return None if others else cause
 
 
 def _names_of_incident(servers: Sequence[Alert]) -> list[Reason]:

@@ -93,7 +93,8 @@ def _add_scenario(code: str, model: type[Scenario]) -> None:
                 created, after, result, remarks = await _create(request, scenario, refused, dry_run=dry_run)
                 zone_notes += tuple(map(str, notes_on_left_out(refused)))
         price = await price_of_change(node, after, map(key_of, created), request.caller)
-        return _respond(node.stored, scenario, created, (*map(str, remarks), *map(str, price), *zone_notes), result)
+        costs = ["; ".join(map(str, price))] if price else []
+        return _respond(node.stored, scenario, created, (*map(str, remarks), *costs, *zone_notes), result)
 
 
 async def _create(

@@ -221,11 +221,11 @@ class Selection:
             return ((self.title(names), fact) for fact, names in names_by_fact.items())
         return ((title, fact) for fact, names in names_by_fact.items() for title in self.titles(names))
 
-    def render_moves(self, plan: Plan) -> Output:
+    def render_moves(self, plan: Plan, *, is_brief: bool = False) -> Output:
         """The preview of a change of these addresses. If they are many, users move from site to site."""
         if self.is_large:
             plan = replace(plan, server_of={**plan.server_of, **self._site_of})
-        return render_moves(plan, is_large=self.is_large)
+        return render_moves(plan, is_large=self.is_large or is_brief)
 
     def first_lines(self, lines: Iterable[str]) -> list[str]:
         """These lines of one kind. For a large selection, only the first, which counts the others."""

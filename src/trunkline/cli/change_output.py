@@ -78,9 +78,9 @@ def print_change(
     print_undo(result)
 
 
-def render_applied(result: ApplyResult, locate: Locate = list) -> Output:
+def render_applied(result: ApplyResult, locate: Locate = list, *, lists_objects: bool = True) -> Output:
     """What a write changed, and its warnings."""
-    yield from _document_changes(result.documents)
+    yield from _document_changes(result.documents if lists_objects else ())
     yield from _warnings(result.warnings, locate)
     if not result.documents:
         yield Text(f"no changes; revision {result.revision}")
@@ -163,7 +163,8 @@ def render_moves(plan: Plan, *, is_large: bool = False) -> Output:
     if plan.answers_after_rollout:
         yield from ("", f"{AFTER_ROLLOUT} {' → '.join(AFTER_ROLLOUT_TITLES)}")
         yield from move_lines(plan.answers_after_rollout, plan)
-    yield ""
+    if not is_large:
+        yield ""
 
 
 def brief_warnings(warnings: Iterable[Problem], *, is_large: bool = False) -> Iterator[Text]:

@@ -94,7 +94,7 @@ def show_server(session: Session, server: ServerStatus) -> None:
         ("queries/s", rate_text(server.rate)),
         ("teams", ", ".join(server.teams)),
         ("addresses", first_names(server.addresses, MAX_NAMED_ADDRESSES) if server.addresses[1:] else ""),
-        *(("price", note.because) for note in price.notes),
+        ("price", "; ".join(note.because for note in price.notes)),
     ]
     session.print({"status": server, "price": price}, [grid((title, Text(text)) for title, text in rows if text)])
 

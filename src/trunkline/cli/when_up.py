@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import time
 from collections.abc import Callable, Iterator, Sequence, Set
 from typing import TYPE_CHECKING
@@ -27,7 +28,9 @@ POLL_INTERVAL = 1.0
 TRIAL_INTERVAL = 5.0
 """Seconds between two plans while putting the addresses back would do harm. Each plan sends requests to them."""
 
-NOTICE_INTERVAL = 10.0
+NOTICE_INTERVAL = 30.0
+"""The least seconds between two notices. One that differs from the last only in its numbers is left out."""
+
 ADDRESSES_PER_REQUEST = 100
 
 _CheckId = tuple[str, str, int | None, str]
@@ -52,6 +55,7 @@ def plan_when_up(
     known = {(_id_of(task), check.at) for task in _last_checks(client, names) for check in task.checks}
     voted: set[_CheckId] = set()
     next_notice = 0.0
+    last_wording = ""
     while True:
         is_last_try = time.monotonic() >= deadline
         pause = POLL_INTERVAL
@@ -70,7 +74,9 @@ def plan_when_up(
             print_error("\n".join(causes))
             print_error(f"not up after {seconds:g} s, so the drain continues: repair the server, or raise --timeout")
             raise typer.Exit(TEST_FAILED)
-        if time.monotonic() >= next_notice:
+        wording = re.sub(r"\d+", "", "\n".join(causes))
+        if wording != last_wording and time.monotonic() >= next_notice:
+            last_wording = wording
             print_error("\n".join(f"waiting for {cause}" for cause in causes))
             next_notice = time.monotonic() + NOTICE_INTERVAL
         time.sleep(max(0.0, min(pause, deadline - time.monotonic())))

@@ -17,7 +17,7 @@ from trunkline.console.parts.data_table import Rows
 from trunkline.console.parts.formatting import document_title, object_path, server_path
 from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, icon, item, join_markup, span, unbroken
 from trunkline.console.parts.refresh import RefreshTask
-from trunkline.console.parts.relative_time import duration
+from trunkline.console.parts.relative_time import ago
 from trunkline.console.parts.state import (
     DOWN,
     DRAINED,
@@ -256,7 +256,7 @@ def _lost_page(problem: ListedProblem) -> Mapping[str, Reason]:
 
 def _heading(t: Translator, problem: ListedProblem) -> Markup:
     """For failing servers: what is broken, the names, and who is hurt. Otherwise the whole summary."""
-    age = html_tag("span", {"class": "quiet age"}, duration(t, problem.since)) if problem.since else Markup()
+    age = html_tag("span", {"class": "quiet age"}, ago(t, problem.since)) if problem.since else Markup()
     if path := _incident_path(problem):
         age = join_markup(age, " ", span(html_tag("a", {"href": path}, t("Incident")), "quiet age"))
     if lost := _lost_page(problem):

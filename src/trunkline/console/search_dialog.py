@@ -259,7 +259,7 @@ def _document(t: Translator, kind: str, row: ObjectStatus | ZoneStatus, text: st
         title = min((*map(unicode_name, row.typed_names), row.name), key=lambda name: _rank(name, text))
         return Result(title, kind_name(t, kind), "" if title == row.name else row.name, object_path(kind, key))
     endpoint = row.endpoint if isinstance(row, AddressStatus) else ""
-    return Result(key, kind_name(t, kind), endpoint, object_path(kind, key))
+    return Result(t.name(kind, key), kind_name(t, kind), endpoint, object_path(kind, key))
 
 
 def _lines(t: Translator, text: str) -> Iterator[Result]:

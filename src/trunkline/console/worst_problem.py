@@ -7,7 +7,7 @@ from trunkline.console.i18n import Translator
 from trunkline.console.page import PageContext
 from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, icon
 from trunkline.console.parts.refresh import RefreshTask
-from trunkline.console.parts.relative_time import duration
+from trunkline.console.parts.relative_time import ago
 from trunkline.results.problems import ProblemList
 
 
@@ -40,7 +40,7 @@ def banner(t: Translator, listed: ProblemList) -> Markup:
         headline = html_tag("strong", {}, t.reason(listed.headline_reason), " · ")
         parts = [headline, t.reason(worst.cause_reason or worst.summary_reason)]
     if worst.since:  # screen readers must not announce the age every second
-        parts.append(html_tag("span", {"aria-live": "off"}, " · ", duration(t, worst.since)))
+        parts.append(html_tag("span", {"aria-live": "off"}, " · ", ago(t, worst.since)))
     label = t("All {count} problems", count=listed.count) if listed.count > 1 else t("Show on Home")
     return html_tag(
         "p",

@@ -133,6 +133,12 @@ def _examine(sources: ProblemSources) -> _ServerProblems:
     names_down, title = headline(
         outages, published.compiled.config, sources.lost_pages.everywhere, object_problems_of(published)
     )
+    causes = {cause for outage in outages for cause in outage.causes}
+    unproven = {
+        cause for incident in sources.open_incidents.values() if incident.is_unproven for cause in incident.failing
+    }
+    if causes and causes <= unproven and not sources.lost_pages.everywhere:
+        title = Reason("names_unproven", count=names_down)
     outage_without = cache(partial(outage_while_drained, published))
     return _ServerProblems(problems, names_down, title, outage_without)
 

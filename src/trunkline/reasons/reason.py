@@ -244,7 +244,7 @@ class Language:
         message, remedy = self.parts(reason, in_brackets=in_brackets)
         if not remedy:
             return message
-        template = self.templates["with_remedy"]
+        template = self.templates["then_remedy" if message.endswith((")", "）")) else "with_remedy"]
         if in_brackets:
             template = _BRACKETS.sub(_with_commas, template)
         return template.format(message=message, remedy=remedy)
@@ -269,7 +269,10 @@ class Language:
             if name in form.styles or name in self.shown or not isinstance(value, str | int):
                 values[name] = self._format(name, value, form.styles.get(name, ""), name in form.bracketed)
         remedy = values["remedy"] if "remedy" in values else form.remedy.format_map(values)
-        return _SPACE_AFTER_COUNT.sub(r"\1", form.message.format_map(values)), remedy
+        message = form.message.format_map(values)
+        if not in_brackets and (") (" in message or "）（" in message):  # commas take the place of two remarks in a row
+            message, _ = self.parts(reason, in_brackets=True)
+        return _SPACE_AFTER_COUNT.sub(r"\1", message), remedy
 
     def _requoted(self, text: str) -> str:
         before, after = self.quotation_marks

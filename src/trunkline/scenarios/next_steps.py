@@ -25,9 +25,7 @@ def next_steps(scenario: Scenario, zone: str, *, is_new_zone: bool, lines: Colle
         key = f"{first}/{scenario.type}"
         steps.append(f"{key} has no pools yet, so the records of its zone answer: declare pools and apply them")
     if others and not scenario.enable:
-        steps.append(
-            "the names are disabled: `trunkline enable NAME` enables one; for all, undo this, and add --enable"
-        )
+        steps.append(f"the names are disabled: `trunkline enable {shell_arguments(first, *others)}` enables them")
     elif not scenario.enable:
         key = first if scenario.pools_of or len(scenario.types) > 1 else f"{first}/{scenario.types[0]}"
         steps.append(f"{key} is disabled: `trunkline enable {shell_arguments(key)}` enables it")

@@ -43,7 +43,6 @@ def notes_on(created: Config, after: Config) -> Iterator[Reason]:
         if domain.pools:
             yield promise(domain, after)
         for monitor in created.monitors.values():
-            yield price(monitor.interval, monitor.timeout, domain.ttl)
             if isinstance(monitor, WebMonitor) and monitor.host:
                 path = None if monitor.path == "/" else monitor.path
                 yield Reason("checks_ask_for", host=monitor.host, path=path, monitor=monitor.name)

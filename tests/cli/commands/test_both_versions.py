@@ -141,7 +141,7 @@ def test_a_drain_and_its_end_are_short_with_any_number_of_names(run, gtm, option
     assert "to end the drain: trunkline undrain --untagged telecom-1" in short_output("drain telecom-1 --reason fans")
     short_output("drain telecom-1 --reason racks --at 3h --for 1h")
     short_output("undrain --untagged telecom-1")
-    assert "ended: the drain or forced state of telecom-1" in short_output("undrain telecom-1")
+    assert "ended: the drain or forced state of telecom-1; revision" in " ".join(short_output("undrain telecom-1"))
 
 
 @pytest.mark.slow

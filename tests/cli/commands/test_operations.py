@@ -118,9 +118,7 @@ def test_a_drain_can_wait_until_the_ttl_has_passed(
     routers = "some routers keep answers for 10 minutes or more"
     assert output == f"server-new is no longer in any answer; the TTL has passed{ending}; {routers}"
     assert ended.output.count("trunkline undrain server-new") == 1
-    countdown = re.findall(r"in (\d+) s, including (\d+) s", ended.stderr)
-    assert bool(countdown) == bool(ending)
-    assert all(int(total) >= int(part) for total, part in countdown)
+    assert len(ended.stderr.splitlines()) == 1  # only a terminal gets the countdown
     assert sum(slept) == pytest.approx(seconds, abs=2 + took)
 
 

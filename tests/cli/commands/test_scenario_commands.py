@@ -64,7 +64,7 @@ def test_the_promise_and_its_price_are_printed(run: Run, options: tuple[str, ...
     shop = "scenario multi-isp shop.example.com --mobile 127.1.1.1 --unicom 127.3.3.3 --within 30s"
     printed = run(*shop.split(), *options, COLUMNS="300").stdout
     assert f"{mark} users move within 29 s" in printed
-    assert "checks each server every 5 s; resolvers ask again every 15 s; a response slower than 2 s" in printed
+    assert "all checks together cost" in printed
     assert "checks ask for shop.example.com" in printed
 
 

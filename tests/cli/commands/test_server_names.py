@@ -176,3 +176,18 @@ def test_a_file_with_the_name_of_a_server_gets_that_of_its_address(run):
     create(run, WWW)
     done = run("apply", "-", typed="pools: [{name: new, type: IPv4, addresses: [mobile-1]}]", COLUMNS="300")
     assert "mobile-1 is a server: write the name of its address, 'www Mobile 1'" in done.output
+
+
+def test_several_names_are_enabled_in_one_write_or_not_at_all(run, gtm):
+    printed = succeed(run, f"scenario multi-isp a.example.com b.example.com --zone example.com --mobile {ONE}")
+    assert run("enable", "a.example.com", "typo.example.com").exit_code
+    (command,) = re.findall("`trunkline (enable .*?)`", printed)
+    assert "2 changed" in succeed(run, command)
+    assert all(domain["enabled"] for domain in gtm.list("access_domain").body)
+
+
+def test_a_scenario_with_both_ip_versions_prints_few_lines(run):
+    servers = f"--mobile {ONE},{SIX} --telecom {TWO},{SIX}2 --unicom {THREE},{SIX}3"
+    options = "--zone gtm.example.com --nameserver-addresses 127.0.0.1 --check https://www.example.com/ --within 30s"
+    lines = succeed(run, f"scenario multi-isp www.gtm.example.com {servers} {options} --enable").splitlines()
+    assert len([line for line in lines if not line.startswith("  ")]) <= 15, lines

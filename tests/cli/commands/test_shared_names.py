@@ -299,7 +299,7 @@ def test_several_names_with_addresses_give_what_two_commands_give(do, gtm):
     output = do(f"scenario nearest-site www.example.com {more} www.gtm.example.com {options}")
     assert output.count(". CNAME ") == 4
     assert "one check, which asks for www.example.com" in output
-    assert "pool www Montana" in output
+    assert "montana-1 (" in output
     at_once = configuration(gtm)
     gtm.undo(gtm.documents().revision)
     do(f"scenario nearest-site www.example.com {options}")

@@ -44,7 +44,8 @@ def test_a_dead_machine_is_one_paragraph_but_programs_get_each_address(site, lan
     assert len(lines) <= 8
     assert all(lines)
     assert "mobile-1" in message.title
-    assert "telecom-1" in lines[1]
+    assert "refused" in lines[1]
+    assert "telecom-1" in lines[2]
     assert [alert["key"] for alert in message.alerts] == MOBILE
     site.broken = set()
     site.run(30)

@@ -139,11 +139,11 @@ async def test_a_webhook_learns_what_clients_get(tmp_path: Path) -> None:
         harness.prober.set_result("192.0.2.1", DOWN)
         await wait_until(hook.got.qsize)
     posted = hook.got.get_nowait()
-    first, *_, when, link = posted["message"].splitlines()
+    cause, effect, *_, when, link = posted["message"].splitlines()
     assert (posted["title"], posted["type"]) == (
         "trunkline: one.example.com: all users are moved (left is down)",
         "warning",
     )
-    assert first == "1 name affected: all clients now get right"
+    assert (cause, effect) == ("Cause: refused", "1 name affected: all clients now get right")
     assert (when[:9], when[-9:]) == ("Warning, ", "UTC+08:00")
     assert link == f"https://gtm.example.com/incidents/{posted['alerts'][0]['incident']}"

@@ -31,6 +31,7 @@ from trunkline.cli.hints import hint
 from trunkline.cli.node_client import NodeClient
 from trunkline.cli.options import DryRun, read_duration
 from trunkline.cli.output import Output, first_names, format_time, more, with_count
+from trunkline.cli.progress import progress_bar
 from trunkline.cli.schedule import At, Repeats, TimeZone, describe_schedule, read_schedule
 from trunkline.cli.session import Session
 from trunkline.cli.tables import describe_other_drain
@@ -49,7 +50,7 @@ if TYPE_CHECKING:
 
 
 COUNTDOWN_INTERVAL = 10.0
-"""Seconds between two lines of the countdown."""
+"""Seconds between two updates of the countdown."""
 
 CONFIRM_INTERVAL = 0.2
 """Seconds between two requests while other nodes have not confirmed the drain."""
@@ -132,7 +133,8 @@ def drain(
     if dry_run:
         _print_dry_run(session, selection, schedule)
         return
-    with _previewed(session, selection, schedule, yes=yes, refuse=refuse_harm) as (shown_harm, shown_warnings):
+    with _previewed(session, selection, schedule, yes=yes, refuse=refuse_harm, is_brief=wait) as shown:
+        shown_harm, shown_warnings = shown
         if schedule:
             _plan_maintenance(session, selection, schedule, shown_warnings, refuse=refuse_harm)
             return
@@ -165,7 +167,7 @@ def _print_dry_run(session: Session, selection: Selection, schedule: Maintenance
 
 @contextmanager
 def _previewed(
-    session: Session, selection: Selection, schedule: Maintenance | None, *, yes: bool, refuse: bool
+    session: Session, selection: Selection, schedule: Maintenance | None, *, yes: bool, refuse: bool, is_brief: bool
 ) -> Iterator[tuple[Harm | None, Sequence[Problem]]]:
     """Prints what the drain changes; with --json, only its warnings. On a terminal, a harmful drain must be confirmed.
 
@@ -187,7 +189,7 @@ def _previewed(
         for warning in (*preview.plan.warnings, *overloads):
             print_error(f"warning: {warning}")
     else:
-        session.print(None, _render_preview(preview, selection, schedule))
+        session.print(None, _render_preview(preview, selection, schedule, is_brief=is_brief))
 
     def make_plan() -> Plan:
         return preview_drain(session.client, names, schedule).plan
@@ -198,12 +200,14 @@ def _previewed(
         yield confirmed or preview.plan.harm, preview.plan.warnings
 
 
-def _render_preview(preview: DrainPreview, selection: Selection, schedule: Maintenance | None) -> Output:
+def _render_preview(
+    preview: DrainPreview, selection: Selection, schedule: Maintenance | None, *, is_brief: bool = False
+) -> Output:
     if servers := dict.fromkeys(preview.plan.server_of.get(name, name) for name in preview.overlapping):
         yield Text(f"also drained at that time: {first_names(list(servers), limit=3)}", "yellow")
     if schedule:
         yield "with the present health and traffic:"
-    yield from selection.render_moves(preview.plan)
+    yield from selection.render_moves(preview.plan, is_brief=is_brief)
 
 
 def _print_drains(
@@ -222,15 +226,18 @@ def _print_drains(
         print_error(_way_back(selection, result, tag, _overrides(session.client, names)))
     drains = _confirmed_drains(session.client, names, MAX_CONFIRM_TIMEOUT if wait else CONFIRM_TIMEOUT)
     clock_offset = session.client.node_time() - time.time()
-    while wait:
-        remaining = _drained_at(drains) + browser_seconds + CACHE_MARGIN - time.time() - clock_offset
-        if remaining <= 0:
-            break
-        if remaining > CACHE_MARGIN:
-            countdown = _countdown(math.ceil(remaining - CACHE_MARGIN), browser_seconds)
-            print_error(f"{selection.title(names)}: {countdown}{_why_longer(drains)}")
-        time.sleep(min(remaining, COUNTDOWN_INTERVAL))
-        drains = _confirmed_drains(session.client, names, MAX_CONFIRM_TIMEOUT)
+    if wait and (why_longer := _why_longer(drains)):
+        print_error(
+            f"{selection.title(names)}: waiting until {format_time(_drained_at(drains) + browser_seconds)}{why_longer}"
+        )
+    with progress_bar(is_needed=wait) as show:
+        while wait:
+            remaining = _drained_at(drains) + browser_seconds + CACHE_MARGIN - time.time() - clock_offset
+            if remaining <= 0:
+                break
+            show(_countdown(math.ceil(remaining), browser_seconds), 0, 0)
+            time.sleep(min(remaining, COUNTDOWN_INTERVAL))
+            drains = _confirmed_drains(session.client, names, MAX_CONFIRM_TIMEOUT)
     bodies = [{"address": name, **session.client.json_of(override)} for name, override in drains.items()]
     lines = [*_render_caches(selection, drains, time.time() + clock_offset, browser_seconds)]
     if expires := next((drain.expires for drain in _all_of(drains[names[0]]) if drain.tag == tag), None):

@@ -56,7 +56,8 @@ KindAndName = Annotated[
     list[str],
     typer.Argument(
         metavar="[KIND] NAME",
-        help="An access domain, pool, address or server. The kind is needed only if several have this name.",
+        help="An access domain, pool, address or server, or several domain names. "
+        "The kind is needed only if several objects have this name.",
         autocompletion=enable_arguments,
     ),
 ]
@@ -192,6 +193,14 @@ def _used_only_by(client: NodeClient, key: str) -> str:
 def _set_enabled(
     session: Session, arguments: list[str], *, enabled: bool, reason: str, wait: bool, yes: bool, refuse: bool
 ) -> None:
+    client = session.client
+    if arguments[1:] and all("." in argument for argument in arguments):
+        keys = [key for name in arguments for key in full_keys(client, "access_domain", name)]
+        edit = {"keys": keys, "enabled": enabled}
+        with confirm_harm(partial(client.plan_edit, edit), yes=yes, refuse=refuse) as confirmed:
+            result = client.edit_many(edit, why=reason)
+        print_change(session, result, wait, confirmed=confirmed)
+        return
     try:
         kind, name = _find_document(session, arguments)
         key = full_key(session.client, kind, name)

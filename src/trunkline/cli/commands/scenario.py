@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import inspect
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from enum import StrEnum
 from pathlib import Path
 from typing import Annotated, Any
@@ -17,7 +17,7 @@ from trunkline.cli.harm import print_harm, print_undo
 from trunkline.cli.hints import with_hints
 from trunkline.cli.limited_file import read_limited
 from trunkline.cli.options import Reason
-from trunkline.cli.output import Output
+from trunkline.cli.output import Output, document_title, first_names
 from trunkline.cli.output_encoding import print_data
 from trunkline.cli.session import Command, Session, create_group
 from trunkline.client import Json
@@ -34,6 +34,8 @@ The result is ordinary objects, which can be changed like any others. Without a 
 creates an example with loopback addresses. Further names share its pools and checks with --pools-of.
 `trunkline unshare` gives a name its own checks later, and `trunkline share` reverses that.
 """
+
+MAX_NAMED = 12
 
 DryRun = Annotated[bool, typer.Option("--dry-run", help="Only print the objects, as YAML for `trunkline apply`.")]
 
@@ -196,12 +198,28 @@ def _member(text: str, schema: Mapping[str, Any]) -> str | int:
 
 def _render(result: ScenarioSetUp) -> Output:
     if result.applied:
-        yield from render_applied(result.applied)
+        yield from (Text(f"+ {title}", "green") for title in _created(result))
+        sites = (change.timing for change in result.applied.documents if change.kind == "pool" and change.timing)
+        yield from map(str, dict.fromkeys(sites))
+        yield from render_applied(result.applied, lists_objects=False)
     for note in result.notes:
         yield Text.assemble(("note: ", "dim"), note)
     for step in result.next_steps:
         yield Text.assemble(("next: ", "dim"), with_hints(step))
     yield from map(Text, _record_lines(result))
+
+
+def _created(result: ScenarioSetUp) -> Iterator[str]:
+    """The zone, the names and the servers. `trunkline show` has the objects between them."""
+    documents = result.documents
+    yield from (document_title("zone", zone["name"]) for zone in documents.get("zones", ()))
+    if keys := [f"{domain['name']}/{domain['type']}" for domain in documents.get("access_domains", ())]:
+        yield f"access domain{'s' if keys[1:] else ''} {first_names(keys, MAX_NAMED)}"
+    endpoints: dict[str, list[str]] = {}
+    for address in documents.get("addresses", ()):
+        endpoints.setdefault(address.get("server") or address["name"], []).append(address["endpoint"])
+    if servers := [f"{name} ({', '.join(ips)})" for name, ips in endpoints.items()]:
+        yield f"server{'s' if servers[1:] else ''} {first_names(servers, MAX_NAMED)}"
 
 
 def _record_lines(result: ScenarioSetUp) -> list[str]:

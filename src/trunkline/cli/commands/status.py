@@ -108,7 +108,7 @@ def _problem_text(problem: ListedProblem, now: float, *, with_details: bool) -> 
     summary = " ".join(problem.summary.split())  # a user's reason may have line breaks
     text = Text.assemble((f"{problem.severity:8}", STYLES.get(problem.severity, "")), "  ", summary)
     if problem.since and problem.kind != "flapping":  # its summary has that time, and may end with a newer failover
-        text.append(f", for {duration(now - problem.since)}", "dim")
+        text.append(f", {duration(now - problem.since)} ago", "dim")
     if problem.incident and problem.cause_reason and not problem.cause_reason.codes <= problem.summary_reason.codes:
         text.append(f"\n          cause: {' '.join(problem.cause.split())}")
     if with_details:

@@ -121,11 +121,14 @@ def undrain(
         return
 
     def render(result: ApplyResult) -> Output:
-        yield from _render_preview(plan, selection)
-        yield from (f"ended: {subject}{author}" for subject in _subjects(result.documents, selection))
-        new_warnings = [warning for warning in result.warnings if warning not in plan.warnings]
-        yield from brief_warnings(new_warnings)
-        yield f"revision {result.revision}: {effect_of(result)}"
+        if when_up:  # the drain has shown the same users move the other way
+            yield from brief_warnings(plan.warnings, is_large=selection.is_large)
+        else:
+            yield from _render_preview(plan, selection)
+        yield from brief_warnings(warning for warning in result.warnings if warning not in plan.warnings)
+        ended = [f"ended: {subject}{author}" for subject in _subjects(result.documents, selection)]
+        yield from ended[:-1]
+        yield "; ".join([*ended[-1:], f"revision {result.revision}: {effect_of(result)}"])
         yield from _render_remaining(client, selection, is_in_effect=result.published)
 
     with confirm_harm(make_plan, yes=yes, refuse=refuse_harm, first=plan) as confirmed:

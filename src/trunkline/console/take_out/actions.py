@@ -12,7 +12,7 @@ from trunkline.client.drains import drain_of_site
 from trunkline.console.console_state import ObjectStatus
 from trunkline.console.page import PageContext
 from trunkline.console.parts.fields import Fields, fill_in
-from trunkline.console.parts.formatting import shorten_list, site_name
+from trunkline.console.parts.formatting import address_list, shorten_list, site_name
 from trunkline.console.parts.relative_time import HOUR, MINUTE
 from trunkline.console.parts.widgets import Text, row_button
 from trunkline.console.previews.confirm import confirm_write, draw_answers, draw_consequences, draw_later_answers
@@ -56,7 +56,7 @@ async def force_up(ctx: PageContext, name: str, seconds: int = NO_END) -> ApplyR
 
         return write
 
-    return await fill_in(ctx, t("Force {name} up", name=name), t("Force up"), draw, "plan")
+    return await fill_in(ctx, t("Force {name} up", name=t.name("address", name)), t("Force up"), draw, "plan")
 
 
 async def silence_address(ctx: PageContext, *names: str, whole_servers: bool = True) -> ApplyResult | None:
@@ -84,7 +84,7 @@ async def silence_address(ctx: PageContext, *names: str, whole_servers: bool = T
 
         return write
 
-    title = server_names if servers and whole_servers and len(names) > 1 else shorten_list(names)
+    title = server_names if servers and whole_servers and len(names) > 1 else address_list(t, names)
     return await fill_in(ctx, t("Silence {name}", name=title), t("Silence"), draw)
 
 
@@ -105,7 +105,7 @@ async def put_back(ctx: PageContext, *addresses: str) -> None:
     if others or len(covered) > 1:
         names = [name, *others]
         servers = [server.name for server in machines if others]
-        subject = ctx.t("Put {name} back", name=shorten_list(servers or names))
+        subject = ctx.t("Put {name} back", name=shorten_list(servers) or address_list(ctx.t, names))
         plan = await ctx.call(ctx.client.plan_undrain, names)
         await confirm_write(ctx, plan, ctx.client.undrain, names, subject=subject)
         return

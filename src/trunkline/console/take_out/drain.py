@@ -14,7 +14,7 @@ from trunkline.client import Json
 from trunkline.client.drains import DrainPreview, apply_orders, preview_drain
 from trunkline.console.page import PageContext
 from trunkline.console.parts.fields import Fields, fill_in, search_select
-from trunkline.console.parts.formatting import shorten_list, site_name
+from trunkline.console.parts.formatting import address_list, shorten_list, site_name
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.widgets import Text
 from trunkline.console.previews.confirm import (
@@ -52,8 +52,7 @@ async def drain_address(ctx: PageContext, name: str, *others: str, whole_servers
     def draw(fields: Fields) -> Callable[[], Awaitable[ApplyResult | None]]:
         return _DrainForm(ctx, [name], others, fields, preview, whole_servers).write
 
-    titles = {server.addresses: server.name for server in await servers_of(ctx, [name, *others])}
-    title = shorten_list([titles.get((address,), address) for address in (name, *others)])
+    title = address_list(t, [name, *others])
     return await fill_in(ctx, t("Drain {name}", name=title), t("Drain"), draw, "plan")
 
 
@@ -123,7 +122,7 @@ class _DrainForm:
             self._others = fields.add("name", others.props("use-chips"))
             search_select(ctx, others, "address")
         self._same_server = addresses_of_same_server(preview.plan)
-        label = t("Also drain the other addresses of this server: {names}", names=shorten_list(self._same_server))
+        label = t("Also drain the other addresses of this server: {names}", names=address_list(t, self._same_server))
         self._whole_server = ui.checkbox(label).set_visibility(bool(self._same_server))
         self._alert = ui.checkbox(t("Send alerts about it meanwhile"))
         self._preview = ui.element("div").classes("drain-preview")
@@ -176,7 +175,7 @@ class _DrainForm:
             if self._is_planned.value:
                 Text("p", t("The preview uses the present health and traffic."), "quiet")
             if preview.overlapping:
-                draw_warning(t("Also drained at that time: {names}", names=shorten_list(preview.overlapping)))
+                draw_warning(t("Also drained at that time: {names}", names=address_list(t, preview.overlapping)))
             draw_consequences(t, preview.plan)
             draw_answers(t, preview.plan.answers, servers=preview.plan.server_titles)
             draw_later_answers(t, preview.plan)

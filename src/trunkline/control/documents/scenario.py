@@ -149,6 +149,8 @@ def _zone(config: Config, scenario: Scenario, created: Sequence[Document]) -> tu
 def notes(config: Config, scenario: Scenario, created: Sequence[Document]) -> tuple[str, ...]:
     """What the operator should know about the created objects of a scenario, which `config` may contain already."""
     reasons = list(notes_on(Config.of(created), config.changed(created, (), config.revision)))
+    if scenario.check:  # the user has just typed that URL
+        reasons = [reason for reason in reasons if reason.code != "checks_ask_for"]
     domains = [domain for domain in created if isinstance(domain, AccessDomain) and domain.public_names]
     if scenario.pools_of:
         reasons.append(Reason("shares_checks", name=scenario.pools_of))

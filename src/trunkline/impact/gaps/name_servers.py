@@ -16,7 +16,7 @@ from trunkline.documents.zones.move_rules import listed_nameservers
 from trunkline.documents.zones.zone import RecordSet, Zone
 from trunkline.health.delegation import BROKEN, Observation
 from trunkline.impact.gaps.installation import Finding, Findings, Installation, Unknown, command_of, free_name
-from trunkline.reasons.reason import Reason, several
+from trunkline.reasons.reason import UNNAMED, Reason, several
 from trunkline.reasons.shell import shell_arguments
 from trunkline.results.doctor import FieldChange, NeededMember
 from trunkline.results.nodes import Member
@@ -79,7 +79,7 @@ def _compare_with_nodes(zone: Zone, installation: Installation) -> Finding | Unk
     if nodes or strangers:
         return _difference(zone, nodes, strangers, assumed, machines)
     if assumed:
-        return Unknown(Reason("unchecked_ns_addresses", zone=zone.name, nodes=assumed), zone.name)
+        return Unknown(Reason("unchecked_ns_addresses", zone=zone.name, nodes=_named(assumed)), zone.name)
     return None
 
 
@@ -284,5 +284,9 @@ def _delegation_finding(zone: Zone, observation: Observation, installation: Inst
     if isinstance(_compare_with_nodes(zone, installation), Finding):  # the parent must not copy wrong records
         remedy = Reason("close_delegation_after_zone")
     if names := tuple(node.name for node in installation.nodes if _listens_on_other_ports(node)):
-        remedy = Reason("close_delegation_port", step=remedy, nodes=names)
+        remedy = Reason("close_delegation_port", step=remedy, nodes=_named(names))
     return Finding(zone.name, summary, remedy, [f"trunkline zone check {shell_arguments(zone.name)}"])
+
+
+def _named(nodes: tuple[str, ...]) -> tuple[str, ...] | None:
+    return None if nodes == (UNNAMED,) else nodes

@@ -48,26 +48,26 @@ TEXTS = {
         "{count:,} 个域名将" + _LINES + "使用没有 IP 地址的主机" + _TYPES + _PARTLY + _RATE,
     ),
     "trial_name_gets_worse": Text(
-        "{name} will be answered with a faulty server" + _OF_ONE + "; {cause}",
-        "{name} 将" + _LINES + "解析到无法正常提供服务的服务器" + _TYPES + _RATE + "；{cause}",
+        "{name} will be answered with a faulty server" + _OF_ONE + "[; {cause}]",
+        "{name} 将" + _LINES + "解析到无法正常提供服务的服务器" + _TYPES + _RATE + "[；{cause}]",
     ),
     "trial_names_get_worse": Text(
-        "{count:,} names will be answered with a faulty server" + _OF_MANY + "; {cause}",
-        "{count:,} 个域名将" + _LINES + "解析到无法正常提供服务的服务器" + _TYPES + _PARTLY + _RATE + "；{cause}",
+        "{count:,} names will be answered with a faulty server" + _OF_MANY + "[; {cause}]",
+        "{count:,} 个域名将" + _LINES + "解析到无法正常提供服务的服务器" + _TYPES + _PARTLY + _RATE + "[；{cause}]",
     ),
     "trial_name_loses_check": Text(
-        "a check of {name} will find the web site on none of its servers" + _OF_ONE + "; {cause}",
-        "{name} 的一项健康检查将" + _LINES + "在其所有服务器上都访问不到站点" + _TYPES + _RATE + "；{cause}",
+        "a check of {name} will find the web site on none of its servers" + _OF_ONE + "[; {cause}]",
+        "{name} 的一项健康检查将" + _LINES + "在其所有服务器上都访问不到站点" + _TYPES + _RATE + "[；{cause}]",
     ),
     "trial_names_lose_check": Text(
-        "a check of {count:,} names will find the web site on none of its servers" + _OF_MANY + "; {cause}",
+        "a check of {count:,} names will find the web site on none of its servers" + _OF_MANY + "[; {cause}]",
         "{count:,} 个域名的一项健康检查将"
         + _LINES
         + "在其所有服务器上都访问不到站点"
         + _TYPES
         + _PARTLY
         + _RATE
-        + "；{cause}",
+        + "[；{cause}]",
     ),
     "recipients_lost": Text(
         "the settings will send no more alerts to {groups:, }: {field} becomes empty",

@@ -10,6 +10,10 @@ TEXTS = {
         "{count:,} names are down[ over {version}][ for {lines:, }][, {partly:,} of them only for some lines]",
         "{count:,} 个域名[通过 {version} 访问时][对{lines:、}]不可用[，其中 {partly:,} 个仅影响部分线路]",
     ),
+    "names_unproven": Text(
+        "a changed check fails on all servers of {count:name|names}; users may be unaffected",
+        "修改后的检查在 {count} 个域名的所有服务器上都未通过；用户可能未受影响",
+    ),
     "names_may_be_down": Text(
         "{names} are down[ over {version}][ for {lines:, }]", "{names}[通过 {version} 访问时][对{lines:、}]不可用"
     ),
