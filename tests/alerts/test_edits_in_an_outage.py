@@ -203,3 +203,15 @@ def test_thirty_random_edits_leave_one_outage(seed):
     site.run(70)
     assert site.open_alerts() == set()
     assert [bool(incident.ended) for incident in site.incidents()] == [True]
+
+
+@pytest.mark.parametrize("is_check_changed", [False, True])
+def test_the_first_failure_after_a_repaired_check_is_no_flapping(is_check_changed):
+    site = outage()
+    if is_check_changed:
+        changed = monitor("web-80", 8080)
+        site.apply([changed if document.key == changed.key else document for document in Layout().documents()])
+    for dead in set(), {DEAD}:
+        site.dead = dead
+        site.run(60)
+    assert bool(site.gate.flapping_addresses) != is_check_changed

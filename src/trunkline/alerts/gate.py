@@ -100,6 +100,8 @@ class _Sent:
     recovered: float = -math.inf
     """The time of its last recovery."""
     is_flapping: bool = False
+    has_new_check: bool = False
+    """Whether its check was changed during the failure. The check may then have been wrong, and not the server."""
 
     def note(self, is_problem: bool, severity: Severity, at: float) -> Severity:
         """Records an alert that is sent. Returns the worst severity since the failure."""
@@ -108,7 +110,8 @@ class _Sent:
             self.severity = worst
         else:
             self.severity = None
-            self.recovered = at
+            self.recovered = -math.inf if self.has_new_check else at
+            self.has_new_check = False
         return worst
 
 
@@ -380,6 +383,9 @@ class Gate:
         self._config = config
         failing = {subject: sent.severity for subject, sent in self._sent.items() if sent.severity}
         self._forget_disabled(config)
+        if config.monitors is not former.monitors:
+            for subject in failing.keys() & self._sent.keys():
+                self._sent[subject].has_new_check |= monitors_of(subject, config) != monitors_of(subject, former)
         users_of_pools = cache(partial(users_of, config=former))
         return [
             Withdrawal(_RECOVERIES[subject[0]], subject, severity, former, users_of_pools(pools_of(subject, former)))
