@@ -88,3 +88,4 @@ def test_a_server_that_one_name_has_left_keeps_the_users_of_the_others(leaving):
         given.left_addresses("192.0.2.1", f"{leaving}.example.com/A"),
     )
     assert [row.users.code for group in groups(config) for row in group.rows] == ["all_users"] * 2
+    assert [len(row.left_by) for group in groups(config) for row in group.rows] == [1, 0]

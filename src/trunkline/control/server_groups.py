@@ -17,6 +17,7 @@ from trunkline.documents.line_summary import summarise_clients
 from trunkline.documents.servers import Server, Servers
 from trunkline.health.by_line import category_of, main_lines
 from trunkline.impact.problems.effects import widest_lines
+from trunkline.impact.problems.left_pages import left_pages_of
 from trunkline.impact.problems.lost_pages import LostPages
 from trunkline.lines.catalogue import DEFAULT, Category, chain
 from trunkline.node.traffic.series import SeriesTable
@@ -115,6 +116,7 @@ def _row(servers: Sequence[Server], state: str, published: EngineState, day: Ser
     steps = day.mean_of(SeriesKind.ADDRESS_UPTIME, addresses)
     bars = (_measured(steps[start : start + STEPS_PER_BAR]) for start in range(0, len(steps), STEPS_PER_BAR))
     measured = _measured(steps)
+    left_by = {page.name for page in left_pages_of(published) if page.address in addresses}
     return ServerRow(
         name=servers[0].name,
         address=next(iter(addresses)),
@@ -124,6 +126,7 @@ def _row(servers: Sequence[Server], state: str, published: EngineState, day: Ser
         users=_users(addresses, published),
         day=tuple(min(bar, default=None) for bar in bars),
         uptime=sum(measured) / len(measured) if measured else None,
+        left_by=tuple(sorted(left_by)[:MAX_EXAMINED]),
     )
 
 

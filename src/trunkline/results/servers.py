@@ -29,7 +29,8 @@ class ServerRow:
 
     `users` says who gets them now, judged by the first ten access domains with different settings; null if that is
     unknown. `uptime` is the share of the last 24 hours in which checks found them up, and `day` has that share for the
-    worst five minutes of each half hour. Both are null where nothing was recorded.
+    worst five minutes of each half hour. Both are null where nothing was recorded. `left_by` has the first names that
+    have left them alone.
     """
 
     name: str
@@ -40,6 +41,7 @@ class ServerRow:
     users: Reason | None
     day: tuple[float | None, ...]
     uptime: float | None
+    left_by: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)

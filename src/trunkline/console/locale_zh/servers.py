@@ -19,6 +19,7 @@ WORDS = {
     "This server does not exist, or has been removed.": "该服务器不存在，或已被移除。",
     "An address of the server {name}": "服务器 {name} 的一个地址",
     "Change its share …": "修改用户比例…",
+    "Fails for {names}": "{names} 访问失败",
     "No page": "页面打不开",
     "Users of {names} get no page": "用户打不开 {names} 的页面",
     "Users are served: every name has an available server.": "用户可正常访问：每个域名都有可用的服务器。",

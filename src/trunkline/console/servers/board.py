@@ -104,7 +104,8 @@ def row_markup(t: Translator, row: ServerRow) -> Markup:
     users = t.clients("", row.users) if row.users else ""
     lines = t(", ").join(map(t.line, row.down_lines))
     cut_off = span(t("Down for {lines}", lines=lines), "block refused") if lines else ""
-    served = html_tag("span", {"class": "served", "title": users}, cut_off, users or ("" if lines else "–"))
+    left = span(t("Fails for {names}", names=t(", ").join(row.left_by)), "block refused") if row.left_by else ""
+    served = html_tag("span", {"class": "served", "title": users}, cut_off, left, users or ("" if lines else "–"))
     return item(link, chip(t, state), served, *_last_day(t, row, state.code))
 
 

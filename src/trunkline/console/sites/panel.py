@@ -15,7 +15,7 @@ from trunkline.console.parts.data_table import Rows
 from trunkline.console.parts.formatting import site_name
 from trunkline.console.parts.markup import Markup, MarkupElement, facts, html_tag, item, join_markup, span
 from trunkline.console.parts.refresh import RefreshTask
-from trunkline.console.parts.state import UNKNOWN, UP, chip, state_of
+from trunkline.console.parts.state import NO_PAGE, UNKNOWN, UP, chip, state_of
 from trunkline.console.parts.widgets import Text, icon_button, named, on_page, title_row
 from trunkline.console.servers.dialogs import add_server, retire_site
 from trunkline.console.sites.chart import divided_regions, region_title, site_chart, site_mark
@@ -115,6 +115,9 @@ class SitePanel(RefreshTask):
     def _row(self, site: SiteUsers, position: int, is_down: bool) -> Markup:
         t = self._ctx.t
         state = next(map(state_of, self._pools(site)), UNKNOWN)
+        addresses = {name for pool in self._pools(site) for name in pool.addresses}
+        if addresses and self._domain and addresses.issubset(self._domain.left_addresses):
+            state = NO_PAGE
         return join_markup(
             site_mark(position, is_down=is_down),
             html_tag("strong", {}, site_name(t, site.site)),
