@@ -233,7 +233,7 @@ def test_a_name_with_both_versions_is_one_row_and_changes_as_one(open_page: Open
         button(page, "Edit").click()
         page.get_by_label("Names that users type").fill("store.example.org")
         button(page, "Save").click()
-        expect(page.get_by_text("Users type: store.example.org")).to_be_visible()
+        expect(page.get_by_text("Public name: store.example.org")).to_be_visible()
         assert values("public_names") == [["store.example.org"]] * 2
 
         choose(page, "Access domain", name)

@@ -19,7 +19,7 @@ from trunkline.snapshot.advance import advance
 from trunkline.snapshot.step import Inputs
 
 BAD_GATEWAY = Reason("http_status", status=502, threshold=500)
-NOTE = "the checks ask only for www.example.com/health, so the other names are not known to be down"
+NOTE = "the checks ask only for www.example.com/health, so other names are not known to be down"
 
 
 @pytest.mark.parametrize(

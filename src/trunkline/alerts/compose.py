@@ -90,9 +90,9 @@ def _alert(change: StatusChange, users: Users, impacts: Impacts, config: Config,
     if is_outage and (note := only_checked({key: change.status.reason}, config)):
         sentences = message.body, Reason("note_on_outage", note=note)
         message = replace(message, body=Reason("message", sentences=sentences))
-    if news and event in BAD and news.incident.revision and news.incident.cause_reason:
-        cause = Reason("cause_is", cause=news.incident.cause_reason)
-        message = replace(message, body=Reason("message", sentences=(message.body, cause)))
+    if news and event in BAD and news.incident.revision:
+        undo = Reason("began_after_revision", revision=news.incident.revision)
+        message = replace(message, body=Reason("message", sentences=(message.body, undo)))
     if news and (event in BAD or not (change.is_unchecked or impact.unconfirmed_lines or impact.site_fault)):
         message = _users_first(message, news, change)
     if change.is_drill:

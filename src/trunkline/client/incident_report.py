@@ -16,7 +16,8 @@ def report_of(incident: LoggedIncident) -> Reason:
     """The whole report, with one fact in each line."""
     more_names = incident.name_count - len(incident.names)
     names = incident.typed_names or incident.names
-    timelines = _distinct_timelines(merged_timelines(incident))
+    is_unproven = incident.partial_reason == Reason("report_unproven")
+    timelines = () if is_unproven else _distinct_timelines(merged_timelines(incident))
     sentences = (
         Reason("report_title", id=incident.id, summary=incident.summary_reason),
         Reason("report_names", names=tuple(names), more=more_names or None),

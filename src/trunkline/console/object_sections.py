@@ -41,6 +41,7 @@ from trunkline.documents.reference import MonitorReference
 from trunkline.documents.values.ip_text import join_host_port
 from trunkline.policies import find_policy
 from trunkline.reasons.reason import Reason, several
+from trunkline.reasons.stored_changes import read_change_reason
 from trunkline.results.documents import HistoryEntry
 from trunkline.results.status import AddressStatus, DomainStatus, MonitorStatus
 
@@ -296,7 +297,7 @@ def _draw_revision(session: DraftSession, id: DocumentId, row: HistoryEntry, new
         summary = renaming_text(t, row.renamed)
     with ui.element("li"):
         MarkupElement("div", span(f"{row.revision} · {row.by} · "), ago(t, row.at), span(f" · {summary}"))
-        if row.why:
+        if row.why and not (row.renamed and read_change_reason(row.why)):
             Text("div", t.change_reason(row.why), "quiet")
         if before and after and session.may_change(id):
             restore = partial(_restore, session, id, before, newest)

@@ -265,7 +265,7 @@ def _heading(t: Translator, problem: ListedProblem) -> Markup:
         cause = t("Cause: {text}", text=t.without_remedy(lost["cause"]))
         return join_markup(html_tag("h3", {}, unbroken(title)), unbroken(cause), " ", age)
     if not (problem.grid and problem.cause_reason):
-        return join_markup(t.reason(problem.summary_reason), " ", age)
+        return join_markup(t.reason(problem.summary_reason), " · " if age else "", age)
     key = problem.grid.access_domain
     names = Reason("first_names", names=(problem.grid.typed_name,), more=max(problem.name_count - 1, 0) or None)
     link = html_tag("a", {"href": object_path("access_domain", key)}, t.reason(names))
@@ -275,7 +275,9 @@ def _heading(t: Translator, problem: ListedProblem) -> Markup:
     others = (join_markup(span(note, "quiet age"), " ") for note in notes)
     title = t.reason(problem.fault_reason or problem.cause_reason)
     paragraphs = []
-    if not (is_lost_site(problem) and problem.kind == "failover"):  # that title says where the users are
+    if problem.summary_reason.code == "check_of_foreign_name":
+        paragraphs.append(html_tag("p", {"class": "outcome"}, t.without_remedy(problem.summary_reason)))
+    elif not (is_lost_site(problem) and problem.kind == "failover"):  # that title says where the users are
         paragraphs.append(html_tag("p", {"class": "outcome"}, grid_title(t, problem.grid)))
     if problem.fault_reason:
         cause = t("Cause: {text}", text=t.reason(problem.cause_reason))

@@ -307,7 +307,8 @@ def failures(log: Sequence[LoggedStatus], t: Translator) -> list[Mark]:
         last_state = last_states.get(entry.key)
         last_states[entry.key] = state
         if state in _FAILURE_TEXTS and last_state not in (state, DOWN):
-            marks.append(Mark(entry.at, t(_FAILURE_TEXTS[state], name=entry.key, why=t.reason(entry.reason))))
+            name = t.name("address", entry.key)
+            marks.append(Mark(entry.at, t(_FAILURE_TEXTS[state], name=name, why=t.reason(entry.reason))))
     return marks
 
 

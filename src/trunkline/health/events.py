@@ -355,6 +355,8 @@ def node_message(event: Event, node: str, problem_type: ProblemType, problem: Re
         return _delegation_message(event, problem)
     if problem.code == "spilling":
         return _spill_message(event, problem)
+    if problem.code == "closed_by_expiry":
+        return AlertReasons(Reason("notice_expired"), problem)
     if problem.code == "closed_unrepaired":
         title = _fault_title(node, problem_type, dict(problem.parameters)["cause"])
         return AlertReasons(Reason("fault_closed", title=title), problem)

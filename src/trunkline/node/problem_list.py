@@ -139,8 +139,17 @@ def _examine(sources: ProblemSources) -> _ServerProblems:
     }
     if causes and causes <= unproven and not sources.lost_pages.everywhere:
         title = Reason("names_unproven", count=names_down)
+        problems = [_as_unproven(problem, sources.open_incidents.get(problem.incident)) for problem in problems]
     outage_without = cache(partial(outage_while_drained, published))
     return _ServerProblems(problems, names_down, title, outage_without)
+
+
+def _as_unproven(problem: ListedProblem, incident: Incident | None) -> ListedProblem:
+    """Claims no outage if only checks for a foreign name fail."""
+    if not (incident and incident.is_unproven):
+        return problem
+    reason = Reason("check_of_foreign_name", revision=incident.revision)
+    return replace(problem, summary=str(reason), summary_reason=reason)
 
 
 def _just_failed(published: EngineState) -> dict[Key, OpenIncident]:

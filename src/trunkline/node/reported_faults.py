@@ -22,7 +22,7 @@ from trunkline.node.disk.name_faults_file import SavedFault
 from trunkline.node.name_problems import as_critical, finding_of
 from trunkline.node.problems import Finding, NodeProblem
 from trunkline.reasons.reason import Reason
-from trunkline.results.problem_types import UNEXPECTED_STATUS, WITHOUT_PAGE, ProblemType
+from trunkline.results.problem_types import SERVER_CERTIFICATE_EXPIRES, UNEXPECTED_STATUS, WITHOUT_PAGE, ProblemType
 from trunkline.snapshot.state import EngineState
 
 
@@ -102,6 +102,8 @@ class ReportedFaults:
 
     def as_ended(self, problem: NodeProblem) -> NodeProblem:
         """Any problem of the node, as the alert about its end should tell it."""
+        if problem.type is SERVER_CERTIFICATE_EXPIRES and self._faults.has_expired:
+            return replace(problem, reason=Reason("closed_by_expiry"))
         faults = self._faults.faults
         lasting = {type_.code for (_, type_), fault in faults.items() if fault.takes_page}
         # A deleted check has shown no repair, if the name's other checks get an unexpected status too.

@@ -118,7 +118,7 @@ class LoggedIncident:
     `cause`           what the failures share: a server, an IP address, a carrier's view, a site, or a revision
     `revision`        the one that changed a failed object just before
     `failed_percent`  the share of failed checks, if only some have failed
-    `partial_reason`  what the checks saw, if any server failed only some. Upper bounds and lines are then estimates
+    `partial_reason`  why upper bounds and lines are estimates: only some checks failed, or those for a foreign name
     `clock_step`      the seconds by which the node's clock was set meanwhile; all times follow the new clock
 
     `names` has the busiest few of `name_count`, and `causes` the first few of `cause_count`. If their servers have

@@ -291,6 +291,8 @@ async def test_the_failure_of_a_verifying_check_replaces_the_notice_of_the_expir
     site.symptoms = {(name, SERVERS["a"], "here"): "expires" for name in (CHECKED, SHARED)}
     await site.settled()
     assert "its users will be moved" in site.message
+    (notice,) = site.problems.present
     site.spoil(CHECKED, Reason("certificate_untrusted", error=Reason("certificate_expired")), "a")
     site.configure(verify=True, down=["a"])
     assert await site.settled(1) == {}
+    assert site.record.reported.as_ended(notice).reason.code == "closed_by_expiry"

@@ -25,8 +25,8 @@ UPDATE_INTERVAL = 5.0
 UNKNOWN = "Unknown for up to {length}, in which this node was not running or kept no record."
 
 METHOD = (
-    "Each second counts in which some users may have had a failing server: from the last good check until the answer "
-    "has expired from caches that respect the TTL. Failures that no health check finds are not included."
+    "Time without service is when some users may have had a failing server: from the last good check until the "
+    "answer has expired from caches that respect the TTL. Failures that no health check finds are not included."
 )
 
 

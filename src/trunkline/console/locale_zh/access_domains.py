@@ -9,7 +9,7 @@ WORDS = {
     "Names: {count}": "共 {count} 个域名",
     "Names that users type": "业务域名",
     "one per line, such as www.example.com; for A and AAAA together": "用户实际访问的域名，每行一个，如 www.example.com；A 和 AAAA 共用",
-    "Users type: {names}": "业务域名：{names}",
+    "Public name: {names}": "业务域名：{names}",
     "Show {type}": "查看 {type}",
     "Enable only {type}": "仅启用 {type}",
     "Disable only {type}": "仅停用 {type}",

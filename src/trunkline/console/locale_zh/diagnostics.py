@@ -42,7 +42,7 @@ WORDS = {
     "No access domains yet: enter a domain name.": "还没有接入域名，请输入一个域名。",
     "{count} lines queried through the DNS port": "已通过 DNS 端口测试 {count} 条线路",
     "{count} answers changed since {time}": "自 {time} 以来有 {count} 条解析结果发生变化",
-    "no changes since {time}": "自 {time} 以来没有变化",
+    "the same answers as at {time}": "解析结果与 {time} 时相同",
     "ECS scope": "客户端子网范围",
     "ms": "ms",
     "No matching lines.": "没有匹配的线路。",

@@ -35,7 +35,7 @@ WORDS = {
     "Recorded since {when}.": "统计自 {when}。",
     "Unknown for up to {length}, in which this node was not running or kept no record.": "本节点有最多 {length}未在运行或没有记录，其间情况未知。",
     "From {since} until {until}.": "统计时段：{since} 至 {until}。",
-    "Each second counts in which some users may have had a failing server: from the last good check until the answer has expired from caches that respect the TTL. Failures that no health check finds are not included.": "只要有用户可能解析到异常的服务器，这段时间即计入中断：从最后一次检查成功起，到解析结果的 TTL 到期为止。健康检查未发现的故障不计在内。",
+    "Time without service is when some users may have had a failing server: from the last good check until the answer has expired from caches that respect the TTL. Failures that no health check finds are not included.": "只要有用户可能解析到异常的服务器，这段时间即计入中断：从最后一次检查成功起，到解析结果的 TTL 到期为止。健康检查未发现的故障不计在内。",
     "Recorded since {when}. For earlier incidents, ask {nodes}.": "记录始于 {when}。更早的故障事件请查看 {nodes}。",
     "The name was not enabled in this period.": "该域名在此期间未启用。",
 }

@@ -18,7 +18,7 @@ WORDS = {
     "Record sets": "记录集",
     "Name servers": "NS 服务器",
     "One for each node, separated by commas. A name without a final dot is in this zone.": "每个节点一个，以逗号分隔。末尾不带点的名称位于本区域内。",
-    "The public IP address of each node, in the same order": "各节点的公网 IP 地址，顺序相同",
+    "Needed for name servers in this zone: the public IP address of each node, in order": "NS 服务器在本区域内时必填：依次填写各节点的公网 IP 地址",
     "Enter one address for each name server.": "请为每台 NS 服务器填写一个地址。",
     "Name server addresses": "NS 服务器的 IP 地址",
     "new zone, created in the console": "在控制台新建区域",

@@ -44,7 +44,7 @@ class CheckInputs:
                     "any": t("Do not verify"),
                 }
                 self._trust = fields.add("verify", ui.select(choices, label=t("Certificate"), value="public"))
-                hint = t("With the name that users type. Users leave a server on which this page fails.")
+                hint = t("With the name that users type, and http:// if the servers have no TLS.")
                 self._url = fields.text("check", t("URL to check"), hint=hint).classes("whole-row")
                 self._authority = fields.lines("ca_certificate", t("Certificate of the CA"), hint="PEM")
                 self._authority.classes("whole-row")

@@ -185,7 +185,7 @@ async def put_into_service(ctx: PageContext, draft: Draft, state: ConsoleState) 
     """Writes a draft with enabled access domains. If this causes warnings or replaces answers, shows a preview first.
     Returns whether it was written. Raises TrunklineError."""
     plan = await ctx.call(ctx.client.plan, draft.documents())
-    reason = ctx.t("new access domain, created in the console")
+    reason = ctx.t("new access domain, enabled in the console")
     write = partial(apply_draft, ctx, draft, state)
     if plan.harm or plan.warnings or any(row.before and row.before != row.after for row in plan.answers):
         return await confirm_plan(ctx.t, plan, write, reason) is not None

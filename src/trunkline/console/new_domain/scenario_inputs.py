@@ -73,7 +73,7 @@ MAIN_FIELDS = (
     Field("centres", "Addresses"),
     Field("weights", "Weights of the data centres", "such as 3, 1; empty: equal"),
     SEQUENCE_MODE,
-    Field("pool_names", "Pool names", "optional; in the order of the preview below, separated by commas"),
+    Field("pool_names", "Pool names", "optional; one for each pool, separated by commas"),
     Field("servers_of", "Or the servers of this name", "such as www.example.com; the checks stay separate"),
 )
 
@@ -122,6 +122,10 @@ class ScenarioInputs:
         for name, control in self._inputs.items():
             control.set_visibility(name in self._schemas and (name != "servers_of" or self._ctx.state.has_domains))
         self._sites.set_visibility(SITES in self._schemas)
+        names_hint = t("optional; one for each pool, separated by commas")
+        if "mobile" in self._schemas and "weights" not in self._schemas:
+            names_hint = t("optional; in this order: Mobile, Telecom, Unicom, Global")
+        self._inputs["pool_names"].props["hint"] = names_hint
         if "weights" in self._schemas:
             self._hint.set_text(t("Commas separate servers, semicolons data centres: 192.0.2.1, 192.0.2.2; 192.0.2.3"))
         else:

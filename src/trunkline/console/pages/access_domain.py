@@ -77,7 +77,7 @@ def _name_facts(t: Translator, state: ConsoleState, id: DocumentId) -> Iterator[
             yield html_tag("a", {"href": object_path(*other)}, t("Show {type}", type=other.key.rpartition("/")[2]))
     row = state.rows.get(id)
     if isinstance(row, DomainStatus) and set(row.typed_names) - {row.name}:
-        yield span(t("Users type: {names}", names=", ".join(map(unicode_name, row.typed_names))), "quiet")
+        yield span(t("Public name: {names}", names=", ".join(map(unicode_name, row.typed_names))), "quiet")
 
 
 class Canvas:

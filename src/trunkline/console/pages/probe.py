@@ -151,7 +151,7 @@ class _Probe:
             changes = t("{count} answers changed since {time}", count=changed_count, time=since)
             self._status.classes(add="has-changes")
         else:
-            changes = t("no changes since {time}", time=since)
+            changes = t("the same answers as at {time}", time=since)
             self._status.classes(remove="has-changes")
         self._status.set_text(f"{lines} · {changes}")
         self._table.show(run, self._baseline, question)

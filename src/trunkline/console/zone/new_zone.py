@@ -27,7 +27,7 @@ class NameServerInputs:
         self._t = t
         hint = t("One for each node, separated by commas. A name without a final dot is in this zone.")
         self.server = fields.text(SERVER_FIELD, t("Name servers"), value="ns1", hint=hint)
-        hint = t("The public IP address of each node, in the same order")
+        hint = t("Needed for name servers in this zone: the public IP address of each node, in order")
         self.address = fields.text(ADDRESS_FIELD, t("Name server addresses"), hint=hint)
 
     def suggest(self, addresses: Sequence[str]) -> None:

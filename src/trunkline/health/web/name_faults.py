@@ -101,6 +101,8 @@ class NameFaults:
         """The keys of access domains, each with an address that it has left. That failover has its own problem."""
         self.was_repaired: dict[str, bool] = {}
         """By the code of a problem: whether its faults that ended last were repaired."""
+        self.has_expired = False
+        """Whether the last notice of an expiry ended because the certificate had expired."""
         self._known_at: dict[Visit, float] = {}
         self._just_ended: set[Visit] = set()
         self._just_broken: set[str] = set()
@@ -340,7 +342,7 @@ class NameFaults:
             for key in [key for key, fault in self.faults.items() if _identity(key[0], fault) == identity]:
                 del self.faults[key]
                 self.results.pop(key[0], None)
-            self.was_repaired[SERVER_CERTIFICATE_EXPIRES.code] = False
+            self.has_expired = True
 
     def settle(self, now: float) -> None:
         """Drops suspicions of servers that are out, the faults that a failover has replaced, and the ending faults of
@@ -375,6 +377,7 @@ class NameFaults:
             for key in keys:
                 del self.ending[key]
         self.was_repaired |= repaired
+        self.has_expired &= SERVER_CERTIFICATE_EXPIRES.code not in repaired
 
     def _find_repeats(self) -> None:
         """A fault may have moved to another server. And what a check finds often holds for the shared names too."""

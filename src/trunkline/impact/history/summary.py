@@ -74,6 +74,7 @@ def described(incident: Incident, gaps: Iterable[ReportGap], now: float, naming:
     overlapping = [gap for gap in gaps if gap.since < until and incident.began.low < (gap.until or now)]
     cause = incident.cause(naming.config)
     (half_dead,) = naming.config.servers.titles([partial.cause[1]]) if partial else [None]
+    doubt = _about_checks("report_partial", partial, name=half_dead) if partial else None
     return LoggedIncident(
         id=incident.id,
         level=min((period.audience.level for period in interruptions), key=LEVELS.index),
@@ -103,7 +104,7 @@ def described(incident: Incident, gaps: Iterable[ReportGap], now: float, naming:
         revision=incident.revision,
         failed_percent=incident.failed_percent,
         clock_step=max((failure.clock_step for failure in failures), key=abs),
-        partial_reason=_about_checks("report_partial", partial, name=half_dead) if partial else None,
+        partial_reason=Reason("report_unproven") if incident.is_unproven else doubt,
     )
 
 

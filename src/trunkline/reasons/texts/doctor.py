@@ -339,7 +339,7 @@ TEXTS = {
     "gap_no_backup": Text("none of the present nodes has made a backup", "现有节点都没有做过备份"),
     "gap_old_backup": Text("the last backup was made at {at}", "上次备份的时间是 {at}"),
     "because_of_no_backup": Text(
-        "with the disks, you would lose the configuration, its history, tokens and DNSSEC keys",
+        "if the disks fail, you lose the configuration, its history, tokens and DNSSEC keys",
         "磁盘一旦损坏，配置、历史、令牌和 DNSSEC 密钥都会丢失",
     ),
     "close_no_backup": Text(

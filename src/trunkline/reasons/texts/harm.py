@@ -56,11 +56,11 @@ TEXTS = {
         "{count:,} 个域名将" + _LINES + "解析到无法正常提供服务的服务器" + _TYPES + _PARTLY + _RATE + "[；{cause}]",
     ),
     "trial_name_loses_check": Text(
-        "a check of {name} will find the web site on none of its servers" + _OF_ONE + "[; {cause}]",
+        "a check of {name} will not find the web site on any server" + _OF_ONE + "[; {cause}]",
         "{name} 的一项健康检查将" + _LINES + "在其所有服务器上都访问不到站点" + _TYPES + _RATE + "[；{cause}]",
     ),
     "trial_names_lose_check": Text(
-        "a check of {count:,} names will find the web site on none of its servers" + _OF_MANY + "[; {cause}]",
+        "a check of {count:,} names will not find the web site on any server" + _OF_MANY + "[; {cause}]",
         "{count:,} 个域名的一项健康检查将"
         + _LINES
         + "在其所有服务器上都访问不到站点"

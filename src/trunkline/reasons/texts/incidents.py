@@ -75,6 +75,14 @@ TEXTS = {
         "{servers:, }[ and {more:,} more] out of service", "{servers:、}[ 及另外 {more:,} 个] 不可用"
     ),
     "after_revision": Text("{cause}, just after revision {revision}", "{cause}，紧随配置版本 {revision} 之后"),
+    "began_after_revision": Text(
+        "This began just after revision {revision}. If that change was a mistake, run `trunkline undo {revision}`.",
+        "故障紧随配置版本 {revision} 之后发生。如果该变更有误，请运行 `trunkline undo {revision}`。",
+    ),
+    "report_unproven": Text(
+        "Whether users were affected is unknown, because the failing check asked for none of these names",
+        "失败的检查请求的不是这些域名，因此无法确定用户是否受到影响",
+    ),
     "with_failed_checks": Text(
         "{summary}, with {percent} % failed checks[ at {failing} of {count:location|locations}]",
         "{summary}，[{count} 个探测点中 {failing} 个的]检查失败率 {percent}%",

@@ -28,9 +28,8 @@ TEXTS = {
         "其中包括约每 {minutes} 分钟对每个域名首页发起的请求，这些请求只报告故障，不会切换用户",
     ),
     "price_of_moving_names": Text(
-        "this includes asking for each name's home page about every {length}. With `fail_over_alone`, a name leaves "
-        "a server on which that fails",
-        "其中包括约每 {length}对每个域名首页发起的请求。开启了 `fail_over_alone` 的域名会切离首页故障的服务器",
+        "this includes asking for each name's home page about every {length}, so that names can fail over alone",
+        "其中包括约每 {length}对每个域名首页发起的请求，以便各域名单独切换",
     ),
     "because_of_costly_checks": Text(
         "checks take bandwidth and capacity from users, and can overload a small server",

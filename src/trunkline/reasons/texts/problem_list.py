@@ -14,6 +14,11 @@ TEXTS = {
         "a changed check fails on all servers of {count:name|names}; users may be unaffected",
         "修改后的检查在 {count} 个域名的所有服务器上都未通过；用户可能未受影响",
     ),
+    "check_of_foreign_name": Text(
+        "since revision {revision}, the failing check asks for none of these servers' names | "
+        "`trunkline undo {revision}` restores it",
+        "自配置版本 {revision} 起，失败的检查请求的不是这些服务器的域名 | 可用 `trunkline undo {revision}` 恢复",
+    ),
     "names_may_be_down": Text(
         "{names} are down[ over {version}][ for {lines:, }]", "{names}[通过 {version} 访问时][对{lines:、}]不可用"
     ),

@@ -44,9 +44,8 @@ TEXTS = {
         "[{names}: ]users are kept away[ from {servers}]", "[{names}：]用户已避开故障服务器[ {servers}]"
     ),
     "name_failed_over": Text(
-        "{causes:; }[; and {more} more]. Users get other servers | "
-        "repair {names}; nodes then use {servers} again by themselves",
-        "{causes:；}[；另有 {more} 项]。用户已解析到其他服务器 | 请修复 {names}，之后节点会自动恢复使用 {servers}",
+        "{causes:; }[; and {more} more]. Users get other servers until {servers} can serve {names} again",
+        "{causes:；}[；另有 {more} 项]。在 {servers} 恢复提供 {names} 之前，用户会解析到其他服务器",
     ),
     "names_failed_on": Text("{names} failed on {servers}: {cause}", "{names} 在 {servers} 上访问失败：{cause}"),
     "name_avoids": Text(
@@ -79,7 +78,7 @@ TEXTS = {
     "shared_name_fails_on": Text("{names} fails on {servers}: {cause}", "{names} 在 {servers} 上访问失败：{cause}"),
     "shared_names_fail_on": Text("{names} fail on {servers}: {cause}", "{names} 在 {servers} 上均访问失败：{cause}"),
     "only_page_checked": Text(
-        "the checks ask only for {pages}, so the other names are not known to be down",
+        "the checks ask only for {pages}, so other names are not known to be down",
         "健康检查只请求 {pages}，因此尚不能确定其他域名是否不可用",
     ),
     "note_on_outage": Text("Note: {note}.", "注意：{note}。"),
@@ -118,6 +117,11 @@ TEXTS = {
         "last seen: {causes:; }[; and {more} more]", "此前发现：{causes:；}[；另有 {more} 项]"
     ),
     "fault_closed": Text("closed without a repair: {title}", "已关闭，未确认修复：{title}"),
+    "notice_expired": Text("a server's certificate has expired", "服务器的证书已过期"),
+    "closed_by_expiry": Text(
+        "The server's checks now fail. That failure replaces the notice of the expiry.",
+        "该服务器的健康检查已开始失败，证书即将过期的提醒由该故障取代。",
+    ),
     "closed_unrepaired": Text(
         "No response has shown that the web site works. Users no longer get the server, it is down or no longer asked "
         "for the name, or the fault was accepted or replaced with another. The problem was: {cause}",

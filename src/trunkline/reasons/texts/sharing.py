@@ -11,8 +11,8 @@ TEXTS = {
         "多个域名需要共用已有域名的地址池 | 请先单独创建第一个域名，再用 --pools-of 创建其余域名",
     ),
     "names_share_check": Text(
-        "the users of all names move with one check[, which asks for {host}]",
-        "所有域名的用户都随同一项检查切换[，该检查请求的域名是 {host}]",
+        "all names share one check[, which asks for {host}]",
+        "所有域名共用一项检查[，该检查请求的域名是 {host}]",
     ),
     "one_of_names_exists": Text(
         "{name} exists already | leave it out, or give the other names its pools with --pools-of",
