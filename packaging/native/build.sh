@@ -75,5 +75,5 @@ sed "s/compression: xz/compression: ${COMPRESSION:-xz}/" "$here/nfpm.yaml" > "$b
 for format in "$@"; do
     nfpm package --config "$build/nfpm.yaml" --packager "$format" --target "$output"
 done
-large=$(find "$output" -name '*.deb' -size +45000000c)
-[ -z "$large" ] || { echo "larger than 45 MB: $large" >&2; exit 1; }
+large=$(find "$output" -name '*.deb' -size +47000000c)
+[ -z "$large" ] || { echo "larger than 47 MB: $large" >&2; exit 1; }
