@@ -142,7 +142,7 @@ def test_without_the_capabilities_it_says_so_and_answers_through_sockets(pair: P
     with running(folder / "state", under=as_service(folder / "state", "+net_bind_service")) as node:
         (line,) = eventually(lambda: node.log_lines("AF_XDP"))
         assert line.startswith("AF_XDP is not used on server0, so queries are answered through sockets: cannot ")
-        assert line.endswith("(restart the node as root, or with CAP_BPF, CAP_PERFMON, CAP_NET_ADMIN and CAP_NET_RAW)")
+        assert line.endswith("; restart the node as root, or with CAP_BPF, CAP_PERFMON, CAP_NET_ADMIN and CAP_NET_RAW")
         assert not answers_through_xdp(node, pair)
         assert not has_filter(pair)
         with node.client() as client:
