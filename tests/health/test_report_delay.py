@@ -27,7 +27,6 @@ NEWS = {
     "a pass after it": {"steadiness": FAILED_ONCE.after_pass(3)},
     "down": {"state": TaskState.ALERT},
     "unable": {"unable": True},
-    "late checks": {"late": 2.0},
     "another load": {"load": "0.9"},
     "another reason": {"reason": Reason("http_expired_copy")},
     "another process": {"sequence": 2**40},
@@ -46,6 +45,12 @@ def test_news_and_the_report_after_them_do_not_wait(fields):
     assert allowed_delay(passed(105), passed(100), deadlines, 105) == 1
     assert allowed_delay(replace(passed(105), **fields), passed(100), deadlines, 105) == 0
     assert allowed_delay(passed(105), replace(passed(100), **fields), deadlines, 105) == 0
+
+
+@pytest.mark.parametrize(("late", "delay"), [(0.5, 1), (2, 0)])
+def test_the_pass_of_a_late_location_waits_only_until_the_usual_deadline(late, delay):
+    report = replace(passed(105 + late), late=late)
+    assert allowed_delay(report, passed(100), Deadlines.of(WEB), report.checked) == delay
 
 
 @pytest.mark.parametrize("within", TIMINGS)

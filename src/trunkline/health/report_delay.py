@@ -53,4 +53,4 @@ def _is_plain_pass(report: Report) -> bool:
     """The state alone does not tell, because it is still "ok" after the first failed checks."""
     steadiness = report.steadiness
     has_passed = report.state is TaskState.OK and steadiness.checks > 0 and not steadiness.has_failed_lately
-    return has_passed and not (report.unable or report.late or steadiness.strikes or steadiness.calm_since)
+    return has_passed and not (report.unable or steadiness.strikes or steadiness.calm_since)
