@@ -81,7 +81,7 @@ def monitor(node: Node, name: str) -> MonitorStatus:
         failing=states[TaskState.ALERT],
         referrers=direct_referrers(config, "monitor", name),
         team=document.team,
-        failover=monitor_failover(document, node.watches.pace.older_agents),
+        failover=monitor_failover(document, node.watches.older_agents.names),
     )
 
 
@@ -97,7 +97,7 @@ def address(node: Node, name: str) -> AddressStatus:
     endpoints = checked_endpoints(document, config, published.availability.resolutions)
     tasks = tuple(_task(node, task, _other_endpoint(task, endpoint, document)) for task, endpoint in endpoints.items())
     flaps = node.flapping.get(name)
-    older_agents = node.watches.pace.older_agents
+    older_agents = node.watches.older_agents.names
     return AddressStatus(
         name=name,
         endpoint=document.endpoint,
@@ -203,7 +203,7 @@ def access_domain(node: Node, key: str) -> DomainStatus:
         pools=tuple(ref.pool for ref in domain.pools),
         answers=_line_statuses(published.compiled.choices.get(key, {})),
         on_duty=active_member(domain, config),
-        failover=domain_failover(domain, config, older_agents=node.watches.pace.older_agents),
+        failover=domain_failover(domain, config, older_agents=node.watches.older_agents.names),
         team=config.team_of(domain),
         typed_names=typed_names(domain.name, config),
         left_addresses=tuple(sorted({page.address for page in node.lost_pages.left_by_domain.get(key, ())})),

@@ -75,6 +75,7 @@ class HealthState:
         self.pending: set[Task] = set()
         self.last_contact: dict[str, float] = {}
         self.recent = Recent()
+        self._lateness: dict[str, float] = {}
         self._expected: dict[Task, ExpectedTask] = {}
         self.review_at = inf
         """When `review` must be called next, in seconds since the epoch."""
@@ -169,6 +170,12 @@ class HealthState:
         arrive because nodes pass on the reports of other locations, even after a node was suspended.
         """
         return {report.task.address for report in reports if self._add(report, now)}
+
+    def take_lateness(self) -> dict[str, float]:
+        """For each location that has reported since the last call: by how many seconds its checks were last late."""
+        lateness = self._lateness
+        self._lateness = {}
+        return lateness
 
     def relay_delay(self, reports: Iterable[Report], now: float) -> float:
         """The seconds for which these reports may wait until other nodes get them. Call it before they are added."""
@@ -303,6 +310,8 @@ class HealthState:
             return False
         self.reports[task] = merged
         report = merged[report.place]
+        if report.expires > now:
+            self._lateness[report.place] = report.late
         if report.unable or report.state is not TaskState.NO_DATA:
             self.pending.discard(task)
         if not report.unable:

@@ -24,6 +24,7 @@ from trunkline.health.health_state import ExpectedTask, HealthState
 from trunkline.health.observation import Observation, Report, Task
 from trunkline.health.tally import Tally
 from trunkline.node.loops.loop import Now
+from trunkline.node.loops.older_agents import OlderAgents
 from trunkline.node.loops.pace import PaceWatch
 from trunkline.results.checks import TaskState
 
@@ -65,7 +66,7 @@ class Servers:
 async def test_a_failure_is_detected_while_600_servers_hang(
     name: str, timeouts: int, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(scheduler, "OVERLOAD_DELAY", 0.0)
+    monkeypatch.setattr(scheduler, "TOLERATED_WAIT", 0.0)
     reports: asyncio.Queue[Report] = asyncio.Queue()
     servers = Servers(timeouts)
     monitor = unchecked(interval=0.01, timeout=0.01, evaluation_count=1)
@@ -207,16 +208,18 @@ class Watched:
         self._health = HealthState()
         self._health.expect({TASK: ExpectedTask(given.voting("here", "beijing"))}, 0.0)
         config = Config.of([monitor])
-        self.watch = PaceWatch(self._health, lambda: config, "here", lambda: self.own_lateness)
+        self.watch = PaceWatch(self._health, "here", lambda: self.own_lateness)
+        self.older_agents = OlderAgents(self._health, lambda: config, "here")
 
-    async def problems_after(self, seconds: int, **fields: Any) -> list[str]:
-        """The problems after the agent has sent a report with these fields each second."""
-        for _ in range(seconds):
-            self._seconds += 1
+    async def problems_after(self, steps: int, gap: int = 1, **fields: Any) -> list[str]:
+        """The problems after the agent has sent so many reports with these fields, each after `gap` seconds."""
+        for _ in range(steps):
+            self._seconds += gap
             now = time.time()
             report = Report(TASK, "beijing", TaskState.OK, UP.reason, now, now + 600, checked=now, **fields)
             message = CheckReport.of(report, HERE, now, with_reason=True).model_dump()
             self._health.add_reports([CheckReport.model_validate(message).report("beijing", now, 600)], now)
+            await self.older_agents.step(Now(wall=now, monotonic=self._seconds))
             outcome = await self.watch.step(Now(wall=now, monotonic=self._seconds))
         return [str(finding.reason) for finding in outcome.findings or ()]
 
@@ -234,9 +237,38 @@ async def test_lasting_lateness_of_an_agent_or_the_node_is_a_problem() -> None:
     assert "late at here," in problem
 
 
+@pytest.mark.parametrize(
+    ("lateness", "gap", "is_problem"),
+    [
+        ([0.4] * 5, 1, True),
+        ([0.3, 0.5, 0.3, 0] * 3, 1, True),
+        ([3] * 3, 4, True),
+        ([0.2] * 30, 1, False),
+        ([2, 0] * 30, 1, False),
+        ([60, 0], 60, False),
+    ],
+    ids=["just short of CPU time", "mostly late", "a slow node", "short waits", "pauses", "one long pause"],
+)
+async def test_a_location_that_is_late_most_of_the_time_is_a_problem(
+    lateness: list[float], gap: int, is_problem: bool
+) -> None:
+    node = Watched(web())
+    problems = await node.problems_after(1)
+    for seconds in lateness:
+        problems += await node.problems_after(1, gap, late=seconds)
+    assert bool(problems) == is_problem
+
+
+async def test_one_late_report_does_not_stand_for_the_time_until_the_next() -> None:
+    node = Watched(web())
+    await node.problems_after(1, late=2.0)
+    outcomes = [await node.watch.step(Now(time.time(), seconds)) for seconds in range(2, 60)]
+    assert not any(outcome.findings for outcome in outcomes)
+
+
 async def test_the_node_learns_which_agents_check_without_retry_interval() -> None:
     node = Watched(unchecked(retry_interval=0.5))
     await node.problems_after(3)
-    assert node.watch.older_agents == {"beijing"}
+    assert node.older_agents.names == {"beijing"}
     await node.problems_after(1, retries=True)
-    assert node.watch.older_agents == set()
+    assert node.older_agents.names == set()
