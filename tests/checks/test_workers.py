@@ -12,7 +12,8 @@ import pytest
 from tests.support.waiting import wait_until
 from trunkline.checks.demand import Demand
 from trunkline.checks.prober import NetworkProber, Outcome
-from trunkline.checks.workers import pool, worker
+from trunkline.checks.scheduler import CheckScheduler
+from trunkline.checks.workers import child, pool, worker
 from trunkline.checks.workers.channel import MAX_WAITING, packed, unpacked
 from trunkline.documents.monitors.http import HttpMonitor
 from trunkline.documents.monitors.requests import CheckCost
@@ -84,6 +85,21 @@ def test_packing_keeps_all_fields_of_an_outcome() -> None:
     assert unset == ["has_references"], "which the parent adds"
     outcome = Outcome(seen, True, 1.0, 2.0)
     assert repr(unpacked(packed(outcome))) == repr(outcome)
+
+
+async def test_the_wait_of_a_check_in_a_worker_makes_its_location_late(monkeypatch: pytest.MonkeyPatch) -> None:
+    clock = iter([10.0, 10.6])
+    monkeypatch.setattr(child, "monotonic", lambda: next(clock))
+    checks = CheckScheduler(NetworkProber(), "here", asyncio.Queue().put)
+    in_parent = worker.Worker()
+    checks.workers._workers.append(in_parent)
+    in_worker = child.Child()
+    monkeypatch.setattr(in_worker._channel, "send", in_parent._take)
+    await in_worker._answer(1, [])
+    in_worker._beat()
+    assert checks.lateness == pytest.approx(0.6)
+    in_worker._beat()
+    assert checks.lateness == 0
 
 
 @pytest.mark.slow

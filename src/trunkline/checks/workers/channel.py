@@ -25,11 +25,12 @@ LENGTH_BYTES = 4
 
 
 class Beat(NamedTuple):
-    """A sign of life. `begun` is the number of the last check that has begun, and `load` the recent busy share."""
+    """A sign of life. `begun` is the number of the last check that has begun, `load` the recent busy share, and
+    `lateness` the seconds for which checks wait in the worker: for their start, or for a pattern search."""
 
     begun: int = 0
     load: float = 0.0
-    search_lateness: float = 0.0
+    lateness: float = 0.0
     is_behind: bool = False
 
 

@@ -62,7 +62,8 @@ class Child:
                 self._load = round(busy_share(times[0], times[-1]), 2)
 
     def _beat(self) -> None:
-        self._channel.send(Beat(self._begun, self._load, search_lateness(), is_behind=self._waited > MAX_WAIT / 2))
+        lateness = max(self._waited, search_lateness())
+        self._channel.send(Beat(self._begun, self._load, lateness, is_behind=self._waited > MAX_WAIT / 2))
         self._waited = 0.0
 
     def _take(self, message: tuple[Any, ...]) -> None:

@@ -59,8 +59,9 @@ class WorkerPool:
         return [worker.beat.load for worker in self._workers if worker.is_ready]
 
     @property
-    def search_lateness(self) -> float:
-        return max([worker.beat.search_lateness for worker in self._workers if worker.is_ready], default=0.0)
+    def lateness(self) -> float:
+        """The longest wait of checks that have reached a worker."""
+        return max([worker.beat.lateness for worker in self._workers if worker.is_ready], default=0.0)
 
     @property
     def has_backlog(self) -> bool:
