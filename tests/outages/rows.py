@@ -4,9 +4,7 @@ Mobile's server shares its site with the primary ns1, Telecom's with the replica
 The nodes' addresses are on those carriers.
 """
 
-import random
 import signal
-import socket
 import time
 from collections import Counter
 from collections.abc import Callable, Mapping
@@ -15,25 +13,47 @@ from math import inf
 
 from network import NAME, SERVERS
 
-from tests.faults.testbed.clock import Clock, library
+from tests.outages.actions import (
+    ALL_SERVERS,
+    HALF_DEAD_SECONDS,
+    answer_404,
+    answer_502,
+    break_shop,
+    crash_in_a_loop,
+    cut_agent_from_primary,
+    cut_from,
+    drop_ipv6_of_agent,
+    fail_some_checks,
+    fill_uplink,
+    flap_uplink,
+    give_first_name,
+    hang,
+    lose_back_end,
+    lose_check,
+    lose_ipv6,
+    power_off,
+    repair,
+    restart_agent,
+    restart_server,
+    restart_servers,
+    restart_with_certificate,
+    stop,
+    take_ipv6_from_agent,
+    undrain,
+    unicom_server,
+    with_wrong_clock,
+    without_roots,
+)
 from tests.outages.cdn import LIFETIME
 from tests.outages.installation import Layout
-from tests.outages.ipv6 import give_address, take_address
-from tests.outages.users import PERIOD, REQUESTS, USERS_PER_CARRIER
-from tests.outages.world import OTHER_DOMAIN, PATIENCE, SHOP, ZONE, NotReadyError, wait_until
+from tests.outages.ipv6 import give_address
+from tests.outages.users import PERIOD, USERS_PER_CARRIER
+from tests.outages.world import OTHER_DOMAIN, SHOP, wait_until
 
 PLAIN = Layout(is_plain=True)
 """For the rows of other name servers, and for those whose loads and rates are chosen for one name."""
 
 CDN = replace(PLAIN, has_cdn=True)
-
-UPLINK_FLAPS = 6
-
-HALF_DEAD_SECONDS = 240
-"""For how long a server is half dead. It is long enough to see whether users are sent back to it."""
-
-CRASH_SECONDS = 20
-"""For how long a server that crashes in a loop is dead, and then well."""
 
 RESTART_SECONDS = 12
 DEPLOYMENT = {0: "mobile", 15: "telecom", 30: "unicom", 50: "mobile", 65: "telecom", 80: "unicom"}
@@ -112,22 +132,6 @@ class Row:
         return self.shortest_promise <= promise <= self.longest_promise
 
 
-def stop(*machines):
-    def act(world, _):
-        for machine in machines:
-            world.programs[machine].stop()
-
-    return act
-
-
-def power_off(*machines):
-    return lambda world, _: world.power_off(*machines)
-
-
-def cut_from(carrier, *machines):
-    return lambda world, _: world.cut([f"users-{carrier}", f"agent-{carrier}"], machines)
-
-
 def with_loss(description, step):
     """At 10 s the timeout of a check is as short as the wait for a lost SYN, so loss alone moves users."""
     return Row(
@@ -135,25 +139,9 @@ def with_loss(description, step):
     )
 
 
-def hang(*machines):
-    def act(world, _):
-        for machine in machines:
-            world.programs[machine].process.send_signal(signal.SIGSTOP)
-
-    return act
-
-
 def leave_cdn(act, *carriers):
     """The users of these carriers must move to the origin, and stay there while the CDN changes its IP addresses."""
     return (Step(act, dict.fromkeys(carriers, "origin"), longer_by=6 * LIFETIME),)
-
-
-def answer_502(world, _):
-    (world.folder / "server-mobile" / "broken").touch()
-
-
-def answer_404(world, _):
-    (world.folder / "server-mobile" / "missing").touch()
 
 
 def refuse_checks(mark, carriers, moves=None, **fields):
@@ -171,10 +159,6 @@ def refuse_checks(mark, carriers, moves=None, **fields):
     return Step(act, moves, is_planned=True, counts_moves=True, **fields)
 
 
-def break_shop(world, _):
-    (world.folder / "server-mobile" / f"broken-{SHOP}").touch()
-
-
 def names_fail(description, names, count, seconds, *, powered_off=()):
     """Of so many names that share one check, these answer 502 on Mobile's server."""
 
@@ -188,24 +172,12 @@ def names_fail(description, names, count, seconds, *, powered_off=()):
     return at_30_seconds(description, step, layout=Layout(sharing_names=count), needs_going_live=True)
 
 
-def lose_ipv6(*machines):
-    return lambda world, _: world.disconnect_ipv6(*machines)
-
-
 def prefers_ipv6(habit):
     return habit.prefers_ipv6
 
 
 def of_going_live(description, *steps, **fields):
     return Row(description, steps, needs_going_live=True, **fields)
-
-
-def restart_with_certificate(kind):
-    def act(world, _):
-        world.install_certificate("server-mobile", kind)
-        interrupt(world.programs["server-mobile"], 0)
-
-    return act
 
 
 def bad_certificate(description, kind):
@@ -216,35 +188,6 @@ def bad_certificate(description, kind):
 def unnoticed(act, **fields):
     """A step in which no request may fail, and after which users have their own carrier's server."""
     return Step(act, None, is_planned=True, counts_moves=True, ends_at_home=True, **fields)
-
-
-def give_first_name(kind):
-    """All servers get this certificate for the first name, without a restart."""
-
-    def act(world, _):
-        for machine in ALL_SERVERS:
-            world.install_certificate(machine, kind, ["first.pem"])
-
-    return act
-
-
-def restart_agent(world, variables):
-    agent = world.programs["agent-mobile"]
-    agent.stop(signal.SIGTERM)
-    agent.variables = variables
-    agent.start()
-
-
-def without_roots(world):
-    return {"SSL_CERT_FILE": str(world.folder / "other-roots.pem")}
-
-
-def with_wrong_clock(world):
-    if not library():
-        raise NotReadyError("this row needs libfaketime, which `make tools` installs")
-    clock = Clock(world.folder / "clock")
-    clock.set(-7 * 24 * 3600)
-    return clock.environment
 
 
 def misled_agent(description, variables_in):
@@ -262,78 +205,9 @@ def misled_agent(description, variables_in):
     return of_going_live(description, unnoticed(act), undo=lambda world, _: restart_agent(world, {}))
 
 
-def take_ipv6_from_agent(world, installation):
-    take_address(world.hosts["agent-mobile"])
-    require_warnings_of_agent(installation)
-
-
-def drop_ipv6_of_agent(world, installation):
-    """To the nodes, this looks as if the whole carrier had lost its IPv6, so they record an incident."""
-    world.disconnect_ipv6("agent-mobile")
-    require_warnings_of_agent(installation)
-
-
-def require_warnings_of_agent(installation):
-    for command in (["doctor"], ["set", "domain", f"shop.{ZONE}/AAAA", "remark=new", "--dry-run"]):
-
-        def tells(command=command):
-            return "the agent mobile reaches no IPv6" in installation.command("ns2", *command, accepted=range(256))
-
-        wait_until(tells, f"the warning of {command[0]}")
-
-
-def lose_back_end(*carriers):
-    """Other visitors come at random moments. Without them, two name servers would take turns once the users have
-    left, and all checks of one of them would pass."""
-
-    def act(world, _):
-        for carrier in carriers:
-            (world.folder / f"server-{carrier}" / "half-broken").touch()
-        end = time.monotonic() + HALF_DEAD_SECONDS
-        while time.monotonic() < end:
-            with socket.create_connection((SERVERS[random.choice(carriers)], 80), PATIENCE) as connection:
-                connection.sendall(REQUESTS[NAME])
-                connection.recv(1500)
-            time.sleep(random.uniform(0, 1 / len(carriers)))
-
-    return act
-
-
-def fail_some_checks(world, _):
-    for carrier in SERVERS:
-        (world.folder / f"server-{carrier}" / "unlucky-checks").touch()
-
-
-def fill_uplink(world, _):
-    world.lose_packets(50, "server-mobile")
-
-
-def crash_in_a_loop(world, _):
-    server = world.programs["server-mobile"]
-    for _ in range(HALF_DEAD_SECONDS // (2 * CRASH_SECONDS)):
-        interrupt(server, CRASH_SECONDS)
-        time.sleep(CRASH_SECONDS)
-
-
 def half_dead(description, act, *, has_redirect=False, is_promised=False):
     step = Step(act, MOBILE_MOVES, is_half_dead=True, is_promised=is_promised, seconds=HALF_DEAD_SECONDS)
     return Row(description, (step,), replace(PLAIN, has_redirect=has_redirect), shortest_promise=30)
-
-
-def interrupt(server, seconds):
-    server.stop()
-    time.sleep(seconds)
-    server.start()
-
-
-def restart_servers(schedule, seconds):
-    def act(world, _):
-        start = time.monotonic()
-        for second, carrier in schedule.items():
-            time.sleep(max(start + second - time.monotonic(), 0))
-            interrupt(world.programs[f"server-{carrier}"], seconds)
-
-    return act
 
 
 def without_drains(schedule):
@@ -362,10 +236,6 @@ def under_load(act, seconds, **fields):
     return half_dead_servers(act_and_follow_load, seconds, **fields)
 
 
-def restart_server(world, _):
-    interrupt(world.programs["server-mobile"], 15)
-
-
 def at_30_seconds(description, *steps, layout=PLAIN, **fields):
     """A row whose times suit only `--within 30s`."""
     return Row(description, steps, layout, shortest_promise=30, longest_promise=30, **fields)
@@ -376,29 +246,8 @@ def half_dead_servers(act, seconds, **fields):
     return Step(act, None, is_half_dead=True, is_promised=False, seconds=seconds, **fields)
 
 
-def cut_agent_from_primary(world, _):
-    world.cut(["agent-mobile"], ["ns1"])
-
-
-def repair(world, _):
-    world.repair()
-
-
-def lose_check(world, _):
-    world.lose_one_check("mobile")
-
-
 def lose_uplink(node):
     return Step(lambda world, _: world.disconnect(node)), Step(repair)
-
-
-def flap_uplink(world, _):
-    """Each return falls into a check that began while the uplink was gone."""
-    for _ in range(UPLINK_FLAPS):
-        world.disconnect("ns1")
-        time.sleep(5.5)
-        world.repair()
-        time.sleep(5)
 
 
 def restart(machine):
@@ -408,10 +257,6 @@ def restart(machine):
         wait_until(installation.is_settled, f"the restart of {machine}")
 
     return Step(act)
-
-
-def unicom_server(world):
-    return SERVERS["unicom"] if world.is_plain else "unicom-1"
 
 
 def drain(node, accepted=(0,)):
@@ -425,19 +270,8 @@ def drain(node, accepted=(0,)):
     return Step(act, {"unicom": "mobile"}, is_planned=True)
 
 
-def undrain(world, installation):
-    """The replica may still have to write the drain, and refuses writes until it has found the primary again."""
-
-    def is_undrained():
-        installation.command("ns2", "undrain", unicom_server(world), accepted=range(256))
-        return installation.is_settled()
-
-    wait_until(is_undrained, "the end of the drain")
-
-
 MOBILE_MOVES = {"mobile": "telecom"}
 TELECOM_MOVES = {"telecom": "mobile"}
-ALL_SERVERS = [f"server-{carrier}" for carrier in SERVERS]
 
 ROWS = {
     "refuses": Row("a server refuses connections", (Step(stop("server-mobile"), MOBILE_MOVES),), PLAIN),
