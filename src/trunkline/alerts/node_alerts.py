@@ -11,11 +11,7 @@ from trunkline.alerts.compose import subscribed_groups, temporary_numbers
 from trunkline.alerts.recipients import DNS_NAME, node_recipients
 from trunkline.documents.config import Config, Key
 from trunkline.documents.contact_group import Event, Severity
-from trunkline.health.events import (
-    MAX_LISTED_NAMES,
-    AlertReasons,
-    node_message,
-)
+from trunkline.health.events import MAX_LISTED_NAMES, UNREPAIRED, AlertReasons, node_message
 from trunkline.reasons.durations import duration
 from trunkline.reasons.reason import Reason
 from trunkline.results.incidents import LoggedIncident
@@ -88,7 +84,7 @@ def team_alert(
     groups = subscribed_groups(own_groups, event, severity, config)
     titles = tuple(_title_of(object_key) for object_key in nsmallest(MAX_LISTED_NAMES, news.objects))
     concerned = Reason("concerns_team", team=news.team, names=titles, more=len(news.objects) - len(titles) or None)
-    if news.continues and reason.code == "closed_unrepaired":
+    if news.continues and reason.code in UNREPAIRED:
         of_others = Reason("continues_for_others", cause=dict(reason.parameters)["cause"])
         message = replace(node_message(event, node, problem_type, reason), body=of_others)
     elif news.continues:

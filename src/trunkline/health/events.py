@@ -355,9 +355,7 @@ def node_message(event: Event, node: str, problem_type: ProblemType, problem: Re
         return _delegation_message(event, problem)
     if problem.code == "spilling":
         return _spill_message(event, problem)
-    if problem.code == "closed_by_expiry":
-        return AlertReasons(Reason("notice_expired"), problem)
-    if problem.code == "closed_unrepaired":
+    if problem.code in UNREPAIRED:
         title = _fault_title(node, problem_type, dict(problem.parameters)["cause"])
         return AlertReasons(Reason("fault_closed", title=title), problem)
     title = _fault_title(node, problem_type, problem)
@@ -395,6 +393,9 @@ def _delegation_message(event: Event, problem: Reason) -> AlertReasons:
     body = problem if problem.code == "delegation_unchecked" else parameters["cause"]  # without repeating the title
     return AlertReasons(Reason(problem_title, zone=zone), body)
 
+
+UNREPAIRED = ("closed_unrepaired", "closed_by_expiry")
+"""The reason codes of a problem that has ended without a repair."""
 
 _DELEGATION_TITLES = {
     "delegation_broken": ("delegation_broken_title", "delegation_broken_over"),

@@ -103,7 +103,7 @@ class ReportedFaults:
     def as_ended(self, problem: NodeProblem) -> NodeProblem:
         """Any problem of the node, as the alert about its end should tell it."""
         if problem.type is SERVER_CERTIFICATE_EXPIRES and self._faults.has_expired:
-            return replace(problem, reason=Reason("closed_by_expiry"))
+            return replace(problem, reason=Reason("closed_by_expiry", cause=problem.reason))
         faults = self._faults.faults
         lasting = {type_.code for (_, type_), fault in faults.items() if fault.takes_page}
         # A deleted check has shown no repair, if the name's other checks get an unexpected status too.

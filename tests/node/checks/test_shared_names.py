@@ -500,9 +500,10 @@ async def test_doctor_names_what_has_never_been_seen_working(company: Company, s
 
 
 @pytest.mark.parametrize("continues", [False, True])
-def test_a_team_is_not_told_that_a_closed_fault_is_resolved(continues: bool) -> None:
+@pytest.mark.parametrize("code", ["closed_unrepaired", "closed_by_expiry"])
+def test_a_team_is_not_told_that_a_closed_fault_is_resolved(code: str, continues: bool) -> None:
     news = TeamNews(Event.NODE_RECOVERED, "shop", [("address", "primary")], (), continues)
-    reason = Reason("closed_unrepaired", cause=Reason("hung_up"))
+    reason = Reason(code, cause=Reason("hung_up"))
     alert = team_alert(news, "here", "all", SHARED_NAME_FAILS, reason, given.config(), 0)
     assert alert.is_unchecked
     assert "resolved" not in f"{alert.title} {alert.body}".lower()

@@ -6,6 +6,9 @@ import pytest
 
 from tests.node.checks.web_site import CHECKED, SERVERS, SHARED, STEP, WebSite
 from tests.support import given
+from trunkline.alerts.limits import TextLimit
+from trunkline.alerts.node_alerts import node_alert
+from trunkline.alerts.text import message_of_all
 from trunkline.documents.contact_group import Event
 from trunkline.documents.team import Team
 from trunkline.health.events import node_message
@@ -295,4 +298,9 @@ async def test_the_failure_of_a_verifying_check_replaces_the_notice_of_the_expir
     site.spoil(CHECKED, Reason("certificate_untrusted", error=Reason("certificate_expired")), "a")
     site.configure(verify=True, down=["a"])
     assert await site.settled(1) == {}
-    assert site.record.reported.as_ended(notice).reason.code == "closed_by_expiry"
+    reason = site.record.reported.as_ended(notice).reason
+    assert reason.code == "closed_by_expiry"
+    end = node_alert(Event.NODE_RECOVERED, "", "all", notice.type, reason, given.config(), 0)
+    message = message_of_all([end], TextLimit(250, 2000))
+    assert message.title == "trunkline: closed without a repair: a server's certificate expires soon"
+    assert "Resolved" not in message.body

@@ -117,10 +117,9 @@ TEXTS = {
         "last seen: {causes:; }[; and {more} more]", "此前发现：{causes:；}[；另有 {more} 项]"
     ),
     "fault_closed": Text("closed without a repair: {title}", "已关闭，未确认修复：{title}"),
-    "notice_expired": Text("a server's certificate has expired", "服务器的证书已过期"),
     "closed_by_expiry": Text(
-        "The server's checks now fail. That failure replaces the notice of the expiry.",
-        "该服务器的健康检查已开始失败，证书即将过期的提醒由该故障取代。",
+        "The certificate has expired, and the server's checks now fail. The notice was: {cause}",
+        "证书已过期，该服务器的健康检查已开始失败。此前的提醒：{cause}",
     ),
     "closed_unrepaired": Text(
         "No response has shown that the web site works. Users no longer get the server, it is down or no longer asked "
