@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from tests.support.given import override
+from tests.support.given import address, config, override
 from trunkline.health.observation import Report, Task
 from trunkline.health.recent import MAX_RECENT_CHECKS, Recent
 from trunkline.reasons.reason import text
@@ -77,11 +78,14 @@ def test_checks_of_removed_tasks_are_removed() -> None:
     assert recent.of(TASK, MAX_RECENT_CHECKS) == {}
 
 
-def test_a_restart_during_a_drain_does_not_lower_the_uptime():
+@pytest.mark.parametrize(
+    "documents", [[address("server-1"), override("server-1", "drain")], [address("server-1", enabled=False)]]
+)
+def test_a_restart_while_drained_or_disabled_does_not_lower_the_uptime(documents):
     recent = Recent()
     recent.note(checked(10.0))
-    recent.overrides = {"server-1": override("server-1", "drain")}
+    recent.config = config(*documents)
     recent.note(checked(20.0, None, TaskState.ALERT))
-    recent.overrides = {}
+    recent.config = config(address("server-1"))
     recent.note(checked(30.0))
     assert recent.counts()["server-1"][:2] == (11_000, 11_000)

@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from array import array
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator
 from math import inf, isnan, nan
 from operator import add
 from statistics import median
 from typing import NamedTuple
 
-from trunkline.documents.pool import Override
+from trunkline.documents.config import Config
 from trunkline.health.observation import Report, Task
 from trunkline.results.checks import Check, TaskState
 
@@ -45,13 +45,20 @@ class CheckCounts(NamedTuple):
         return CheckCounts(*map(add, self, other))
 
 
+def is_taken_out(name: str, config: Config) -> bool:
+    """Whether an address is drained or disabled. It is still checked, but may be stopped on purpose."""
+    address = config.addresses.get(name)
+    override = config.overrides.get(name)
+    return bool((address and not address.enabled) or (override and override.state == "drain"))
+
+
 class Recent:
     """The last checks of each task at each location."""
 
     def __init__(self) -> None:
         self._checks: dict[Task, dict[str, _Checks]] = {}
-        self.overrides: Mapping[str, Override] = {}
-        """By address. The time in which one is drained does not count towards its uptime."""
+        self.config = Config()
+        """The time in which it has an address drained or disabled does not count towards the uptime."""
 
     def note(self, report: Report) -> None:
         """Adds the check of a report, unless that check is already known or the report has no check."""
@@ -65,11 +72,8 @@ class Recent:
         if checks is None:
             checks = _Checks()
             self._checks.setdefault(report.task, {})[report.place] = checks
-        override = self.overrides.get(report.task.address)
-        is_drained = override is not None and override.state == "drain"
-        checks.add(
-            checked_at, report.latency, report.state, failed=report.steadiness.last_failed, is_drained=is_drained
-        )
+        is_out = is_taken_out(report.task.address, self.config)
+        checks.add(checked_at, report.latency, report.state, failed=report.steadiness.last_failed, is_out=is_out)
 
     def forget(self, tasks: Iterable[Task]) -> None:
         """Removes the checks of deleted tasks."""
@@ -114,9 +118,9 @@ class _Checks:
         self.counts = 0, 0, 0, 0.0
         """The fields of CheckCounts. A plain tuple is quicker to make."""
 
-    def add(self, at: float, latency: float | None, state: TaskState, *, failed: bool, is_drained: bool) -> None:
+    def add(self, at: float, latency: float | None, state: TaskState, *, failed: bool, is_out: bool) -> None:
         seconds = min(abs(at - self.at[-1]), MAX_SECONDS_PER_CHECK) if self.at else 1
-        milliseconds = 0 if is_drained else round(1000 * seconds)
+        milliseconds = 0 if is_out else round(1000 * seconds)
         checked, up, answered, latencies = self.counts
         if state is not TaskState.ALERT:
             up += milliseconds

@@ -168,6 +168,16 @@ class Steadiness:
             return self
         return replace(self, strikes=strikes) if strikes > 0 else Steadiness(self.results)
 
+    def without_last_row(self) -> Steadiness:
+        """As if the last failures in a row had not happened, because an operator has caused them."""
+        row = self.failed_in_a_row
+        results = self.results >> row
+        strikes = self.strikes - min(row, STRIKES_PER_ROW)
+        if row == self.failed or strikes <= 0:
+            return Steadiness(results)
+        grade = self.grade if strikes > SHAKY_STRIKES else Grade.STEADY
+        return replace(self, results=results, strikes=strikes, grade=grade)
+
     def shifted(self, step: float) -> Steadiness:
         """After the clock has jumped by `step` seconds."""
         first_failed = self.first_failed and self.first_failed + step

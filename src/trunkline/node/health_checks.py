@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import time
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
+from dataclasses import replace
 from functools import partial
 from math import inf
 from typing import NamedTuple
@@ -12,15 +13,16 @@ from typing import NamedTuple
 from trunkline.checks.prober import Prober
 from trunkline.checks.scheduler import MAX_CONCURRENT_CHECKS, CheckScheduler, Tallies
 from trunkline.documents.config import Config, count_changes
-from trunkline.health.address_status import checked_endpoints, tasks_of
+from trunkline.health.address_status import checked_endpoints, endpoint_of, tasks_of
 from trunkline.health.assignment import Assignment, addresses_with_changed_checks, assignments_of, expected_of
 from trunkline.health.health_state import ExpectedTask, HealthState
 from trunkline.health.lookup import HostNews
 from trunkline.health.observation import Report, Task
 from trunkline.health.receipt import Receipt
-from trunkline.health.recent import Recent
+from trunkline.health.recent import Recent, is_taken_out
 from trunkline.health.resolution import NOTHING_RESOLVED, Resolutions
 from trunkline.health.settling import BACKLOG, settles_at
+from trunkline.health.steadiness import OUTAGE_ROW
 from trunkline.health.verdict import UNKNOWN, Verdict
 from trunkline.results.checks import TaskState
 from trunkline.runtime.clock_steps import ClockSteps
@@ -184,13 +186,24 @@ class HealthChecks:
         return assigned is not None and assigned.config is basis.config and assigned.resolutions is basis.resolutions
 
     def _use(self, basis: _Basis, tasks: _ChangedTasks) -> None:
+        is_edit = self._assigned is not None and self._assigned.config is not basis.config
         self._assigned = basis
-        self.health.recent.overrides = basis.config.overrides
+        self.health.recent.config = basis.config
         self._settling.clear()
         self._settled.clear()
         _, changed = self.health.expect(tasks.expected, self.now(), tasks.former)
         self.changed |= changed
         self.scheduler.assign(self._down_first(tasks.assignments), tasks.former)
+        former_requests = {expected.request for expected in (tasks.former or {}).values()}
+        for task, assignment in tasks.assignments.items() if is_edit and former_requests else ():
+            if tasks.expected[task].request not in former_requests:  # the former check may have been wrong
+                self._excuse_failures(task, assignment.endpoint)
+
+    def _excuse_failures(self, task: Task, endpoint: str, at_least: int = 1) -> None:
+        """Keeps the last failures in a row from making the server unsteady. If it is down, it stays so."""
+        tally = self.scheduler.tally_of(task, endpoint)
+        if tally and tally.failures >= at_least:
+            self.scheduler.load({(task, endpoint): replace(tally, steadiness=tally.steadiness.without_last_row())})
 
     def take(self, reports: Iterable[Report], *, pass_on: bool = True) -> None:
         """Adds reports of any location."""
@@ -283,6 +296,9 @@ class HealthChecks:
 
     async def _take_own(self, report: Report) -> None:
         self.take([report])
+        config = self.health.recent.config
+        if is_taken_out(report.task.address, config) and (endpoint := endpoint_of(report.task, config)):
+            self._excuse_failures(report.task, endpoint, at_least=OUTAGE_ROW)  # a restart, and no half-dead release
 
     def _plan_review(self, latest: float = inf) -> None:
         """Sets a timer for the moment at which a lost location stops counting: no report announces that."""
