@@ -60,6 +60,7 @@ class Site:
         self.config = config or carrier_config()
         self.now = START
         self.broken = set()
+        self.failure = text("refused")
         self.queries = {}
         self.log = {}
         self.state = advance(EngineState.empty(line_table()), Inputs(config=self.config)).state
@@ -107,6 +108,16 @@ class Site:
                         self._report(server, location, state)
         self.now = began + seconds
 
+    def repeat_checks(self, seconds):
+        """After these seconds, each failed check fails once more. That changes no status."""
+        self.now += seconds
+        for key in self.broken:
+            report = self._reports[key]
+            steadiness = report.steadiness.after_failure(report.reason, self.now)
+            self._reports[key] = replace(report, checked=self.now, steadiness=steadiness)
+        if self.record.is_due(self.now):
+            self.write(self.record.advance(None, self.config, self.now))
+
     def incidents(self):
         """Oldest first."""
         with patch("time.time", lambda: self.now):
@@ -133,7 +144,7 @@ class Site:
         if known and known.state is state:
             return
         (task,) = tasks_of(self.config.addresses[server], self.config)
-        reason = text("connected" if state is TaskState.OK else "refused")
+        reason = text("connected") if state is TaskState.OK else self.failure
         self._reports[server, location] = Report(task, location, state, reason, since=self.now, expires=0.0)
         health = HealthState()
         health.expect(expected_of(self.config, "node", [server]), self.now)

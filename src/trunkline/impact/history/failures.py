@@ -117,6 +117,17 @@ class Failure:
     def id(self) -> FailureId:
         return self.cause, self.logged_at or self.detected
 
+    def outlives_revision(self, config: Config) -> bool:
+        """Whether it followed a revision that has since been undone or replaced."""
+        if not (self.revision and self.is_checked):
+            return bool(self.revision and self.ended)
+        return self.cause not in config.documents or last_revision(self.cause, config) != self.revision
+
+    def cut_off(self, earliest: float, latest: float) -> Failure:
+        """The failure with an end for each interruption that lasts."""
+        periods = (period if period.ended else period.end(earliest, latest) for period in self.interruptions)
+        return replace(self, interruptions=tuple(periods))
+
     def shifted(self, step: float, since: float = -math.inf) -> Failure:
         """The failure after the clock has jumped by `step` seconds. Times before `since` were right, and stay."""
 
@@ -221,6 +232,13 @@ def relapse_onset(address: str, config: Config, now: float) -> Onset:
     """When a sidelined address that passed its checks until `now` has failed again, by its first failed checks."""
     monitors = [config.monitors[reference.monitor] for reference in config.addresses[address].monitors]
     return Onset(Bounds(now - max(map(monitor_detection_time, monitors), default=0), now))
+
+
+def last_revision(address: Key, config: Config) -> int:
+    """The last revision that has changed an address or its monitors."""
+    _, name = address
+    monitors = (("monitor", reference.monitor) for reference in config.addresses[name].monitors)
+    return max(config.revisions.get(key, 0) for key in (address, *monitors))
 
 
 def recovery_time(cause: Key, config: Config, known: Statuses) -> float:

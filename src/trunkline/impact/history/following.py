@@ -60,12 +60,14 @@ class Follower:
         """The users who have no service now because of this object."""
         return [unserved.exposure for unserved in self._of_cause.get(cause, ())]
 
-    def take(self, state: EngineState, at: float, lost: LostPages = NO_LOST_PAGES) -> Difference:
-        """Compares the next state with the last one."""
+    def take(
+        self, state: EngineState, at: float, lost: LostPages = NO_LOST_PAGES, anew: Iterable[str] = ()
+    ) -> Difference:
+        """Compares the next state with the last one. The addresses `anew` count as changed."""
         before = self.state or EngineState.empty(state.table)
         self.state = state
         config = state.config
-        changed = sorted(_changed_addresses(before, state))
+        changed = sorted(_changed_addresses(before, state).union(anew))
         new_suspects = self.dead.take(config, state.current.addresses, changed, at)
         addresses = [name for name in changed if self._note_status(name, state)]
         pools = {pool for name in addresses for pool in config.pools_of_address.get(name, ())}

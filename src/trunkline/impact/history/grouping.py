@@ -9,14 +9,15 @@ continues a recent one:
 Servers seldom die in the same second, so a *moment* is as long as the timeouts that find one down. Those of a site may
 fail one after the other, so their failures are one episode within SITE_SPREAD.
 
-A failure that an edit has only interrupted or renamed stays in its episode.
+A failure that an edit has only interrupted or renamed stays in its episode. No other failure joins an incident that
+followed a revision, once that revision is undone or replaced.
 
 Locations report one after the other, so this is decided again whenever an episode grows.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime
 from itertools import count, islice
@@ -55,6 +56,8 @@ class _Episode:
     """The lines whose users were hurt."""
     lasting: int = 0
     """The number of failures that have not ended."""
+    after_revision: FailureId | None = None
+    """The newest failure that followed a revision."""
     shown: Mapping[FailureId, Failure] = field(default_factory=dict)
     unshown: dict[FailureId, None] = field(default_factory=dict)
     """The failures that were stored or removed since the last snapshot."""
@@ -146,12 +149,13 @@ class Incidents:
         address = config.addresses.get(name) if kind == "address" and failure.is_checked else None
         monitors = [config.monitors[reference.monitor] for reference in address.monitors] if address else []
         moment = max((monitor.evaluation_count * monitor.timeout for monitor in monitors), default=0.0)
-        episode = self._episode_continued_by(failure) or self._episode_within(failure)
+        related = [self._episode_within(failure)]
         if address and (site := site_of(name, config)):
-            episode = episode or self._episode_at_site(site, failure)
+            related.append(self._episode_at_site(site, failure))
             self._last_at_site[site] = failure.id
-        episode = episode or self._episode_at(Bounds(failure.began.low - moment, failure.began.high))
-        episode = episode or self._new_episode(failure, config.settings.alerts.flapping_seconds)
+        related += self._episodes_at(Bounds(failure.began.low - moment, failure.began.high))
+        joinable = (episode for episode in related if episode and not self._is_closed(episode, config))
+        episode = self._episode_continued_by(failure) or next(joinable, None) or self._new_episode(failure, config)
         if failure.revision:
             episode.earlier = ()
         return self._join(episode, failure)
@@ -242,6 +246,12 @@ class Incidents:
     def _lasts(self, incident: str) -> bool:
         return any(episode.lasting for episode in reversed(self._of_incident.get(incident, ())))
 
+    def _is_closed(self, episode: _Episode, config: Config) -> bool:
+        """Whether its incident blames a revision that can cause no further failure."""
+        first = self._episodes.get(episode.incident, episode)
+        blamed = first.after_revision and first.failures.get(first.after_revision)
+        return bool(blamed and blamed.outlives_revision(config))
+
     def _episode_continued_by(self, failure: Failure) -> _Episode | None:
         episode = self._of_endpoint.get(failure.endpoint) if failure.is_continued else None
         return episode if episode and episode.failures else None
@@ -256,23 +266,24 @@ class Incidents:
     def _episode_at_site(self, site: Site, failure: Failure) -> _Episode | None:
         """The lasting episode of a recent failure at this site."""
         id = self._last_at_site.get(site)
-        if id is None or id not in self._episode_of:
+        if id is None or id not in self._episode_of or self[id].revision != failure.revision:
             return None
         episode = self._episode_of[id]
         return episode if episode.lasting and abs(failure.detected - self[id].detected) <= SITE_SPREAD else None
 
-    def _episode_at(self, began: Bounds) -> _Episode | None:
-        """A lasting episode that may have begun at the same moment."""
+    def _episodes_at(self, began: Bounds) -> Iterator[_Episode]:
+        """The lasting episodes that may have begun at the same moment."""
         for episode in islice(reversed(self._lasting_episodes.values()), MAX_COMPARED):
             first = next(iter(episode.failures.values())).began
             if first.low <= began.high and began.low <= first.high:
-                return episode
-        return None
+                yield episode
 
-    def _new_episode(self, failure: Failure, recent_seconds: float) -> _Episode:
+    def _new_episode(self, failure: Failure, config: Config) -> _Episode:
+        recent_seconds = config.settings.alerts.flapping_seconds
         former = (self[id] for id in islice(reversed(self._of_cause.get(failure.cause, {})), MAX_COMPARED))
         recent = (past for past in former if not past.ended or abs(failure.detected - past.ended.high) < recent_seconds)
         earlier = [(self._episode_of[past.id], self._lasts(past.incident)) for past in recent]
+        earlier = [(episode, has_lasted) for episode, has_lasted in earlier if not self._is_closed(episode, config)]
         times = (datetime.fromtimestamp(failure.detected + seconds, UTC) for seconds in count())
         ids = (time.strftime(ID_FORMAT) for time in times)
         id = next(id for id in ids if id not in self._episodes and id not in self._of_incident)
@@ -292,6 +303,8 @@ class Incidents:
         self._of_endpoint[failure.endpoint] = episode
         if not (failure.is_continued and episode.causes):
             episode.causes.add(failure.cause)
+        if failure.revision:
+            episode.after_revision = failure.id
         self._grown[episode] = None
         return self.store(failure)
 

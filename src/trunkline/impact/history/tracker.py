@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import math
 from collections import defaultdict, deque
-from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Hashable, Iterable, Mapping, Sequence
 from dataclasses import replace
 from functools import cache, cached_property
 from heapq import nsmallest
@@ -31,10 +31,18 @@ from trunkline.impact.history.exposure import (
     recovered_lines,
     users_of_pages,
 )
-from trunkline.impact.history.failures import Failure, FailureId, Interruption, Onset, recovery_time, relapse_onset
+from trunkline.impact.history.failures import (
+    Failure,
+    FailureId,
+    Interruption,
+    Onset,
+    last_revision,
+    recovery_time,
+    relapse_onset,
+)
 from trunkline.impact.history.following import Difference, Follower
 from trunkline.impact.history.grouping import Incidents
-from trunkline.impact.problems.checked_pages import asks_for_other_site
+from trunkline.impact.problems.checked_pages import asks_for_other_site, has_only_foreign_checks
 from trunkline.impact.problems.effects import ANY, MAX_IN_SENTENCE
 from trunkline.impact.problems.lost_pages import NO_LOST_PAGES, LostPages
 from trunkline.results.incidents import Bounds, LoggedIncident
@@ -120,6 +128,8 @@ class IncidentTracker:
         """The outage that the recovery of a cause has ended, until that cause fails again."""
         self.last_described: dict[Hashable, LoggedIncident | None] = {}
         """Kept for `IncidentNews`, which lasts only for a moment."""
+        self.corrected: Mapping[str, float] = {}
+        """When the check was corrected, for each address that still fails since it was asked for a foreign name."""
         self._follower = Follower()
         self.unserved_by = self._follower.unserved_by
         self._suffering: dict[str, set[FailureId]] = {}
@@ -137,17 +147,27 @@ class IncidentTracker:
         """The last time in which the node did not run."""
 
     def take(
-        self, state: EngineState, at: float, onset_of: Callable[[str], Onset], lost: LostPages = NO_LOST_PAGES
+        self,
+        state: EngineState,
+        at: float,
+        onset_of: Callable[[str], Onset],
+        lost: LostPages = NO_LOST_PAGES,
+        proven: Collection[str] = (),
     ) -> None:
-        """Records what has changed since the last state. `onset_of` tells when the failure of an address began."""
+        """Records what has changed since the last state. `onset_of` tells when the failure of an address began.
+
+        The `proven` addresses have failed their `corrected` check too. That is a new failure, and a real one.
+        """
+        for failure in [failure for name in proven for failure in self.incidents.lasting_of(("address", name))]:
+            self.incidents.store(replace(failure.cut_off(at, at), ended=Bounds(at, at)))
         before = self._follower.state
         lost_before = self._follower.lost
-        difference = self._follower.take(state, at, lost)
+        difference = self._follower.take(state, at, lost, proven)
         known = before.current.addresses if before else {}
         failing = self._follower.failing
         changed = {name: failing[name] for name in difference.addresses if name in failing}
         worse = {name: status for name, status in changed.items() if is_worse(known.get(name), status)}
-        worse |= {name: failing[name] for name in difference.new_suspects if name in failing}
+        worse |= {name: failing[name] for name in (*difference.new_suspects, *proven) if name in failing}
         if before is None:  # a failure that an earlier process has recorded merely continues
             worse = {name: status for name, status in worse.items() if not self.incidents.lasting_of(("address", name))}
         elif before.config.revision != state.config.revision:
@@ -186,6 +206,8 @@ class IncidentTracker:
         addresses = [*step.addresses, *self._follow_awaited(state), *lost_before.failing_at]
         causes = [*(("address", name) for name in addresses), *(cause for cause, _ in step.reviewed)]
         self._end_failures(dict.fromkeys(causes), state.config, at, known)
+        if self.corrected or before is None or before.config.revision != state.config.revision:
+            self._note_corrections(state.config, at)
         self.incidents.publish()
         if len(self.incidents) - self.incidents.lasting_count > MAX_FAILURES:
             self.forget(before=0.0, now=at)
@@ -231,8 +253,7 @@ class IncidentTracker:
             for failure in by_incident[id]:
                 incidents.store(incidents[failure.id].shifted(clock_step))
         for failure in incidents.lasting():
-            ended = tuple(period if period.ended else period.end(stopped, started) for period in failure.interruptions)
-            incidents.store(replace(failure, interruptions=ended))
+            incidents.store(failure.cut_off(stopped, started))
         _add_unlogged(incidents, unlogged, started)
         incidents.publish()
         self.incidents = incidents
@@ -243,6 +264,7 @@ class IncidentTracker:
                 self._note_suffering(() if period.ended else period.names, failure)
         if state := self._follower.state:
             self._end_failures({failure.cause for failure in incidents.lasting()}, state.config, started, {})
+            self._note_corrections(state.config, started)
             incidents.publish()
 
     def forget(self, before: float, now: float) -> None:
@@ -273,6 +295,12 @@ class IncidentTracker:
         if suspicion is None:
             return onset
         return onset._replace(began=Bounds(suspicion.since, max(suspicion.since, onset.began.high)))
+
+    def _note_corrections(self, config: Config, at: float) -> None:
+        unproven = (failure.cause for failure in self.incidents.lasting() if failure.is_unproven)
+        failing = (name for _, name in unproven if name in self._follower.failing)
+        corrected = (name for name in failing if not has_only_foreign_checks(name, config))
+        self.corrected = {name: self.corrected.get(name, at) for name in corrected}
 
     def _note_moves(self, config: Config) -> None:
         for name in self._follower.dead.moved:
@@ -514,10 +542,7 @@ class IncidentTracker:
     def _revision_before(self, cause: Key, began: Bounds, config: Config, *, is_checked: bool) -> int:
         """The revision that may have caused a failure; 0 if there is none. What checks find, only a change of the
         address or its monitors can have caused, and none that came after the first failed check."""
-        revision = config.revision
-        if is_checked:
-            monitors = (("monitor", reference.monitor) for reference in config.addresses[cause[1]].monitors)
-            revision = max(config.revisions.get(key, 0) for key in (cause, *monitors))
+        revision = last_revision(cause, config) if is_checked else config.revision
         for change in reversed(self._changes):
             if change.at < began.low:
                 break

@@ -49,17 +49,19 @@ def uncertain_names(names: Collection[str], failures: Mapping[str, Reason], conf
 
 def asks_for_other_site(address: str, cause: Reason, revision: int, config: Config) -> bool:
     """Whether the checks of an address fail since this revision changed them, and ask for none of its names."""
-    monitors = _web_monitors([address], config)
-    changed = [
-        monitor for monitor in monitors if monitor.host and config.revisions.get(("monitor", monitor.name)) == revision
-    ]
-    if len(changed) < len(config.addresses[address].monitors) or not (changed and _may_spare_other_names(cause)):
+    revisions = {config.revisions.get(("monitor", ref.monitor)) for ref in config.addresses[address].monitors}
+    return revisions == {revision} and _may_spare_other_names(cause) and has_only_foreign_checks(address, config)
+
+
+def has_only_foreign_checks(address: str, config: Config) -> bool:
+    """Whether each check of an address asks for a host that is none of its names."""
+    monitors = [monitor for monitor in _web_monitors([address], config) if monitor.host]
+    if len(monitors) < len(config.addresses[address].monitors):
         return False
     keys = (key for pool in config.pools_of_address.get(address, ()) for key in config.domains_of_pool.get(pool, ()))
     names = (config.access_domains[key].name for key in keys)
-    return _hosts_of(changed).isdisjoint(
-        host_for(typed) for name in names for typed in (name, *typed_names(name, config))
-    )
+    own_hosts = (host_for(typed) for name in names for typed in (name, *typed_names(name, config)))
+    return _hosts_of(monitors).isdisjoint(own_hosts)
 
 
 def _web_monitors(addresses: Iterable[str], config: Config) -> list[WebMonitor]:

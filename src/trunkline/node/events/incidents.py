@@ -25,12 +25,16 @@ from trunkline.node.events import incident_entries as entries
 from trunkline.node.events.expiry_clock import LARGE_STEP, ExpiryClock
 from trunkline.node.events.gaps import Gaps, silent_lines
 from trunkline.reasons.durations import DAY
+from trunkline.results.checks import TaskState
 from trunkline.results.incidents import Bounds, LoggedIncident, ReportGap
 from trunkline.snapshot.state import EngineState
 from trunkline.store.contract import LogEntry
 
 MIN_GAP = 5.0
 """Seconds for which this node must be paused, or a location be silent after the node's start, until that is a gap."""
+
+EDIT_DELAY = 5.0
+"""Seconds until all locations use an edited check."""
 
 HALF_HOUR = 1800.0
 
@@ -155,7 +159,7 @@ class IncidentRecord:
 
     def is_due(self, now: float) -> bool:
         """Whether `advance` must be called even without a new state."""
-        return self.is_renewal_due(now) or self._lost_pages() is not self._recorded_pages
+        return self.is_renewal_due(now) or self._has_news
 
     def is_renewal_due(self, now: float) -> bool:
         """Whether what lasts must be logged again."""
@@ -165,7 +169,7 @@ class IncidentRecord:
         """Takes a new state of the engine, if there is one."""
         if state:
             self._take(state, at)
-        elif self._state and self._lost_pages() is not self._recorded_pages:
+        elif self._state and self._has_news:
             self._take(self._state, at)
         if not self.is_restored:
             return []
@@ -264,6 +268,11 @@ class IncidentRecord:
         return ClockStep(seconds, -math.inf), [*logged, *self._note_skipped(before, now)]
 
     @property
+    def _has_news(self) -> bool:
+        """Whether something may have changed that no new state shows."""
+        return bool(self.tracker.corrected) or self._lost_pages() is not self._recorded_pages
+
+    @property
     def _all_gaps(self) -> Sequence[Gaps]:
         return self._silences, self._unknown, self._half_dead
 
@@ -284,13 +293,19 @@ class IncidentRecord:
         def onset(address: str) -> Onset:
             return onset_of(self._reports_on(address, state.config), last_gaps(), state.config, at)
 
+        def has_failed_since(address: str, since: float) -> bool:
+            reports = self._reports_on(address, state.config) if address in state.config.addresses else ()
+            failed = [report for report in reports if report.state is TaskState.ALERT]
+            return bool(failed) and all(report.steadiness.last_failed and report.checked > since for report in failed)
+
+        proven = [name for name, since in self.tracker.corrected.items() if has_failed_since(name, since + EDIT_DELAY)]
         self._config = state.config
         self._state = state
         if self._pause and self._pause.high <= at:
             self.tracker.note_stop(self._pause)
             self._pause = None
         self._recorded_pages = self._lost_pages()
-        self.tracker.take(state, at, onset, self._recorded_pages)
+        self.tracker.take(state, at, onset, self._recorded_pages, proven)
 
     def _renew(self, config: Config, now: float) -> list[LogEntry]:
         """Forgets what the log no longer keeps, and logs again what still lasts, so that the log keeps it."""
