@@ -215,3 +215,14 @@ def test_the_first_failure_after_a_repaired_check_is_no_flapping(is_check_change
         site.dead = dead
         site.run(60)
     assert bool(site.gate.flapping_addresses) != is_check_changed
+
+
+def test_a_wrong_check_soon_after_a_recovery_is_no_flapping():
+    site = outage()
+    site.dead = set()
+    site.run(60)
+    changed = monitor("web-80", 8080)
+    site.apply([changed if document.key == changed.key else document for document in Layout().documents()])
+    site.dead = {DEAD}
+    site.run(60)
+    assert not site.gate.flapping_addresses

@@ -72,6 +72,10 @@ STORIES = {
     "and the server fails again": ({0: "a1", 8: "a1 +a1", 20: "a1"}, {0: "a1", 20: "a1 +a1 a1"}),
     "an end that no longer holds": ({0: "a1", 10: "+a1", 35: "?a", 43: "a1"}, {0: "a1", 43: "+a1 a1"}),
     "a server fails again in another incident": ({0: "a1", 10: "+a1", 20: "a2"}, {0: "a1", 20: "+a1 a2"}),
+    "also after the second message": (
+        {0: "a1", 5: "b1", 10: "+a1 +b1", 20: "a2"},
+        {0: "a1", 5: "b1", 20: "+a1 +b1 a2"},
+    ),
     "a late change for the same users waits for the end": (
         {0: "a1m", 15: "a1n", 30: "a1n", 400: "+a1"},
         {0: "a1m", 15: "a1n", 430: "a1n +a1"},

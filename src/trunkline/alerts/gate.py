@@ -384,8 +384,10 @@ class Gate:
         failing = {subject: sent.severity for subject, sent in self._sent.items() if sent.severity}
         self._forget_disabled(config)
         if config.monitors is not former.monitors:
-            for subject in failing.keys() & self._sent.keys():
-                self._sent[subject].has_new_check |= monitors_of(subject, config) != monitors_of(subject, former)
+            for subject, sent in self._sent.items():
+                if subject in former.documents and monitors_of(subject, config) != monitors_of(subject, former):
+                    sent.has_new_check = subject in failing
+                    sent.recovered = -math.inf
         users_of_pools = cache(partial(users_of, config=former))
         return [
             Withdrawal(_RECOVERIES[subject[0]], subject, severity, former, users_of_pools(pools_of(subject, former)))

@@ -441,7 +441,7 @@ def _repeats_failure(cause: _Cause, alert: Alert, now: float) -> bool:
     Locations find a half-dead server down one after the other. In the end it stops flapping, and stays out.
     """
     told = cause.told.get(alert.id)
-    if told is None or _harm(alert) > _harm(told) or alert.is_death:
+    if told is None or told.incident_id != alert.incident_id or _harm(alert) > _harm(told) or alert.is_death:
         return False
     return _has_stayed_out(cause, alert) or now < cause.quiet_until
 
