@@ -47,9 +47,12 @@ async def read_server_groups(node: ThisNode) -> ServerGroups:
 
 
 @router.add("GET /servers/titles", VIEWERS, "How texts for people name each address")
-async def read_titles(node: ThisNode) -> TitleTable:
+async def read_titles(
+    node: ThisNode, name: Annotated[list[str] | None, Query(description="only these addresses")] = None
+) -> TitleTable:
     """An address is named after its machine."""
-    return await asyncio.to_thread(lambda: node.stored.servers.table)
+    config = node.stored
+    return await asyncio.to_thread(lambda: config.servers.table_of(name) if name else config.servers.table)
 
 
 @router.add("GET /servers", VIEWERS, "The servers, with their state, names and load")

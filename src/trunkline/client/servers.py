@@ -20,9 +20,10 @@ class ServerClient(HttpConnection):
         """The servers in use in a few rows, by site or carrier."""
         return self.read(results.servers.ServerGroups, "GET", "/v1/servers/groups")
 
-    def titles(self) -> TitleTable:
-        """How texts for people name each address."""
-        return self.read(TitleTable, "GET", "/v1/servers/titles")
+    def titles(self, *names: str) -> TitleTable:
+        """How texts for people name these addresses, or all."""
+        response = self.request("GET", "/v1/servers/titles", params={"name": names})
+        return self.decode(response, TitleTable)
 
     def server(self, name: str) -> results.servers.ServerStatus:
         """One server; raises NotFound."""

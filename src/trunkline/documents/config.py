@@ -126,7 +126,7 @@ class Config:
         after.__dict__["_sorted"] = _sorted_after(self, chain(put_by_key, deleted), after)
         if "aliases" in self.__dict__ and after.zones is self.zones:
             after.__dict__["aliases"] = self.aliases
-        return after
+        return self._pass_servers_to(after)
 
     def is_after(self, before: Config, keys: Collection[Key]) -> bool:
         """Whether this config came from `before` in one change that wrote or removed exactly these `keys`.
@@ -153,6 +153,13 @@ class Config:
         revisions = dict.fromkeys(self._steps[-1].written, revision)
         after = Config(revision, self.documents, with_changes(self.revisions, revisions))
         after.__dict__.update(_index=self._index, _steps=self._steps, _sorted=self._sorted)
+        return self._pass_servers_to(after)
+
+    def _pass_servers_to(self, after: Config) -> Config:
+        """Saves `after` from reading all addresses again, as after a drain."""
+        is_same = after.addresses is self.addresses and after.pools is self.pools
+        if "servers" in self.__dict__ and is_same and after.access_domains is self.access_domains:
+            after.__dict__["servers"] = self.servers
         return after
 
     def indexed(self) -> Config:

@@ -151,15 +151,18 @@ class Servers(Titles):
     def title(self, name: str, *, in_pool: bool = False) -> str:
         """One address by its machine: "hk-1", or for a part of it "hk-1 IPv6" or "hk-1 (shop 1)". A pool already
         implies the part, unless the machine has several endpoints of that type."""
-        server = self.of(name)
-        if not server.is_named or server.name == name:
+        address = self._addresses.get(name)
+        if address is None or address.endpoint not in self._labelled_at:
             return name
-        type_ = self._addresses[name].type
-        alike = server.endpoints[type_] if name in server.types else Counter[str]()
-        if len(server.addresses) == 1 or (in_pool and len(alike) == 1):
-            return server.name
-        is_version = alike.total() == 1 and type_ != "domain"
-        return f"{server.name} {type_}" if is_version else f"{server.name} ({name})"
+        machine = self._key_of(address)
+        if machine == name or len(self._members[machine]) == 1:
+            return machine
+        server = self.of(name)
+        alike = server.endpoints[address.type] if name in server.types else Counter[str]()
+        if in_pool and len(alike) == 1:
+            return machine
+        is_version = alike.total() == 1 and address.type != "domain"
+        return f"{machine} {address.type}" if is_version else f"{machine} ({name})"
 
     def server_name(self, name: str) -> str:
         return self.of(name).name
@@ -170,7 +173,11 @@ class Servers(Titles):
     @cached_property
     def table(self) -> TitleTable:
         """All titles, for a reader that has no configuration."""
-        titles = [(name, self.title(name), self.title(name, in_pool=True)) for name in self._addresses]
+        return self.table_of(self._addresses if self._labelled_at else ())
+
+    def table_of(self, names: Iterable[str]) -> TitleTable:
+        """The titles of these addresses."""
+        titles = [(name, self.title(name), self.title(name, in_pool=True)) for name in names]
         alone = {name: title for name, title, _ in titles if title != name}
         in_pool = {name: shorter for name, title, shorter in titles if shorter != title}
         return TitleTable(alone, in_pool, tuple(filter(self.is_pool, alone)))

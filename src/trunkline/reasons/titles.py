@@ -12,6 +12,9 @@ from trunkline.reasons.reason import SHOWN, Reason
 KINDS_OF_ADDRESSES = ("address", "override", "silence", "maintenance")
 """The kinds whose key is the name of an address."""
 
+GAP = "accepted_gap"
+"""The kind for the ID of a gap, which may end with the name of an address."""
+
 _ABOUT_MEMBERS = frozenset(
     {"selected", "first_available", "in_turn", "share", "network_gets", "stays_active", "active_member_kept"}
     | {"fastest", "not_measured", "not_ranked", "kept_until_gain_lasts", "spill_share", "spill_share_full"}
@@ -23,7 +26,7 @@ _ABOUT_ADDRESSES = _ABOUT_MEMBERS.union(
     ("used_unchecked", "up_unchecked", "passes_with_fault", "alert_disabled", "alert_moved", "flapping"),
     (f"{users}_{when}_get" for users in ("all", "clients", "regions") for when in ("now", "still")),
     ("overload", "load_stated", "main_sender", "unnoticed_no_monitor", "unnoticed_manual", "unnoticed_forced_up"),
-    ("gap_weak_point",),
+    ("gap_weak_point", "drain_same_server"),
 )
 _NAMING = frozenset(
     {"address", "addresses", "name", "names", "other", "after", "servers", "too_coarse", "without_spill"}
@@ -46,9 +49,12 @@ class Titles(ABC):
     def is_pool(self, name: str) -> bool:
         """Whether a pool has the name of this address too."""
 
-    def of_object(self, kind: str, key: str) -> str:
+    def of_object(self, kind: str, key: str, *, in_pool: bool = False) -> str:
         """The key of any object, as people read it."""
-        return self.title(key) if kind in KINDS_OF_ADDRESSES else key
+        if kind == GAP and ":" in key:
+            code, _, subject = key.partition(":")
+            return f"{code}:{self.title(subject)}"
+        return self.title(key, in_pool=in_pool) if kind in KINDS_OF_ADDRESSES else key
 
     def retitled(self, reason: Reason, outer_key: str = "", *, only_adds: bool = False) -> Reason:
         """The reason with the `title` of each address. A member with the name of a pool may be that pool, and stays."""
