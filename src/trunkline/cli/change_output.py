@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
+from dataclasses import replace
 from typing import TYPE_CHECKING, Annotated
 
 import typer
@@ -81,7 +82,7 @@ def print_change(
 def render_applied(result: ApplyResult, locate: Locate = list, *, lists_objects: bool = True) -> Output:
     """What a write changed, and its warnings."""
     yield from _document_changes(result.documents if lists_objects else ())
-    yield from _warnings(result.warnings, locate)
+    yield from _warnings(result.further_warnings, locate)
     if not result.documents:
         yield Text(f"no changes; revision {result.revision}")
         return
@@ -90,7 +91,7 @@ def render_applied(result: ApplyResult, locate: Locate = list, *, lists_objects:
 
 def print_warnings(result: ApplyResult, shown: Sequence[Problem] = ()) -> None:
     """Prints the warnings of a write to standard error, except those that its preview has `shown`."""
-    warnings = [warning for warning in result.warnings if warning not in shown]
+    warnings = [warning for warning in result.further_warnings if warning not in shown]
     for line in brief_warnings(warnings):
         print_error(with_hints(str(line)))
 
@@ -112,7 +113,7 @@ def render_plan(plan: Plan, locate: Locate = list, *, list_all: bool = False) ->
     With `list_all`, each access domain has its own row, even if others change in the same way.
     """
     yield from _document_changes(plan.documents)
-    yield from _warnings(plan.warnings, locate)
+    yield from _warnings(plan.further_warnings, locate)
     yield from render_price(plan)
     yield from changed_answers(plan.answers, list_all=list_all)
     yield from render_loads(plan.traffic)
@@ -159,7 +160,7 @@ def render_moves(plan: Plan, *, is_large: bool = False) -> Output:
         yield from render_loads(plan.traffic)
     elif overloads := [load.warning for load in (*loads, *plan.traffic.distinct_pools) if load.warning]:
         yield Text(f"warning: {with_count(overloads)}", "yellow")
-    yield from brief_warnings(plan.warnings, is_large=is_large)
+    yield from brief_warnings(plan.further_warnings, is_large=is_large)
     if plan.answers_after_rollout:
         yield from ("", f"{AFTER_ROLLOUT} {' → '.join(AFTER_ROLLOUT_TITLES)}")
         yield from move_lines(plan.answers_after_rollout, plan)
@@ -260,7 +261,9 @@ def _summary(changes: Sequence[DocumentChange]) -> str:
 
 def _warnings(warnings: Sequence[Problem], locate: Locate) -> Iterator[Text]:
     for warning in locate(warnings[:MAX_ROWS]):
-        yield Text(f"warning: {warning}", "yellow")
+        kind, space, key = warning.place.partition(" ")
+        titled = replace(warning, place=kind + space + name_of(kind, key))
+        yield Text(f"warning: {titled}", "yellow")
     yield from more(len(warnings) - MAX_ROWS, "warnings")
 
 

@@ -9,7 +9,6 @@ import os
 import sys
 from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
-from dataclasses import replace
 from typing import TYPE_CHECKING, Annotated
 
 import typer
@@ -18,7 +17,6 @@ from trunkline.cli.errors import NOT_CONFIRMED, print_error
 from trunkline.cli.hints import hint
 from trunkline.cli.output import display_key
 from trunkline.errors import NotFound, NotReady
-from trunkline.reasons.reason import Reason
 
 if TYPE_CHECKING:
     from trunkline.results.documents import ApplyResult, Plan
@@ -137,19 +135,6 @@ def print_harm(harm: Harm | None, confirmed: Harm | None = None) -> None:
         if group.count > 1:
             examples = ", ".join(map(display_key, group.examples[:MAX_EXAMPLES]))
             print_error(f"  such as {examples}")
-
-
-def without_told_causes(plan: Plan) -> Plan:
-    """The plan for an output that has its warnings. Its harm then gives only the consequence of a failed trial."""
-    if not (plan.harm and any(warning.reason.code == "trial_worse" for warning in plan.warnings)):
-        return plan
-    groups = []
-    for group in plan.harm.groups:
-        reason = group.reason
-        if reason.codes & {"trial_check", "trial_page"}:
-            reason = Reason(reason.code, **dict(reason.parameters) | {"cause": None})
-        groups.append(replace(group, because=str(reason)))
-    return replace(plan, harm=replace(plan.harm, groups=tuple(groups)))
 
 
 def print_undo(result: ApplyResult) -> None:

@@ -87,8 +87,18 @@ class ZoneChange:
     transferred: bool = False
 
 
+class _Warned:
+    warnings: tuple[Problem, ...]
+    harm: Harm | None
+
+    @property
+    def further_warnings(self) -> list[Problem]:
+        """The warnings for people who also read the harm."""
+        return [warning for warning in self.warnings if not (self.harm and self.harm.tells(warning.reason))]
+
+
 @dataclass(frozen=True)
-class Plan:
+class Plan(_Warned):
     """What a change would do to objects and answers, and the revision that it was compared with.
 
     `answers` has the changed answers of access domains, and of the names that go to a wildcard or leave one. `zones`
@@ -139,7 +149,7 @@ class Plan:
 
 
 @dataclass(frozen=True)
-class ApplyResult:
+class ApplyResult(_Warned):
     """The result of a change, and the new revision. `published` says whether the node answers from that revision.
 
     `harm` has the names that have stopped resolving or lost their last working server, as in a plan. It is missing from

@@ -76,6 +76,12 @@ class Harm:
     groups: tuple[HarmedNames, ...]
     digest: str = ""
 
+    def tells(self, warning: Reason) -> bool:
+        """Whether the sentence of a group has the fault of this warning."""
+        harm_causes = [dict(group.reason.parameters).get("cause") for group in self.groups]
+        causes = [each for cause in harm_causes if cause for each in dict(cause.parameters).get("reasons", [cause])]
+        return warning.code == "trial_worse" and dict(warning.parameters)["cause"] in causes
+
 
 def confirms(typed: str, expected: str) -> bool:
     """Whether a user has typed the confirmation. A number may have the thousands separators that a warning shows."""

@@ -105,7 +105,7 @@ def test_twenty_names_with_copies_get_one_warning_and_one_write(do, gtm, web):
         check = {"protocol": "http", "port": web[MOBILE].server_address[1], "within": "90s", "enable": True}
         gtm.set_up("multi_isp", {"name": f"n{number}.example.com", "servers_of": NAMES[0], **check})
     before = configuration(gtm)
-    assert do(f"server add new {DEAD} --beside mobile-1 --share 10").count("gets a worse response") == 1
+    assert do(f"server add new {DEAD} --beside mobile-1 --share 10").count(f"at {DEAD}: refused") == 1
     assert [server.name_count for server in gtm.servers()] == [20] * 4
     assert gtm.server("new").shares == (10,)
     gtm.undo(gtm.documents().revision)
@@ -136,7 +136,10 @@ def test_a_server_is_removed_with_its_drains_but_not_the_last(do, gtm):
 def test_mistakes_and_dry_runs_change_nothing(do, gtm):
     before = configuration(gtm)
     for command, exit_code, text in [
-        (f"server add new {DEAD} --beside mobile-1 --dry-run", 0, "gets a worse response"),
+        (f"server add new {DEAD} --beside mobile-1 --dry-run", 0, f"at {DEAD}: refused"),
+        (f"server set mobile-1 {BROKEN} --refuse-harm", 14, "warning: "),
+        ("set monitor 'www check' port=1 --dry-run", 0, "warning: "),
+        ("set monitor 'www check' port=1 --refuse-harm", 14, "refused, so a check of"),
         (f"server add new {BROKEN} --beside mobile-1 --refuse-harm", 14, "a faulty server"),
         (f"server set mobile-1 {BROKEN} --refuse-harm", 14, "a faulty server"),
         (f"set address 'www Mobile 1' endpoint={BROKEN} --refuse-harm", 14, "HTTP 502"),

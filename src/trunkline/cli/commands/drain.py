@@ -186,7 +186,7 @@ def _previewed(
         return
     if session.as_json:
         overloads = [load.warning for load in preview.plan.traffic.addresses if load.warning]
-        for warning in (*preview.plan.warnings, *overloads):
+        for warning in (*preview.plan.further_warnings, *overloads):
             print_error(f"warning: {warning}")
     else:
         session.print(None, _render_preview(preview, selection, schedule, is_brief=is_brief))

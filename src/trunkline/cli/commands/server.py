@@ -13,7 +13,7 @@ from rich.text import Text
 
 from trunkline.cli.addresses import MAX_LISTED
 from trunkline.cli.change_output import effect_of, print_change, print_warnings, render_moves
-from trunkline.cli.harm import RefuseHarm, Yes, confirm_harm, previewing, print_harm, without_told_causes
+from trunkline.cli.harm import RefuseHarm, Yes, confirm_harm, previewing, print_harm
 from trunkline.cli.options import AllNodes, DryRun, Reason
 from trunkline.cli.output import MAX_ROWS, Output, count, first_names
 from trunkline.cli.servers import show_servers
@@ -169,8 +169,6 @@ def carry_out(
     """Prints the preview of a change of a server, and then writes it. Without `write`, it is a dry run."""
     with previewing(yes=yes, refuse=refuse, dry_run=write is None):
         plan = make_plan()
-    if not session.as_json:
-        plan = without_told_causes(plan)
     moves = render_moves(plan, is_large=len(plan.traffic.addresses) > MAX_ROWS)
     preview = [Text(title), *_render_sites(plan), *moves] if plan.documents else []
     if write is None:

@@ -60,7 +60,7 @@ def _render(result: ApplyResult | Plan, summary: str) -> Output:
         yield Text(f"~ shared pools for {count(len(names), 'name')}: {', '.join(names)}")
         if deleted:
             yield Text(f"- {count(deleted, 'object')} that no other name uses")
-    yield from (Text(f"warning: {warning}", "yellow") for warning in result.warnings)
+    yield from (Text(f"warning: {warning}", "yellow") for warning in result.further_warnings)
     yield Text(summary)
 
 

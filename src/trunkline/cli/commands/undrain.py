@@ -122,10 +122,10 @@ def undrain(
 
     def render(result: ApplyResult) -> Output:
         if when_up:  # the drain has shown the same users move the other way
-            yield from brief_warnings(plan.warnings, is_large=selection.is_large)
+            yield from brief_warnings(plan.further_warnings, is_large=selection.is_large)
         else:
             yield from _render_preview(plan, selection)
-        yield from brief_warnings(warning for warning in result.warnings if warning not in plan.warnings)
+        yield from brief_warnings(warning for warning in result.further_warnings if warning not in plan.warnings)
         ended = [f"ended: {subject}{author}" for subject in _subjects(result.documents, selection)]
         yield from ended[:-1]
         yield "; ".join([*ended[-1:], f"revision {result.revision}: {effect_of(result)}"])

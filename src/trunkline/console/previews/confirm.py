@@ -187,7 +187,8 @@ def draw_consequences(t: Translator, plan: Plan) -> None:
 def _draw_warnings(t: Translator, plan: Plan) -> None:
     ui.context.client.storage[SHOWN_WARNINGS] = [str(warning) for warning in plan.warnings]
     repeated_code = "left_without_address" if plan.harm else None  # `draw_harm` says more about it
-    _draw_problems(t, [_without_command(warning) for warning in plan.warnings if warning.reason.code != repeated_code])
+    warnings = (warning for warning in plan.further_warnings if warning.reason.code != repeated_code)
+    _draw_problems(t, list(map(_without_command, warnings)))
 
 
 def _without_command(warning: Problem) -> Problem:

@@ -76,7 +76,7 @@ def _groups_of_names(losses: Losses, before: Present, trial: Findings | None = N
     for service, effect in _EFFECTS.items():
         if worst := {key: loss for key, loss in remaining.items() if loss.service is service}:
             lists_types = service is Service.NO_ANSWER and losses.keep_other_types
-            cause = trial.cause_of(service) if trial else None
+            cause = trial.cause_of(service) if trial else {}
             yield _group(effect, worst, before.state, before.counted, cause, lists_types=lists_types)
             remaining = _without_names(remaining, worst)
 
@@ -120,7 +120,7 @@ def _group(
     losses: Mapping[str, Loss],
     before: EngineState,
     counted: Counted,
-    cause: Reason | None,
+    cause: Mapping[str, Reason | None],
     *,
     lists_types: bool = False,
 ) -> HarmedNames:
@@ -150,7 +150,7 @@ def _group(
         partly=len(partial_names) if partial_names and not is_only_partial else None,
         rate=rate_text(rate) if rate is not None and not is_lower_bound else None,
         least_rate=rate_text(rate) if rate and is_lower_bound else None,
-        cause=cause,
+        **cause,
     )
     examples = nsmallest(MAX_EXAMPLES, losses, key=lambda key: (-queries.get(key, 0), key))
     return HarmedNames(effect, len(names), tuple(examples), len(partial_names), lines, rate, str(reason), reason)

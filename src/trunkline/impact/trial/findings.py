@@ -82,10 +82,11 @@ class Findings:
         """The endpoints that cause this kind of loss."""
         return sorted({fault.endpoint for fault in self._harmful[service]})
 
-    def cause_of(self, service: Service) -> Reason:
-        """The responses that cause this kind of loss."""
-        causes = [cause for cause, _ in _described(self._harmful[service])]
-        return several(causes[:MAX_CAUSES])
+    def cause_of(self, service: Service) -> dict[str, Reason | None]:
+        """The responses that cause this kind of loss, and their remedy, as parameters of a reason."""
+        causes, responses = zip(*_described(self._harmful[service]), strict=True)
+        is_unverified = any(response.fails_verification for response in responses)
+        return {"cause": several(causes[:MAX_CAUSES]), "remedy": Reason("trial_unverified") if is_unverified else None}
 
     def warnings(self) -> list[Problem]:
         """One warning for each distinct fault, and one note for all that was not tried."""

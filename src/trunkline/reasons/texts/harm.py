@@ -14,6 +14,9 @@ _TYPES = "[（仅 {types:、} 记录）]"
 _PARTLY = "[，其中 {partly:,} 个仅影响部分线路]"
 _RATE = "[；目前每秒有 {rate} 次查询][；目前每秒至少有 {least_rate} 次查询]"
 
+_CORRECT = " | correct the address or the monitor, or prepare the server first"
+_CORRECT_ZH = _RATE + " | 请更正地址或监控，或先准备好服务器"
+
 TEXTS = {
     "name_stops_resolving": Text(
         "{name} will stop resolving" + _OF_ONE,
@@ -48,26 +51,24 @@ TEXTS = {
         "{count:,} 个域名将" + _LINES + "使用没有 IP 地址的主机" + _TYPES + _PARTLY + _RATE,
     ),
     "trial_name_gets_worse": Text(
-        "{name} will be answered with a faulty server" + _OF_ONE + "[; {cause}]",
-        "{name} 将" + _LINES + "解析到无法正常提供服务的服务器" + _TYPES + _RATE + "[；{cause}]",
+        "{cause}, so {name} will be answered with a faulty server" + _OF_ONE + _CORRECT,
+        "{cause}，因此 {name} 将" + _LINES + "解析到无法正常提供服务的服务器" + _CORRECT_ZH,
     ),
     "trial_names_get_worse": Text(
-        "{count:,} names will be answered with a faulty server" + _OF_MANY + "[; {cause}]",
-        "{count:,} 个域名将" + _LINES + "解析到无法正常提供服务的服务器" + _TYPES + _PARTLY + _RATE + "[；{cause}]",
+        "{cause}, so {count:,} names will be answered with a faulty server" + _OF_MANY + _CORRECT,
+        "{cause}，因此 {count:,} 个域名将" + _LINES + "解析到无法正常提供服务的服务器" + _PARTLY + _CORRECT_ZH,
     ),
     "trial_name_loses_check": Text(
-        "a check of {name} will not find the web site on any server" + _OF_ONE + "[; {cause}]",
-        "{name} 的一项健康检查将" + _LINES + "在其所有服务器上都访问不到站点" + _TYPES + _RATE + "[；{cause}]",
+        "{cause}, so a check of {name} will not find the web site on any server" + _OF_ONE + _CORRECT,
+        "{cause}，因此 {name} 的一项健康检查将" + _LINES + "在其所有服务器上都访问不到站点" + _CORRECT_ZH,
     ),
     "trial_names_lose_check": Text(
-        "a check of {count:,} names will not find the web site on any server" + _OF_MANY + "[; {cause}]",
-        "{count:,} 个域名的一项健康检查将"
+        "{cause}, so a check of {count:,} names will not find the web site on any server" + _OF_MANY + _CORRECT,
+        "{cause}，因此 {count:,} 个域名的一项健康检查将"
         + _LINES
         + "在其所有服务器上都访问不到站点"
-        + _TYPES
         + _PARTLY
-        + _RATE
-        + "[；{cause}]",
+        + _CORRECT_ZH,
     ),
     "recipients_lost": Text(
         "the settings will send no more alerts to {groups:, }: {field} becomes empty",
