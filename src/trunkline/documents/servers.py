@@ -75,10 +75,14 @@ class Servers(Titles):
                 self._labelled_at.setdefault(address.endpoint, []).append(address)
             by_label[address.server or ""].append(address)
         self._names = {label: _names_by_team(label, members) for label, members in by_label.items()}
-        self._members: defaultdict[str, list[Address]] = defaultdict(list)
-        for address in addresses.values():
-            self._members[self._key_of(address)].append(address)
         self._servers: dict[str, Server] = {}
+
+    @cached_property
+    def _members(self) -> Mapping[str, list[Address]]:
+        members = defaultdict(list)
+        for address in self._addresses.values():
+            members[self._key_of(address)].append(address)
+        return members
 
     def of(self, name: str) -> Server:
         """The server of an address. It is the same object for all its addresses."""
