@@ -213,8 +213,9 @@ def test_a_server_with_both_ip_versions_is_created_enabled_and_drained_as_one(
         button(page, "Enable both.example.com").click()
         agree(page, t)
         expect(page.locator("td.answer")).to_have_text(["127.0.1.1", "::1"])
+        server = client.server("both Primary-DC 1").name
     page = open_page("/addresses?search=both")
-    button(page, "Drain both Primary-DC 1").click()
+    button(page, f"Drain {server} IPv4").click()
     expect(page.get_by_role("checkbox", name="Also drain the other addresses of this server")).to_be_checked()
 
 

@@ -9,11 +9,13 @@ from collections.abc import Iterator
 from contextlib import ExitStack
 from dataclasses import dataclass
 from pathlib import Path
+from pkgutil import resolve_name
 from urllib.parse import quote
 
 import pytest
 from anyio.from_thread import start_blocking_portal
 from playwright.sync_api import Browser, Page, expect
+from typer import Typer
 
 from tests.console.console_server import Console, running_console
 from tests.console.translated_steps import agree, button, in_both_languages
@@ -22,35 +24,61 @@ from tests.support.ports import free_port
 from tests.support.processes import CLIENTS, Node, running_node
 from tests.support.virtual_hosts import virtual_hosts
 from tests.support.waiting import TIMEOUT, eventually
+from trunkline.cli.command_table import COMMANDS, entries_of
 from trunkline.cli.errors import TEST_FAILED
+from trunkline.cli.tables import TABLES
 from trunkline.console.i18n import Translator
 from trunkline.console.pages import all_pages
 
 pytestmark = pytest.mark.slow
 
 FLAWS = re.compile(
-    r"(?<!weak_point:)(www|shop) [A-Z]\w+ \d\b(?! (of|个))"  # the generated name of an address, outside an ID
-    r"|(node|from|at|of|节点) here|  here  |本节点（本节点）"
+    r"(node|location|from|at|of|for|Edit|Delete|Remove|Promote) here\b|[一-鿿] ?here|(^|  |\t)here(  |\t|$)"
+    r"|本节点（本节点）"  # the only node
     r"|[)）] ?[(（]"
 )
-OWN_FIELD = re.compile(r"[ -]*(name|address|addresses|名称|地址):")
-"""A line of an object that is shown as it is stored."""
+STORED = re.compile(r"^name: (?s:.*?)^revision \d+$|^(name|名称): .*$", re.MULTILINE)
+"""An object as it stands in a file, with which `show` begins; or the field that holds a name."""
 
+SERVERS = {
+    "mobile-1": ("127.0.55.1", "::1"),
+    "telecom-1": ("127.0.55.2",),
+    "unicom-1": ("127.0.55.3",),
+    "frankfurt-1": ("127.0.55.4",),
+    "frankfurt-2": ("127.0.55.5",),
+    "virginia-1": ("127.0.55.6",),
+}
 SCENARIOS = (
-    "multi-isp www.example.com --mobile 127.0.55.1 --telecom 127.0.55.2 --unicom 127.0.55.3",
+    "multi-isp www.example.com --mobile 127.0.55.1,::1 --telecom 127.0.55.2 --unicom 127.0.55.3",
     "nearest-site shop.example.com --site frankfurt=127.0.55.4,127.0.55.5 --site virginia=127.0.55.6",
 )
-COMMANDS = (
-    *("status", "show", "server list", "simulate --each", "simulate --address telecom-1", "doctor --quick"),
-    *(f"show {kind}" for kind in ("pools", "monitors", "overrides", "silences", "maintenance")),
-    *("show mobile-1", "show telecom-1", "show address mobile-1", "show 'www Global'", "show shop.example.com"),
-    *("show 'www check' --references", "show mobile-1 --references"),
+READING = (
+    *("status", "show", "show --summary", "server list", "doctor --quick", "healthcheck", "brake", "cookies"),
+    *("nodes list", "token list", "token whoami", "zone check gtm.example.com"),
+    *("lines tree", "lines coverage", "lines layers", "lines test", f"lines show {CLIENTS['mobile']}"),
+    *("simulate --each", "simulate --address telecom-1", "simulate --site virginia"),
+    *(f"show {kind}" for kind in TABLES),
+    *("show mobile-1", "show telecom-1", "show unicom-1", "show server frankfurt-1", "show address frankfurt-1"),
+    *("show address 127.0.55.1", "show 'www Global'", "show shop.example.com", "show www.example.com"),
+    *("show 'www check' --references", "show telecom-1 --references"),
     *(f"log {log}" for log in ("events", "incidents", "history", "answers", "alerts", "health")),
+    *("log notifications", "log tables"),
     *(f"probe {name}.example.com" for name in ("www", "shop")),
     *(f"explain {name}.example.com --from {CLIENTS['mobile']}" for name in ("www", "shop")),
-    *("drain telecom-1 --dry-run", "drain --site virginia --dry-run", "undrain unicom-1 --dry-run"),
-    *("server set telecom-1 127.0.55.9 --dry-run", "server remove frankfurt-2 --dry-run"),
-    *("set address telecom-1 enabled=false --dry-run", "set monitor 'www check' host=wrong.example.com --dry-run"),
+)
+PREVIEWS = (
+    *("drain telecom-1", "drain mobile-1", "drain 127.0.55.1", "drain --site virginia", "drain --pool 'www Global'"),
+    *("undrain unicom-1",),
+    *("server set telecom-1 127.0.55.9", "server remove frankfurt-2", "server add new 127.0.55.9 --beside mobile-1"),
+    *("set address telecom-1 enabled=false", "set monitor 'www check' host=wrong.example.com"),
+)
+NOT_READING = (
+    *("scenario", "silence", "unsilence", "drill", "share", "unshare", "apply", "enable", "rename", "delete", "undo"),
+    *("override", "disable", "version"),
+    *("rollback", "alerts", "login", "logout", "invite", "token create", "token revoke", "nodes remove"),
+    *("nodes promote", "nodes authority", "zone dnssec", "zone retransfer", "zone delete-dynamic"),
+    *(f"lines {verb}" for verb in ("fetch-provinces", "import", "update", "divide", "remove", "rebuild", "rollback")),
+    *("plan", "export", "lines diff", "lines compare"),  # these are about files
 )
 CANVAS = "/domains/www.gtm.example.com/A"
 EXAMPLES = {
@@ -62,11 +90,15 @@ EXAMPLES = {
     "/events": ["/events", "/events?log=alerts"],
     "/pools/{name}": [quote("/pools/www Global")],
     "/addresses": ["/addresses", "/addresses?state=down"],
-    "/addresses/{name}": [quote("/addresses/www Mobile 1")],
-    "/addresses/{name}/server": [quote("/addresses/www Unicom 1/server")],
+    "/addresses/{name}": [quote("/addresses/www Mobile 1"), quote("/addresses/www Unicom 1")],
+    "/addresses/{name}/server": [quote("/addresses/www Mobile 1/server")],
     "/monitors/{name}": [quote("/monitors/www check")],
 }
-UNFOLDED_TEXT = "part => { part.querySelectorAll('details').forEach(one => one.open = true); return part.innerText; }"
+ALL_TEXT = """() => {
+  document.querySelectorAll('details').forEach(part => part.open = true);
+  const hints = [...document.querySelectorAll('[title], [aria-label]')].flatMap(part => [part.title, part.ariaLabel]);
+  return [document.title, document.body.innerText, ...hints].join('\\n');
+}"""
 SETTLED = """() => new Promise(done => {
   let timer = setTimeout(done, 400);
   setTimeout(done, 3000);
@@ -89,9 +121,12 @@ def output_of(node: Node, command: str) -> str:
     return done.stdout + done.stderr
 
 
-def flaws_in(texts: dict[str, str]) -> list[tuple[str, str]]:
-    lines = ((source, line) for source, text in texts.items() for line in text.splitlines())
-    return [(source, line) for source, line in lines if FLAWS.search(line) and not OWN_FIELD.match(line)]
+def flaws_in(texts: dict[str, str], node: Node) -> list[tuple[str, str]]:
+    with node.client() as client:
+        generated = [address["name"] for address in client.list("address").body]
+    assert SERVERS.keys().isdisjoint(generated)
+    lines = ((source, line) for source, text in texts.items() for line in STORED.sub("", text).splitlines())
+    return [(source, line) for source, line in lines if FLAWS.search(line) or any(map(line.count, generated))]
 
 
 async def messages_until(webhook: Webhook, word: str) -> str:
@@ -107,9 +142,10 @@ def outage(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Outage]:
     port = free_port()
     pages = {"www.example.com": 200, "shop.example.com": 200}
     with ExitStack() as stack, running_node(tmp_path_factory.mktemp("node")) as node:
-        servers = {number: stack.enter_context(ExitStack()) for number in range(1, 7)}
-        for number, server in servers.items():
-            server.enter_context(virtual_hosts(pages, f"127.0.55.{number}", port))
+        servers = {name: stack.enter_context(ExitStack()) for name in SERVERS}
+        for name, ips in SERVERS.items():
+            for ip in ips:
+                servers[name].enter_context(virtual_hosts(pages, ip, port))
         portal = stack.enter_context(start_blocking_portal())
         webhooks = {"en": Webhook(), "zh": Webhook()}
         for webhook in webhooks.values():
@@ -123,9 +159,10 @@ def outage(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Outage]:
         commands += ["drain virginia-1 --reason disks --at 02:00 --for 1m", "drain unicom-1 --reason disks"]
         commands += ["silence unicom-1 --reason disks --for 1h"]
         texts = {command: output_of(node, command) for command in commands}
-        for word, numbers in {"frankfurt-": (4, 5), "mobile-1": (1,)}.items():
-            for number in numbers:
-                servers[number].close()
+        for word in "frankfurt-", "mobile-1":
+            for name in SERVERS:
+                if name.startswith(word):
+                    servers[name].close()
             texts |= {f"{code} {word}": portal.call(messages_until, hook, word) for code, hook in webhooks.items()}
         yield Outage(node, texts)
 
@@ -133,25 +170,46 @@ def outage(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Outage]:
 def test_commands_and_alerts(outage: Outage) -> None:
     with outage.node.client() as client:
         reports = [f"log incidents {incident.id}" for incident in client.logged_incidents()]
-    outputs = {command: output_of(outage.node, command) for command in (*COMMANDS, *reports)}
-    assert flaws_in(outage.texts | outputs) == []
+    previews = [f"{command} --dry-run" for command in PREVIEWS]
+    outputs = {command: output_of(outage.node, command) for command in (*READING, *previews, *reports)}
+    flaws = flaws_in(outage.texts | outputs, outage.node)
+    assert not flaws, "\n".join(map(str, flaws))
+
+
+def test_no_command_is_forgotten() -> None:
+    commands = []
+    for name, entry in entries_of(COMMANDS).items():
+        group = resolve_name(entry.source)
+        subcommands = group.registered_commands if isinstance(group, Typer) else ()
+        commands += [f"{name} {command.name}" for command in subcommands if not command.hidden] or [name]
+    tried = [f"{command} " for command in (*READING, *PREVIEWS)]
+    untried = [command for command in commands if not any(text.startswith(f"{command} ") for text in tried)]
+    assert [command for command in untried if {command, command.split()[0]}.isdisjoint(NOT_READING)] == []
 
 
 def text_of(page: Page) -> str:
     page.evaluate(SETTLED)
-    return "\n".join([page.title(), *(part.evaluate(UNFOLDED_TEXT) for part in page.locator("main, .q-dialog").all())])
+    return page.evaluate(ALL_TEXT)
 
 
 def dialogs(page: Page, console: Console, t: Translator) -> Iterator[tuple[str, str]]:
     for card, label in (
         ("www Global", "Edit …"),
-        *(("telecom-1", label) for label in ("Edit …", "Drain …", "Disable")),
+        ("mobile-1", "Drain …"),
+        *(("telecom-1", label) for label in ("Edit …", "Disable", "Drain …")),
     ):
         console.go(page, CANVAS)
-        page.get_by_role("button", name=re.compile(f"^{card} ")).click()
+        page.get_by_role("button", name=re.compile(f"^{card} ")).first.click()
         button(page.get_by_role("complementary", name=t("Details")), t(label)).click()
         expect(page.locator(".q-dialog .actions")).to_be_visible()
         yield f"{card}: {label}", text_of(page)
+    page.get_by_role("combobox", name=t("Further addresses")).fill("-1")
+    expect(page.get_by_role("option").first).to_be_visible()
+    yield "offered addresses", text_of(page)
+    page.get_by_role("combobox", name=t("Further addresses")).fill("virginia-1")
+    expect(page.get_by_role("option")).to_have_count(1)
+    page.get_by_role("option").click()
+    yield "chosen address", text_of(page)
 
 
 @in_both_languages
@@ -169,10 +227,12 @@ def test_pages_and_previews(outage: Outage, browser: Browser, t: Translator) -> 
         console.open_page_as(page, "/", (node.state / "token").read_text().strip())
         texts = {}
         for path in (path for listed in all_pages() for path in examples.get(listed.path, [listed.path])):
+            assert "{" not in path, "the page needs an entry in EXAMPLES"
             console.go(page, path)
             texts[path] = text_of(page)
         texts.update(dialogs(page, console, t))
-    assert flaws_in(texts) == []
+    flaws = flaws_in(texts, node)
+    assert not flaws, "\n".join(map(str, flaws))
 
 
 def test_a_mistyped_check_is_undone_on_its_card_and_costs_no_certain_time(browser: Browser, tmp_path: Path) -> None:

@@ -4,6 +4,7 @@ from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from http import HTTPStatus
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from socket import AF_INET, AF_INET6
 from threading import Thread
 
 
@@ -17,7 +18,10 @@ def virtual_hosts(statuses: Mapping[str, int], host: str = "127.0.0.1", port: in
             self.send_response_only(statuses.get(name, HTTPStatus.NOT_FOUND))
             self.end_headers()
 
-    with ThreadingHTTPServer((host, port), Response) as server:
+    class Server(ThreadingHTTPServer):
+        address_family = AF_INET6 if ":" in host else AF_INET
+
+    with Server((host, port), Response) as server:
         Thread(target=server.serve_forever, args=(0.05,), daemon=True).start()
         try:
             yield server.server_port

@@ -20,6 +20,7 @@ from trunkline.cli.node_client import NodeClient, NodeTooOld
 from trunkline.cli.options import DURATION_EXAMPLES, read_duration
 from trunkline.cli.output import Output, count, first_names, with_count
 from trunkline.cli.spaced_names import address_names
+from trunkline.cli.titles import name_of
 from trunkline.client import Client
 from trunkline.client.drains import apply_orders
 from trunkline.documents.values.ip_text import is_address
@@ -163,11 +164,15 @@ class Selection:
         names_by_text: Mapping[str, Sequence[str]],
         sites: Mapping[str, SiteServers],
         all_servers: Iterable[ServerStatus],
+        typed: Collection[str],
     ) -> None:
         self._site_of = {name: server.site for server in all_servers if server.site for name in server.addresses}
         self._sites = {_site_title(site): site.addresses for site in sites.values()}
         servers = {server: names for site in sites.values() for server, names in site.servers.items()}
-        self._names_by_text = {**self._sites, **servers, **names_by_text}
+        self._address_titles: set[str] = set()
+        stored = {text for text, names in names_by_text.items() if text in names}.difference(typed)
+        titled = {self._title(text) if text in stored else text: names for text, names in names_by_text.items()}
+        self._names_by_text = {**self._sites, **servers, **titled}
         self._texts_of: dict[str, list[tuple[int, str]]] = {}
         for position, (given, names) in enumerate(self._names_by_text.items()):
             for name in names:
@@ -179,6 +184,11 @@ class Selection:
         options = (f"--site {shell_word(text)}" for text in sites)
         self.arguments = " ".join([*options, shell_arguments(*names_by_text)]).strip()
         """What means the same addresses in another command."""
+
+    def _title(self, address: str) -> str:
+        title = name_of("address", address)
+        self._address_titles.add(title)
+        return title
 
     def titles(self, names: Collection[str]) -> list[str]:
         """Such as "mobile-1", or "3 addresses of mobile-1" if these are not all that were selected."""
@@ -193,7 +203,7 @@ class Selection:
             if len(found) == len(meant):
                 titles.append(given)
             elif found:
-                titles.append(f"{len(found)} addresses of {given}" if len(found) > 1 else found[0])
+                titles.append(f"{len(found)} addresses of {given}" if len(found) > 1 else self._title(found[0]))
         return [*titles, *sorted(remaining)]
 
     def title(self, names: Collection[str]) -> str:
@@ -210,7 +220,8 @@ class Selection:
 
     def verb(self, title: str) -> str:
         """The form of "to be" that follows a title."""
-        return "is" if title in self._names_by_text or title in self._texts_of else "are"
+        is_one = title in self._names_by_text or title in self._texts_of or title in self._address_titles
+        return "is" if is_one else "are"
 
     def grouped(self, facts: Iterable[tuple[str, T]]) -> Iterator[tuple[str, T]]:
         """Turns facts about addresses into facts about `titles`, so that each is said once for a server."""
@@ -273,7 +284,7 @@ def select_addresses(
         raise typer.BadParameter("name an address, or a pool with addresses: --pool NAME")
     titles = {tuple(meant): text for text, meant in known.items() if not is_address(text)}
     names_by_title = {titles.get(tuple(meant), text): meant for text, meant in names_by_text.items()}
-    return Selection(names_by_title, found_sites, servers)
+    return Selection(names_by_title, found_sites, servers, words)
 
 
 def _known_names(client: Client, servers: Sequence[ServerStatus]) -> dict[str, Sequence[str]]:

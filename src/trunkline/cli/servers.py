@@ -12,6 +12,7 @@ from rich.text import Text
 from trunkline.cli.kinds import full_key
 from trunkline.cli.output import HEALTH, MAX_TABLE_ROWS, first_names, format_time, grid, more, state_text, table
 from trunkline.cli.session import Session
+from trunkline.cli.titles import name_of
 from trunkline.client import Client
 from trunkline.documents.values.ip_text import is_address
 from trunkline.errors import DocumentError, NotFound, NotReady, Problem
@@ -93,7 +94,6 @@ def show_server(session: Session, server: ServerStatus) -> None:
         ("share", _shares(server)),
         ("queries/s", rate_text(server.rate)),
         ("teams", ", ".join(server.teams)),
-        ("addresses", first_names(server.addresses, MAX_NAMED_ADDRESSES) if server.addresses[1:] else ""),
         ("price", "; ".join(note.because for note in price.notes)),
     ]
     session.print({"status": server, "price": price}, [grid((title, Text(text)) for title, text in rows if text)])
@@ -110,7 +110,8 @@ def _order_text(order: ServerOrder, server: ServerStatus) -> str:
     if order.tag:
         parts.append(f"tag {order.tag}")
     if len(order.addresses) < len(server.addresses):
-        parts.append(f"only {first_names(order.addresses, MAX_NAMED_ADDRESSES)}")
+        titles = [name_of("address", name) for name in order.addresses]
+        parts.append(f"only {first_names(titles, MAX_NAMED_ADDRESSES)}")
     return ", ".join(parts)
 
 

@@ -12,9 +12,8 @@ from rich.text import Text
 
 from trunkline.cli import output
 from trunkline.cli.hints import hint
-from trunkline.cli.titles import name_of, sentence
+from trunkline.cli.titles import location_title, name_of, sentence
 from trunkline.client import Json
-from trunkline.reasons.reason import UNNAMED
 from trunkline.reasons.shell import shell_arguments
 
 if TYPE_CHECKING:
@@ -169,7 +168,7 @@ def _state(row: AddressStatus | PoolStatus) -> Text:
     return output.availability_text(enabled=row.enabled, available=row.available)
 
 
-def _locations(rows: Iterable[LocationStatus]) -> RenderableType:
+def _locations(rows: Sequence[LocationStatus]) -> RenderableType:
     result = output.table(
         "location", "city", "carrier", "lines", "state", "address", "tasks", output.time_column("last report"), "remark"
     )
@@ -178,7 +177,8 @@ def _locations(rows: Iterable[LocationStatus]) -> RenderableType:
         lines = ", ".join(row.lines)
         last_report = output.time_cell(row.heard)
         tasks = f"{row.tasks:,}"
-        result.add_row(row.name, row.city, row.carrier, lines, state, row.address, tasks, last_report, row.remark)
+        name = location_title(row.name, rows)
+        result.add_row(name, row.city, row.carrier, lines, state, row.address, tasks, last_report, row.remark)
     return result
 
 
@@ -216,7 +216,7 @@ def results_by_location(address: AddressStatus) -> RenderableType:
             state = "unsteady" if report.unsteady and report.state == "ok" else report.state
             if not report.counts:
                 detail += "; does not count now"
-            location = "this node" if report.place == UNNAMED and len(task.places) == 1 else report.place
+            location = location_title(report.place, task.places)
             result.add_row(monitor, port, location, output.health_text(state), since, detail)
             monitor = ""  # only the first row of a task shows its monitor and port
             port = ""

@@ -19,6 +19,7 @@ from trunkline.console.parts.widgets import Text, on_page
 from trunkline.console.remedies import draw_remedy, needs_commands
 from trunkline.console.take_out.inputs import draw_reason
 from trunkline.errors import TrunklineError
+from trunkline.reasons.titles import GAP
 from trunkline.results.doctor import Acceptance, AcceptanceChanged, Checkup, Gap
 from trunkline.results.series import SeriesKind
 
@@ -173,7 +174,7 @@ class DoctorCard(RefreshTask):
             at = t.time(acceptance.at)
             text = t(
                 "{gap} was ignored by {by} at {at}: {why}",
-                gap=acceptance.id,
+                gap=t.name(GAP, acceptance.id),
                 by=acceptance.by,
                 at=at,
                 why=acceptance.why,

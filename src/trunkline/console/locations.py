@@ -39,12 +39,13 @@ def draw_locations(ctx: PageContext) -> Callable[[Iterable[LocationStatus]], Non
 
     def draw_actions(name: str) -> Callable[[LocationStatus], None]:
         delete = partial(delete_document, ctx, "place", name, t("The results of its agent are no longer used."))
+        title = t.location(name)
         with ui.element("td").classes("number"):
             start = partial(invite, ctx, MemberRole.AGENT, name)
-            start_button = widgets.row_button(t("Start an agent for {name}", name=name), start, t("Start an agent"))
+            start_button = widgets.row_button(t("Start an agent for {name}", name=title), start, t("Start an agent"))
             edit_and_delete_buttons = (
-                widgets.row_button(t("Edit {name}", name=name), partial(edit_location, ctx, name), t("Edit")),
-                widgets.row_button(t("Delete {name}", name=name), delete, t("Delete")),
+                widgets.row_button(t("Edit {name}", name=title), partial(edit_location, ctx, name), t("Edit")),
+                widgets.row_button(t("Delete {name}", name=title), delete, t("Delete")),
             )
 
         def show(location: LocationStatus) -> None:

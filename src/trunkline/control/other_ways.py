@@ -56,12 +56,16 @@ class OtherWays:
     def _find_gaps(self, name: str) -> Iterator[DrainGap]:
         address = self._config.addresses[name]
         targets = self._targets(address)
-        server = self._config.servers.of(name)
+        servers = self._config.servers
+        server = servers.of(name)
         if in_use := tuple(sorted(filter(self._is_in_use, self.sharing(name)))):
-            command = f"trunkline drain --reason '…' {shell_arguments(*in_use)}"
+            arguments = servers.names(in_use) if server.is_named else in_use
+            command = f"trunkline drain --reason '…' {shell_arguments(*arguments)}"
             reason = Reason("drain_same_endpoint", endpoint=address.endpoint, names=in_use, command=command)
             if server.is_named:
-                reason = Reason("drain_same_server", server=server.name, names=in_use, command=command)
+                reason = servers.retitled(
+                    Reason("drain_same_server", server=server.name, names=in_use, command=command)
+                )
             yield DrainGap.of(GapKind.UNCERTAIN, reason)
         if untouched := self._of_other_version(address):
             named = tuple(untouched[:MAX_NAMED_RECORDS])

@@ -149,7 +149,8 @@ def test_a_drain_of_one_address_is_uncertain_while_its_server_is_answered(run, g
     create(run, "www", CARRIERS)
     (gap,) = json.loads(run("drain", "127.1.1.1", "--reason", "disks", "--yes", "--json").stdout)["gaps"]
     assert gap["kind"] == "uncertain"
-    assert gap["because"].startswith("only a part of the server mobile-1 is drained, and not www AAAA Mobile 1")
+    assert gap["because"].startswith("only a part of the server mobile-1 is drained, and not mobile-1 IPv6")
+    assert gap["reason"]["names"] == ["www AAAA Mobile 1"]
 
 
 @pytest.mark.slow

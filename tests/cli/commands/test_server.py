@@ -73,7 +73,7 @@ def test_servers_are_listed_and_shown(do, gtm):
     shown = do("show mobile-1")
     assert shown.count("drain disks") == 1
     assert all(text in shown for text in (*NAMES, "price"))
-    assert "only copy Unicom 1" in do(f"show server {UNICOM}")
+    assert "only unicom-1 (copy Unicom 1)" in do(f"show server {UNICOM}")
 
 
 @pytest.mark.slow_cases

@@ -191,3 +191,21 @@ def test_a_scenario_with_both_ip_versions_prints_few_lines(run):
     options = "--zone gtm.example.com --nameserver-addresses 127.0.0.1 --check https://www.example.com/ --within 30s"
     lines = succeed(run, f"scenario multi-isp www.gtm.example.com {servers} {options} --enable").splitlines()
     assert len([line for line in lines if not line.startswith("  ")]) <= 15, lines
+
+
+def test_a_gap_is_accepted_and_reopened_under_the_name_of_its_machine(run, gtm):
+    create(run, f"www --mobile {ONE}")
+    gtm.patch("address", "www Mobile 1", {"mode": "manual"})
+    assert "[weak_point:mobile-1]" in run("doctor", "--quick").stdout
+    succeed(run, "doctor --accept weak_point:mobile-1 --reason tests")
+    assert [gap.id for gap in gtm.doctor(full=False).accepted] == ["weak_point:www Mobile 1"]
+    succeed(run, "doctor --reopen weak_point:mobile-1")
+    assert not gtm.doctor(full=False).accepted
+
+
+def test_the_titles_of_single_addresses_follow_changes(run, gtm):
+    create(run, WWW)
+    assert gtm.titles("www Mobile 1", "unknown").alone == {"www Mobile 1": "mobile-1"}
+    succeed(run, "drain mobile-1 --reason disks")
+    gtm.patch("address", "www Mobile 1", {"server": "rack-1"})
+    assert gtm.titles().alone == {"www Mobile 1": "rack-1", "www Telecom 1": "telecom-1"}

@@ -13,7 +13,10 @@ from trunkline.cli.errors import TEST_FAILED, warn_of_unused
 from trunkline.cli.hints import hint, with_hints
 from trunkline.cli.output import Output, count, format_time
 from trunkline.cli.session import Session
+from trunkline.cli.titles import name_of
+from trunkline.client import Client
 from trunkline.reasons.shell import shell_word
+from trunkline.reasons.titles import GAP
 
 if TYPE_CHECKING:
     from trunkline.results.doctor import Checkup, Gap
@@ -51,9 +54,10 @@ def doctor(
         if not reason.strip():
             raise typer.BadParameter("--accept needs --reason: say why the gap can stay")
         undo = hint(f"trunkline doctor --reopen {shell_word(accept)}")
-        session.print(client.accept_gap(accept, why=reason), [f"{accept} is accepted; to count it again: {undo}"])
+        accepted = client.accept_gap(_id_of(client, accept), why=reason)
+        session.print(accepted, [f"{accept} is accepted; to count it again: {undo}"])
     elif reopen is not None:
-        session.print(client.reopen_gap(reopen, why=reason), [f"{reopen} counts again"])
+        session.print(client.reopen_gap(_id_of(client, reopen), why=reason), [f"{reopen} counts again"])
     elif reason:
         raise typer.BadParameter("--reason belongs to --accept or --reopen: name the gap")
     else:
@@ -61,6 +65,13 @@ def doctor(
         session.print(checkup, _render(checkup, show_all=show_all))
         if checkup.gaps:
             raise typer.Exit(TEST_FAILED)
+
+
+def _id_of(client: Client, title: str) -> str:
+    """The ID of the gap with this title. Any other text is an ID itself."""
+    checkup = client.doctor(full=False)
+    ids = [*(gap.id for gap in checkup.gaps), *(acceptance.id for acceptance in checkup.accepted)]
+    return title if title in ids else next((gap for gap in ids if name_of(GAP, gap) == title), title)
 
 
 def _render(checkup: Checkup, *, show_all: bool) -> Output:
@@ -79,7 +90,8 @@ def _render(checkup: Checkup, *, show_all: bool) -> Output:
         yield ""
     for acceptance in checkup.accepted:
         why = " ".join(acceptance.why.split())
-        yield Text(f"accepted: {acceptance.id}, by {acceptance.by} at {format_time(acceptance.at)}: {why}", "dim")
+        at = format_time(acceptance.at)
+        yield Text(f"accepted: {name_of(GAP, acceptance.id)}, by {acceptance.by} at {at}: {why}", "dim")
     for unchecked in checkup.unchecked:
         yield Text(f"not checked: {unchecked.because}", "yellow")
     if checkup.gaps:
@@ -93,7 +105,7 @@ def _render(checkup: Checkup, *, show_all: bool) -> Output:
 def _render_rule(gaps: Sequence[Gap]) -> Output:
     """The gaps of one rule. They share their consequence, and often their remedy and some commands."""
     for gap in gaps:
-        yield Text.assemble((f"[{gap.id}]", "bold yellow"), " ", gap.summary)
+        yield Text.assemble((f"[{name_of(GAP, gap.id)}]", "bold yellow"), " ", gap.summary)
     yield f"  risk: {gaps[0].consequence}"
     for remedy, with_remedy in groupby(gaps, key=lambda gap: gap.remedy):
         yield f"  fix:  {with_hints(remedy)}"

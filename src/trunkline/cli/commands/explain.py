@@ -158,7 +158,7 @@ def _steps(result: Explanation) -> Iterator[tuple[str, str | Text]]:
     unaffected = "the choice" if result.hosts else "this answer"  # the IP addresses of a host may depend on the line
     yield "line", result.line or Text(f"does not affect {unaffected}", "dim")
     yield "policy", f"{result.policy}, of access domain {result.access_domain}"
-    yield "choice", f"{result.because} ({result.rule_name})"
+    yield "choice", f"{result.because}; rule: {result.rule_name}"
     if shares := [record for record in result.records or () if 0 < record.probability < 1]:
         yield "shares", ", ".join(f"{100 * record.probability:.3g} % {record.data}" for record in shares)
     if result.drain_or_disable:

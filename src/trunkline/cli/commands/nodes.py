@@ -15,6 +15,7 @@ from trunkline.cli.errors import print_error
 from trunkline.cli.hints import with_hints
 from trunkline.cli.output import Output, count, table, time_cell, time_column
 from trunkline.cli.session import Session, create_group
+from trunkline.cli.titles import location_title
 from trunkline.results.nodes import Member, Promoted, RolloutState
 
 NAMES = ("node", "nodes")
@@ -89,7 +90,8 @@ def _render(nodes: Sequence[Member]) -> Output:
         last_contact = time_cell(node.heard) if node.heard else ""
         state = _state(node, newest_revision, same_answers=len(digests) < 2)
         answers = _answers(node, comparable)
-        rows.add_row(node.name, node.role, state, str(node.published), answers, node.version, last_contact)
+        name = location_title(node.name, nodes)
+        rows.add_row(name, node.role, state, str(node.published), answers, node.version, last_contact)
     yield rows
     yield from map(Text, reasons_of(nodes))
     if any(node.own_problems for node in nodes):

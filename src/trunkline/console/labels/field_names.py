@@ -50,6 +50,8 @@ def translated_change(t: Translator, kind: str, change: FieldChange) -> FieldCha
     """The change with its field and values translated. Names that users chose are not translated, even if they equal
     the name of a field."""
     sides = with_date(change.field, change.before), with_date(change.field, change.after)
+    if (kind, change.field) == ("pool", "addresses"):
+        sides = _titled_members(t, change.before), _titled_members(t, change.after)
     change = FieldChange(change.field, *sides)
     if kind == "zone" and " " in change.field:  # the names of record sets have a space
         return change
@@ -84,6 +86,14 @@ def translated_change(t: Translator, kind: str, change: FieldChange) -> FieldCha
         return _translated_value(t, kind, field_name, side)
 
     return FieldChange(title, translated(change.before), translated(change.after))
+
+
+def _titled_members(t: Translator, value: Json) -> Json:
+    if isinstance(value, list):
+        return [_titled_members(t, member) for member in value]
+    if isinstance(value, Mapping):
+        return {**value, "address": t.name("address", value["address"])}
+    return t.name("address", value) if isinstance(value, str) else value
 
 
 def field_title(t: Translator, kind: str, path: str) -> str:

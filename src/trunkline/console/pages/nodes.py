@@ -95,9 +95,10 @@ class _Nodes:
 
     def _draw_actions(self, name: str) -> Callable[[Member], None]:
         t = self._t
+        title = t.location(name)
         with ui.element("td").classes("number"):
-            promote = row_button(t("Promote {name}", name=name), partial(self._promote, name), t("Promote"))
-            remove = row_button(t("Remove {name}", name=name), partial(self._remove, name), t("Remove"))
+            promote = row_button(t("Promote {name}", name=title), partial(self._promote, name), t("Promote"))
+            remove = row_button(t("Remove {name}", name=title), partial(self._remove, name), t("Remove"))
 
         def show(node: Member) -> None:
             can_be_promoted = node.reachable and node.role == "replica" and node.promotable

@@ -238,11 +238,11 @@ def search_select(ctx: PageContext, select: ui.select, kind: str) -> None:
         values = select.value if isinstance(select.value, list) else [select.value]
         selected = [value for value in values if value]
         matches = [row.name for row in page.rows]
-        options = list(dict.fromkeys([*selected, *matches]))  # without duplicates
-        if options != select.options:
+        options = {name: ctx.t.name(kind, name) for name in (*selected, *matches)}
+        if list(options) != list(select.options):
             select.set_options(options)
         if typed.strip():
-            _show_only(select, matches)
+            _show_only(select, [options[name] for name in matches])
 
     select.on("popup-show", follow_typing(select, "input-value", update).request)
 

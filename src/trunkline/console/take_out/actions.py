@@ -134,9 +134,10 @@ def draw_drain_buttons(ctx: PageContext, name: str) -> Callable[[ObjectStatus], 
     Returns a function that updates the cell from the address's status.
     """
     t = ctx.t
+    title = t.name("address", name)
     with ui.element("td").classes("row-buttons"):
-        drain_button = row_button(t("Drain {name}", name=name), partial(drain_address, ctx, name), t("Drain …"))
-        put_back_button = row_button(t("Put {name} back", name=name), partial(put_back, ctx, name), t("Put back …"))
+        drain_button = row_button(t("Drain {name}", name=title), partial(drain_address, ctx, name), t("Drain …"))
+        put_back_button = row_button(t("Put {name} back", name=title), partial(put_back, ctx, name), t("Put back …"))
 
     def show(row: ObjectStatus) -> None:
         override = row.override if isinstance(row, AddressStatus) else None

@@ -116,9 +116,8 @@ class _DrainForm:
             browser_zone = t.zone.key if isinstance(t.zone, ZoneInfo) else ""
             self._time_zone = fields.text("time_zone", t("Time zone"), value=browser_zone).props("debounce=300")
             submit_on_enter(self._time_zone, fields)
-            others = ui.select(
-                [*further], value=[*further], label=t("Further addresses"), multiple=True, with_input=True
-            )
+            titles = {name: t.name("address", name) for name in further}
+            others = ui.select(titles, value=[*further], label=t("Further addresses"), multiple=True, with_input=True)
             self._others = fields.add("name", others.props("use-chips"))
             search_select(ctx, others, "address")
         self._same_server = addresses_of_same_server(preview.plan)
