@@ -52,21 +52,22 @@ TEXTS = {
     ),
     "trial_name_gets_worse": Text(
         "{cause}, so {name} will be answered with a faulty server" + _OF_ONE + _CORRECT,
-        "{cause}，因此 {name} 将" + _LINES + "解析到无法正常提供服务的服务器" + _CORRECT_ZH,
+        "{cause}，因此 {name} 将" + _LINES + "解析到无法正常提供服务的服务器" + _TYPES + _CORRECT_ZH,
     ),
     "trial_names_get_worse": Text(
         "{cause}, so {count:,} names will be answered with a faulty server" + _OF_MANY + _CORRECT,
-        "{cause}，因此 {count:,} 个域名将" + _LINES + "解析到无法正常提供服务的服务器" + _PARTLY + _CORRECT_ZH,
+        "{cause}，因此 {count:,} 个域名将" + _LINES + "解析到无法正常提供服务的服务器" + _TYPES + _PARTLY + _CORRECT_ZH,
     ),
     "trial_name_loses_check": Text(
         "{cause}, so a check of {name} will not find the web site on any server" + _OF_ONE + _CORRECT,
-        "{cause}，因此 {name} 的一项健康检查将" + _LINES + "在其所有服务器上都访问不到站点" + _CORRECT_ZH,
+        "{cause}，因此 {name} 的一项健康检查将" + _LINES + "在其所有服务器上都访问不到站点" + _TYPES + _CORRECT_ZH,
     ),
     "trial_names_lose_check": Text(
         "{cause}, so a check of {count:,} names will not find the web site on any server" + _OF_MANY + _CORRECT,
         "{cause}，因此 {count:,} 个域名的一项健康检查将"
         + _LINES
         + "在其所有服务器上都访问不到站点"
+        + _TYPES
         + _PARTLY
         + _CORRECT_ZH,
     ),
