@@ -102,6 +102,32 @@ async def test_the_wait_of_a_check_in_a_worker_makes_its_location_late(monkeypat
     assert checks.lateness == 0
 
 
+@pytest.mark.parametrize(("lacks_cpu", "sent"), [(False, 20), (True, 4)])
+async def test_checks_pile_up_neither_in_a_worker_nor_after_it_while_cpu_time_is_short(
+    stage: Stage, lacks_cpu: bool, sent: int, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    stage.demand.cores = 0
+    stalled = worker.Worker()
+    stalled.is_ready = True
+    monkeypatch.setattr(stalled._channel, "send", lambda message: None)
+    workers = pool.WorkerPool(stage.demand)
+    workers._workers.append(stalled)
+    workers.lacks_cpu = lacks_cpu
+    prober = NetworkProber().using(workers.check)
+    checks = asyncio.gather(*(prober.check(WEB, "127.0.0.1", stage.port) for _ in range(20)))
+    await asyncio.sleep(0)
+    assert len(stalled.running) == sent
+
+    stalled._avoid()
+    backlog = []
+    for _ in range(sent):
+        await asyncio.sleep(0)
+        backlog.append(workers.has_backlog)
+    assert all(backlog)
+    assert all(observation.ok for observation in await checks)
+    assert not workers.has_backlog
+
+
 @pytest.mark.slow
 async def test_a_worker_checks_like_its_parent_and_retires(stage: Stage, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(worker, "BEATS_UNTIL_AVOIDED", 80)

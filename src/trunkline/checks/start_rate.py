@@ -30,7 +30,7 @@ class StartRate:
         self._cpu_time = cpu_time
         self._cpu_at_review = cpu_time()
         self._waited = 0.0
-        self._lacks_cpu = False
+        self.lacks_cpu = False
 
     def after_iteration(self, seconds: float, *, workers: int, has_backlog: bool) -> int:
         """How many checks may begin, after the first has been due for these `seconds`.
@@ -40,10 +40,10 @@ class StartRate:
         self._waited += seconds
         if self._waited >= SECONDS_PER_REVIEW:
             cpu = self._cpu_time()
-            self._lacks_cpu = cpu - self._cpu_at_review < self._waited / 2
+            self.lacks_cpu = cpu - self._cpu_at_review < self._waited / 2
             self._cpu_at_review = cpu
             self._waited = 0.0
-        if self._lacks_cpu:
+        if self.lacks_cpu:
             return 0 if has_backlog else STARTED_WITHOUT_CPU
         extra_starts = int(seconds / SECONDS_PER_EXTRA_START)
         return min(1 + extra_starts, MAX_STARTED * max(1, workers))

@@ -46,6 +46,7 @@ class Child:
         self._channel = Channel(self._take, lambda: os._exit(0), delay=0.01)
         self._running: dict[int, asyncio.Task[None]] = {}
         self._turn = asyncio.Lock()
+        self._received = 0
         self._begun = 0
         self._load = 0.0
         self._waited = 0.0
@@ -69,6 +70,7 @@ class Child:
     def _take(self, message: tuple[Any, ...]) -> None:
         number, *request = message
         if request:
+            self._received = number
             self._running[number] = asyncio.create_task(self._answer(number, request))
         elif task := self._running.pop(number, None):
             self._begun = max(self._begun, number)
@@ -80,7 +82,7 @@ class Child:
         waited = monotonic() - arrived
         self._waited = waited
         self._begun = max(self._begun, number)
-        if number % (MAX_WAITING // 4) == 0:
+        if number == self._received or number % (MAX_WAITING // 4) == 0:
             self._beat()
         result = await _check(*request) if waited < MAX_WAIT else None
         self._running.pop(number, None)

@@ -14,8 +14,9 @@ from time import monotonic
 from trunkline.checks.agent_protocol import WorkerCount
 from trunkline.checks.demand import Demand
 from trunkline.checks.prober import Outcome, check_address, timed_check, wait_for_turn
+from trunkline.checks.start_rate import STARTED_WITHOUT_CPU
 from trunkline.checks.target import Target
-from trunkline.checks.workers.channel import OTHER_VERSION
+from trunkline.checks.workers.channel import MAX_WAITING, OTHER_VERSION
 from trunkline.checks.workers.worker import Worker
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.runtime.logs import log
@@ -45,10 +46,13 @@ class WorkerPool:
     def __init__(self, demand: Demand) -> None:
         self.lost = 0
         """The number of recently lost workers."""
+        self.lacks_cpu = False
+        """While it is set, only few checks wait in a worker: it would give back the others, in no order of urgency."""
         self._demand = demand
         self._workers: list[Worker] = []
         self._settings: dict[str, tuple[Monitor, bytes]] = {}
         self._turn = asyncio.Lock()
+        self._given_back = 0
         self._all_needed_at = -inf
         self._next_start = -inf
         self._restart_delay = FIRST_RESTART_DELAY
@@ -65,8 +69,8 @@ class WorkerPool:
 
     @property
     def has_backlog(self) -> bool:
-        """Whether checks that workers have given back wait for their turn."""
-        return self._turn.locked()
+        """Whether checks that workers have given back wait for their turn. The lock is open between two of them."""
+        return self._given_back > 0
 
     def count(self) -> WorkerCount:
         return WorkerCount(running=len(self.loads), lost=self.lost)
@@ -77,7 +81,8 @@ class WorkerPool:
 
     async def check(self, monitor: Monitor, target: Target, seconds: float) -> Outcome:
         """Like `check_address`. All targets must have the same destinations."""
-        with_room = [worker for worker in self._workers if worker.has_room]
+        max_waiting = STARTED_WITHOUT_CPU if self.lacks_cpu else MAX_WAITING
+        with_room = [worker for worker in self._workers if worker.has_room(max_waiting)]
         if not with_room:
             return await check_address(monitor, target, seconds)
         known, settings = self._settings.get(monitor.name, (None, b""))
@@ -87,7 +92,11 @@ class WorkerPool:
         worker = min(with_room, key=lambda worker: len(worker.running))
         if outcome := await worker.check(settings, target, seconds):
             return outcome
-        await wait_for_turn(self._turn)
+        self._given_back += 1
+        try:
+            await wait_for_turn(self._turn)
+        finally:
+            self._given_back -= 1
         return await timed_check(monitor, target, seconds)
 
     async def run(self) -> None:

@@ -11,7 +11,7 @@ from typing import Any
 from trunkline import __version__
 from trunkline.checks.prober import Outcome
 from trunkline.checks.target import Target
-from trunkline.checks.workers.channel import BEAT_INTERVAL, MAX_WAITING, Beat, Channel, unpacked
+from trunkline.checks.workers.channel import BEAT_INTERVAL, Beat, Channel, unpacked
 from trunkline.runtime.threads import in_daemon_thread
 
 BEATS_UNTIL_AVOIDED = 4
@@ -33,9 +33,8 @@ class Worker:
         self._missed_beats = 0
         self._channel = Channel(self._take, self._avoid, delay=0.002)
 
-    @property
-    def has_room(self) -> bool:
-        is_full = self.beat.is_behind or self._sent - self.beat.begun >= MAX_WAITING
+    def has_room(self, max_waiting: int) -> bool:
+        is_full = self.beat.is_behind or self._sent - self.beat.begun >= max_waiting
         return self.is_ready and not self.is_retiring and not is_full
 
     async def run(self) -> int:
