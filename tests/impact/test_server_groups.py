@@ -6,6 +6,7 @@ import pytest
 
 from tests.support import given
 from trunkline.control.server_groups import server_groups
+from trunkline.control.server_status import server_statuses
 from trunkline.impact.problems.lost_pages import NO_LOST_PAGES
 from trunkline.node.problem_list import ProblemLister, ProblemSources
 from trunkline.node.problems import NodeProblem
@@ -13,6 +14,7 @@ from trunkline.node.traffic.series import STEP, SeriesTable
 from trunkline.reasons.reason import Reason, text
 from trunkline.results.problem_types import CHECKS_OFTEN_FAIL
 from trunkline.results.series import SeriesKind
+from trunkline.results.traffic import Loads
 
 TOKYO = [f"t{number}" for number in range(20)]
 PARIS = [f"p{number}" for number in range(20)]
@@ -87,5 +89,8 @@ def test_a_server_that_one_name_has_left_keeps_the_users_of_the_others(leaving):
         [given.domain(f"{label}.example.com", ["all"], fail_over_alone=True) for label in ("shop", "www")],
         given.left_addresses("192.0.2.1", f"{leaving}.example.com/A"),
     )
-    assert [row.users.code for group in groups(config) for row in group.rows] == ["all_users"] * 2
+    users = [str(row.users) for group in groups(config) for row in group.rows]
+    assert users == ["all users", f"all users only for {leaving}.example.com"]
     assert [len(row.left_by) for group in groups(config) for row in group.rows] == [1, 0]
+    left, other = server_statuses(map(config.servers.of, "ab"), given.state(config), Loads())
+    assert (left.state, "page_fails" in left.reason.codes, "page_fails" in other.reason.codes) == ("up", True, False)

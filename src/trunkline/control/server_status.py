@@ -7,6 +7,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence, Set
 from dataclasses import replace
 from functools import cache
+from itertools import islice
 
 from trunkline.control.documents.servers import domains_using, pools_using
 from trunkline.documents.config import Config
@@ -16,10 +17,11 @@ from trunkline.documents.servers import Server
 from trunkline.health.address_status import Verdicts, latest_reason
 from trunkline.health.status import Health
 from trunkline.impact.analyses import dead_ends_of
+from trunkline.impact.problems.left_pages import left_pages_of
 from trunkline.impact.problems.lost_pages import NO_LOST_PAGES, LostPages
 from trunkline.impact.typed_names import Naming
 from trunkline.policies import find_policy
-from trunkline.reasons.reason import Reason
+from trunkline.reasons.reason import Reason, several
 from trunkline.results.servers import ServerOrder, ServerStatus
 from trunkline.results.traffic import Loads
 from trunkline.snapshot.state import EngineState
@@ -39,6 +41,9 @@ def server_statuses(
     config = published.compiled.config
     rates = {load.name: load.summed.now for load in loads.addresses}
     naming = Naming(config)
+    left_pages = defaultdict(list)
+    for page in left_pages_of(published):
+        left_pages[page.address].append(page.reason)
 
     @cache
     def names_using(pools: tuple[str, ...]) -> tuple[tuple[str, ...], int]:
@@ -50,6 +55,9 @@ def server_statuses(
         pools = pools_using(addresses, config)
         names, name_count = names_using(tuple(pool.name for pool in pools))
         state, reason = server_state(server, published, lost, verdicts)
+        if state == "up":
+            failures = dict.fromkeys(failure for name in addresses for failure in left_pages[name])
+            reason = several([reason, *islice(failures, MAX_NAMED_PARTS)])
         endpoints = sorted({(address.type, address.endpoint) for address in server.addresses})
         site = config.sites.site_of.get(server)
         return ServerStatus(
