@@ -162,7 +162,8 @@ def test_the_loss_of_one_line_has_only_the_traffic_of_that_line(node: NodeProces
     drain = override("one", "drain")
     _, of_line = eventually(harms, has_a_quarter)
     assert of_line
-    assert of_line.groups[0].because.startswith("lines.example.com will have no working server for default; it gets ")
+    because = of_line.groups[0].because
+    assert because.startswith("lines.example.com will have no working server for default; the name gets ")
 
 
 @pytest.mark.slow

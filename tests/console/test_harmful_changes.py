@@ -42,7 +42,7 @@ def test_disabling_all_names_needs_their_number_and_is_undone_from_the_toast(
         page.get_by_role("checkbox", name=t("Select all {count}", count=203), exact=True).click()
         button(page, t("Disable")).click()  # gtm.example.com keeps resolving, because its zone has a record for it
         warning = {
-            "en": r"202 names will stop resolving; they get [\d.]*[1-9]",
+            "en": r"202 names will stop resolving; the names get [\d.]*[1-9]",
             "zh": r"202 个域名将无法解析；目前每秒有 [\d.]*[1-9]",
         }
         first_line = preview(page, t).locator("h2 + *")

@@ -14,6 +14,9 @@ from tests.support.in_process_node import NodeHarness, NodeWithoutLoops
 from tests.support.ports import free_port
 from tests.support.waiting import wait_until
 from trunkline.checks.prober import NetworkProber
+from trunkline.health.web.response import Grade, Response
+from trunkline.impact.trial.findings import _remedy_for
+from trunkline.reasons.reason import Reason
 
 pytestmark = [pytest.mark.anyio, pytest.mark.slow_cases]
 
@@ -104,3 +107,13 @@ async def test_a_new_site_is_told_how_to_check_it(tmp_path, fields, advice):
     result = await planned(tmp_path, fields, is_live=False)
     (warning,) = (warning for warning in result.warnings if warning.reason.code.startswith("trial_"))
     assert advice in str(warning)
+
+
+@pytest.mark.parametrize(
+    ("code", "is_about_ca"), [("certificate_of_other_name", False), ("certificate_self_signed", True)]
+)
+def test_a_certificate_for_another_name_gets_no_advice_about_private_cas(code, is_about_ca):
+    failure = Reason("certificate_untrusted", error=Reason(code, name=WWW))
+    advice = str(_remedy_for(Response(max(Grade), failure=failure)))
+    assert "correct the monitor's host" in advice
+    assert ("--ca-certificate" in advice) == is_about_ca

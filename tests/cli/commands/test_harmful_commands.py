@@ -130,7 +130,7 @@ def test_in_a_script_the_warning_and_the_undo_go_to_standard_error(run: Run, gtm
         f"access domain {NAME}/A is disabled; revision {revision}: in effect\n",
     )
     warning, undo = disabled.stderr.splitlines()
-    assert warning.startswith(f"warning: {NAME} will stop resolving; it gets ")
+    assert warning.startswith(f"warning: {NAME} will stop resolving; the name gets ")
     assert undo == f"to undo it: trunkline undo {revision}"
     assert run("disable", NAME).stderr == ""  # nothing has changed, and the revision may be another user's
     assert run("undo", str(revision)).stderr == f"to undo it: trunkline undo {revision + 1}\n"

@@ -13,6 +13,7 @@ from trunkline.health.web.unexpected_status import named_servers
 from trunkline.impact.changes.losses import Loss
 from trunkline.impact.changes.services import Service
 from trunkline.impact.trial.responses import OVER_LIMIT, UNCHECKED, Request, Result
+from trunkline.reasons.check_results import OF_OTHER_NAME
 from trunkline.reasons.reason import Reason, several
 
 MAX_CAUSES = 3
@@ -85,8 +86,7 @@ class Findings:
     def cause_of(self, service: Service) -> dict[str, Reason | None]:
         """The responses that cause this kind of loss, and their remedy, as parameters of a reason."""
         causes, responses = zip(*_described(self._harmful[service]), strict=True)
-        is_unverified = any(response.fails_verification for response in responses)
-        return {"cause": several(causes[:MAX_CAUSES]), "remedy": Reason("trial_unverified") if is_unverified else None}
+        return {"cause": several(causes[:MAX_CAUSES]), "remedy": next(filter(None, map(_remedy_for, responses)), None)}
 
     def warnings(self) -> list[Problem]:
         """One warning for each distinct fault, and one note for all that was not tried."""
@@ -103,7 +103,7 @@ class Findings:
 
     def _warnings_of(self, code: str, faults: Iterable[_Fault]) -> Iterator[Reason]:
         for cause, response in _described(faults):
-            remedy = Reason("trial_unverified") if response.fails_verification else None
+            remedy = _remedy_for(response)
             if code == "trial_failed" and cause.code == "trial_check" and _is_4xx(response):
                 remedy = Reason("trial_usual_status")
             yield Reason(code, place=self._location, cause=cause, remedy=remedy)
@@ -135,6 +135,13 @@ def _joined(loss: Loss, other: Loss) -> Loss:
     if loss.lines and other.lines:
         return Loss(loss.service, loss.views | other.views, loss.lines | other.lines, loss.regions | other.regions)
     return Loss(loss.service)
+
+
+def _remedy_for(response: Response) -> Reason | None:
+    """What to do about a refused certificate."""
+    if not (response.failure and response.fails_verification):
+        return None
+    return Reason("trial_unverified" if response.failure.codes.isdisjoint(OF_OTHER_NAME) else "trial_other_name")
 
 
 def _is_4xx(response: Response) -> bool:

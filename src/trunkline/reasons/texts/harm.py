@@ -3,10 +3,10 @@
 from trunkline.reasons.texts import Text
 
 _SCOPE = "[ (only {types:, })][ for {lines:, }][ and {more} more lines]"
-_OF_ONE = _SCOPE + "[; it gets {rate} queries/s][; it gets at least {least_rate} queries/s]"
+_OF_ONE = _SCOPE + "[; the name gets {rate} queries/s][; the name gets at least {least_rate} queries/s]"
 _OF_MANY = (
-    _SCOPE + "[, {partly:,} of them only for some lines][; they get {rate} queries/s]"
-    "[; they get at least {least_rate} queries/s]"
+    _SCOPE + "[, {partly:,} of them only for some lines][; the names get {rate} queries/s]"
+    "[; the names get at least {least_rate} queries/s]"
 )
 
 _LINES = "[对{lines:、}][及另外 {more} 条线路]"

@@ -4,9 +4,9 @@ from trunkline.reasons.texts import Text
 
 TEXTS = {
     "trial_worse": Text(
-        "the node[ {place}] gets a worse response than before this change: {cause} | "
+        "[at the node {place}, ]this change leads to a worse response: {cause} | "
         "correct the address or the monitor, or prepare the server first",
-        "节点[ {place} ]得到的响应比变更前更差：{cause} | 请更正地址或监控，或先准备好服务器",
+        "[在节点 {place} 上，]此变更会导致更差的响应：{cause} | 请更正地址或监控，或先准备好服务器",
     ),
     "trial_failed": Text(
         "a trial[ at node {place}] has failed: {cause} | "
@@ -26,6 +26,12 @@ TEXTS = {
         "请安装有效的证书，或更正监控的 host。如使用私有 CA，请为场景命令加上 --ca-certificate FILE，或事后运行 "
         '`trunkline set monitor NAME "ca_certificate=$(cat FILE)"`；'
         "如为 CDN 的源站，请加上 --no-verify，或将 verify 设为 false",
+    ),
+    "trial_other_name": Text(
+        "correct the monitor's host, or install a certificate for that name. For origins behind a CDN, set verify to "
+        "false, or give the scenario --no-verify",
+        "请更正监控的 host，或安装适用于该域名的证书。如为 CDN 的源站，请将 verify 设为 false，"
+        "或为场景命令加上 --no-verify",
     ),
     "trial_noticed": Text(
         "the changed check fails for a fault that the server has already: {cause} | repair the server",
