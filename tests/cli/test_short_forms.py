@@ -162,3 +162,10 @@ def test_an_ip_address_means_all_addresses_that_have_it(run: Run, gtm: Client) -
     result = run("drain", "127.1.1.1", "--reason", "disks")
     assert "means only the address of that name, not server-mobile, twin" in result.stderr
     assert overridden() == ["127.1.1.1"]
+
+
+@pytest.mark.usefixtures("tutorial")
+def test_the_log_calls_a_drained_server_neither_up_nor_down(run: Run) -> None:
+    since = datetime.now(UTC).isoformat()
+    run("drain", "server-mobile", "--reason", "new disks")
+    eventually(lambda: "address server-mobile is draining since" in run("log", "--since", since).stdout)

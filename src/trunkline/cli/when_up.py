@@ -155,4 +155,4 @@ def _why_not_passed(address: str, task: TaskStatus, voted: Set[_CheckId]) -> str
     if failing := next((report for report in awaited if report.last_failed), None):
         return str(failing.result) if is_alone else f"{failing.result}, from {failing.place}"
     origin = "" if is_alone else " from " + ", ".join(report.place for report in awaited)
-    return f"fewer than {NEW_CHECKS} new checks{origin}" if awaited else None
+    return f"it needs {NEW_CHECKS} new checks{origin}" if awaited else None

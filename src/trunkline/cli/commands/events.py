@@ -125,6 +125,8 @@ def _health(status: LoggedStatus) -> Text:
     state = output.health_text(status.health) if status.enabled else output.state_text("disabled")
     reason = output.reason_beside(status.health, str(status.reason))
     title = output.document_title(status.kind, status.machine or status.key)
+    if status.reason.code == "draining":
+        return Text(f"{title} is {status.reason}")
     return Text.assemble(f"{title} is ", state, f": {reason}" if reason else "")
 
 
