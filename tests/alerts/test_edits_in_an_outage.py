@@ -226,3 +226,13 @@ def test_a_wrong_check_soon_after_a_recovery_is_no_flapping():
     site.dead = {DEAD}
     site.run(60)
     assert not site.gate.flapping_addresses
+
+
+def test_a_wrong_check_and_its_repair_are_not_among_the_changes_of_a_flapping_server():
+    site = outage()
+    changed = monitor("web-80", 8080)
+    site.apply([changed if document.key == changed.key else document for document in Layout().documents()])
+    for dead in set(), {DEAD}, set(), {DEAD}:
+        site.dead = dead
+        site.run(60)
+    assert site.gate.flapping_addresses["web-main"].changes == 3

@@ -1,5 +1,7 @@
 """How long the failures of one incident wait for each other with a slow monitor."""
 
+from dataclasses import replace
+
 import pytest
 
 from tests.support import given
@@ -53,3 +55,26 @@ def test_a_half_dead_server_has_one_second_message_unless_it_is_dead_for_further
     assert take(Reason("unsteady", cause=text("502")), at=12) == []
     assert take(last_reason, at=30) == []
     assert gate.next_due == pytest.approx(due, abs=1)
+
+
+def test_a_planned_restart_is_no_change_of_a_flapping_server_and_does_not_end_its_alert():
+    config = given.config(given.zone(), given.monitor(), given.addresses("a", monitors=["web"]))
+    gate = Gate()
+
+    def sent_after(at, *, is_up, planned=False):
+        status = StatusRecord(Health.OK if is_up else Health.EXCEPTIONAL, is_up, True, text("result"), at=at)
+        event = Event.ADDR_RESUME if is_up else Event.ADDR_ALERT
+        change = StatusChange(event, ("address", "a"), replace(status, planned=planned))
+        availability = given.availability(config, "" if is_up else "a")
+        gate.ready([change], config, availability, at)
+        gate.ready([], config, availability, at + 8)
+        return not gate.decide(change, Severity.WARNING, 300).not_sent
+
+    assert [sent_after(at, is_up=at % 20 > 0) for at in (0, 10, 20, 30)] == [True, True, True, False]
+    assert not sent_after(100, is_up=False, planned=True)
+    assert gate.next_due is None
+    assert not sent_after(120, is_up=True, planned=True)
+    assert gate.flapping_addresses["a"] == (4, 0, 30)
+    (end,) = gate.ready([], config, given.availability(config, ""), 330)
+    assert end.is_stable
+    assert not gate.decide(end, Severity.WARNING, 300).not_sent

@@ -194,7 +194,8 @@ class Gate:
         ready_changes = []
         for change in changes:
             with self.observers.guard("alert_delays"):
-                self._count(change.subject, change.event, change.status.at, config)
+                if not change.is_planned:
+                    self._count(change.subject, change.event, change.status.at, config)
                 ready_changes += self._take(change, config, now, incident_of)
                 self._hasten_first_outage(change, config, availability, now)
         self._hasten_deaths(availability, now)
@@ -303,12 +304,16 @@ class Gate:
         return change.status.reason.code == "unsteady"
 
     def _count(self, subject: SubjectKey, event: Event, at: float, config: Config) -> None:
-        """Adds a change to the subject's series of changes, or begins a new series after a quiet time.
+        """Adds a change to the subject's series of changes, or begins a new series after a quiet time. Changes that
+        cannot make it flap, such as those of a mistyped check, are followed by a new series too.
 
         Monitors and locations notice a change one after the other, so equal events in a row count once.
         """
+        window = config.settings.alerts.flapping_seconds
         flaps = self._flaps.get(subject)
-        if not flaps or at - flaps.last >= config.settings.alerts.flapping_seconds:
+        sent = self._sent.get(subject, _Sent())
+        is_calm = not (sent.severity or sent.is_flapping) and at - sent.recovered >= window
+        if not flaps or at - flaps.last >= window or (is_calm and event in BAD):
             self._flaps[subject] = Flaps(1, at, at)
         elif event is self._last_events.get(subject):
             self._flaps[subject] = flaps._replace(last=at)
@@ -468,6 +473,12 @@ class Gate:
             self._flapping.pop(change.subject, None)
             sent.is_flapping = False
             sent.recovered = -math.inf
+        flapping = self._flapping.get(change.subject)
+        if change.is_planned and not is_critical and flapping and flapping.change.event not in BAD:
+            # The recovery before the work is still to be sent, but not while the work keeps the subject down.
+            flapping.wait.due = math.inf if is_problem else calm_since(flapping.change) + window
+            self._deaths.watched.pop(change.subject, None)
+            return Decision(severity, Reason("unsent_in_maintenance"), is_flapping=True)
         is_recovery_from_sent_failure = not is_problem and sent.severity is not None
         if change.is_planned and not is_critical and not is_recovery_from_sent_failure:
             self._flapping.pop(change.subject, None)
@@ -475,7 +486,7 @@ class Gate:
             self._deaths.watched.pop(change.subject, None)
             return Decision(severity, Reason("unsent_in_maintenance"))
         if change.stays_down:
-            if flapping := self._flapping.get(change.subject):
+            if flapping:
                 self._flapping[change.subject] = Delayed(flapping.wait, replace(change, stays_down=False))
             self._deaths.note_sent(change, is_flapping=sent.is_flapping)
             return Decision(sent.note(is_problem, severity, at), is_flapping=sent.is_flapping, is_death=True)
