@@ -1,12 +1,13 @@
 """A name leaves a server alone: whole nodes on a virtual clock. Only the page of the first name fails, unless a test
 says otherwise. The answers are those for Mobile, Telecom and Unicom."""
 
+import re
 from dataclasses import replace
 
 import pytest
 
 from tests.simulation.installation import CARRIERS
-from tests.simulation.name_stage import TWO_NODES, Failure, NameStory, play_names
+from tests.simulation.name_stage import ONE_NODE, TWO_NODES, Failure, NameStory, play_names
 from tests.simulation.story import loses_power, stops
 from tests.support import given
 from trunkline.control.status import brake_status, statuses
@@ -18,6 +19,7 @@ pytestmark = pytest.mark.slow
 BOTH = "A", "AAAA"
 MOVED = "telecom", "telecom", "unicom"
 CRASH = Failure("mobile", 30)
+JOINS_FAILURES = replace(ONE_NODE, flapping_seconds=300)
 
 
 def play(*failures, seconds=100, **fields):
@@ -114,6 +116,8 @@ def test_a_repair_ends_the_alert_and_the_incident():
         ("resolved", incident.id),
     ]
     assert stage.messages[1].body.startswith("Users are back after ")
+    assert titles(stage)[1] == "resolved: app0.example.com: users get mobile-1 again"
+    assert "Users get other servers" not in stage.messages[1].body
 
 
 def test_a_tolerated_failure_does_not_hide_that_of_another_name():
@@ -187,3 +191,20 @@ def test_many_failures_on_one_server_do_not_delay_a_move_from_another():
     failures = Failure("mobile", 0, names=range(93, 100)), Failure("telecom", 70, names=range(99, 100))
     stage = play(*failures, name_count=200, seconds=150)
     assert stage.servers_at(150, 99) == ("unicom",) * 3
+
+
+def test_the_failure_of_a_name_soon_after_that_of_its_server_is_another_incident():
+    stop = stops("server-mobile").at(20, 30)
+    stage = play(Failure("mobile", 100), faults=(stop,), installation=JOINS_FAILURES, seconds=150)
+    causes = [cause.because for incident in stage.incidents for cause in incident.causes]
+    assert [incident.failures for incident in stage.incidents] == [1, 1]
+    assert sum("app0.example.com" in cause and "HTTP 502" in cause for cause in causes) == 1
+
+
+def test_users_are_back_after_the_time_of_the_last_failure_of_their_name():
+    stage = play(CRASH._replace(ends=70), Failure("mobile", 170, 210), installation=JOINS_FAILURES, seconds=700)
+    (incident,) = stage.incidents
+    assert incident.failures == 2
+    length = re.match(r"Users are back after (?:(\d+) min)? ?(?:(\d+) s)?", stage.messages[-1].body)
+    minutes, seconds = map(int, length.groups("0"))
+    assert incident.ended.high - 60 * minutes - seconds > incident.began.high + 100

@@ -43,12 +43,14 @@ def node_alert(
     return replace(alert, problem=_problem_id(problem_type, reason))
 
 
-def with_users(alert: Alert, earlier: Alert | None, incident: LoggedIncident | None) -> Alert:
-    """Links the alert about a problem to its incident. The alert about a repair says how long it has lasted."""
+def with_users(alert: Alert, earlier: Alert | None, incident: LoggedIncident | None, began: float | None) -> Alert:
+    """Links the alert about a problem to its incident. The alert about a repair says how long it has lasted since it
+    `began`, because the incident may have earlier failures."""
     known_users = earlier.users if earlier else None
     users = AffectedUsers.of(incident) if incident else known_users
     if users and alert.reasons and alert.event is Event.NODE_RECOVERED and not alert.is_unchecked:
-        body = Reason("users_back_after", length=duration(alert.at - users.start), cause=alert.reasons.body)
+        length = duration(alert.at - (began or users.start))
+        body = Reason("users_back_after", length=length, cause=alert.reasons.body)
         alert = alert.saying(replace(alert.reasons, body=body))
     return replace(alert, users=users)
 

@@ -6,6 +6,8 @@ continues a recent one:
 - that incident still lasts, and has all servers of the episode. The failure has spread or returned; or
 - the same users have lost the same servers in it.
 
+The failure of single names on a server that works continues only a failure of one of these names.
+
 Servers seldom die in the same second, so a *moment* is as long as the timeouts that find one down. Those of a site may
 fail one after the other, so their failures are one episode within SITE_SPREAD.
 
@@ -74,8 +76,21 @@ class _Episode:
         if not (self.lines and earlier.lines and earlier.failures):
             return False
         if has_lasted:
-            return self.causes <= earlier.causes
-        return self.causes == earlier.causes and _are_same_users(self.lines, earlier.lines)
+            has_same_servers = self.causes <= earlier.causes
+        else:
+            has_same_servers = self.causes == earlier.causes and _are_same_users(self.lines, earlier.lines)
+        if not has_same_servers:
+            return False
+        names = self.single_names()
+        earlier_names = earlier.single_names()
+        return names == earlier_names or not names.isdisjoint(earlier_names)
+
+    def single_names(self) -> set[str]:
+        """The names whose pages have failed. Empty if a server has failed its checks."""
+        failures = self.failures.values()
+        if any(failure.reason.code != "page_fails" for failure in failures):
+            return set()
+        return {name for failure in failures for period in failure.interruptions for name in period.names}
 
 
 class Incidents:

@@ -333,7 +333,9 @@ class Reporter:
             event, self._shown_node(), key, newest.type, newest.reason, config, now, was_critical=was_critical
         )
         if newest.failing:
-            alert = with_users(alert, reported, self._incident_of(newest, now))
+            failures = (self._incidents.tracker.incidents.last_failure(("address", name)) for name in newest.failing)
+            began = min((failure.began.high for failure in failures if failure), default=None)
+            alert = with_users(alert, reported, self._incident_of(newest, now), began)
         if event is Event.NODE_PROBLEM:
             self._reported[problem.code] = alert
         self._send(PendingEvents(now, alerts=[replace(alert, delay=delay)]))
