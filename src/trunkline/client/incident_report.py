@@ -16,8 +16,7 @@ def report_of(incident: LoggedIncident) -> Reason:
     """The whole report, with one fact in each line."""
     more_names = incident.name_count - len(incident.names)
     names = incident.typed_names or incident.names
-    is_unproven = incident.partial_reason == Reason("report_unproven")
-    timelines = () if is_unproven else _distinct_timelines(merged_timelines(incident))
+    timelines = () if _is_unproven(incident) else _distinct_timelines(merged_timelines(incident))
     sentences = (
         Reason("report_title", id=incident.id, summary=incident.summary_reason),
         Reason("report_names", names=tuple(names), more=more_names or None),
@@ -53,10 +52,11 @@ def course_of(incident: LoggedIncident) -> Iterator[Reason]:
     if incident.began.low < incident.began.high:  # otherwise an operator's change has caused it
         yield Reason("report_first_check", at=math.ceil(incident.began.high))
         yield Reason("report_detected", at=math.ceil(incident.detected))
-    if incident.answer_changed:
+    had_nowhere_to_move = _is_unproven(incident) and incident.level == "down"
+    if incident.answer_changed and not had_nowhere_to_move:
         yield Reason("report_answer_changed", at=math.ceil(incident.answer_changed))
     ended = Reason("report_ended", time=_time_of(incident.ended)) if incident.ended else Reason("report_not_ended")
-    expired = incident.caches_expired
+    expired = None if had_nowhere_to_move else incident.caches_expired
     is_over_before_expiry = incident.ended is not None and incident.ended.high < (expired or 0)
     expiry = [Reason("report_caches_expired", at=math.ceil(expired))] if expired else []
     yield from (ended, *expiry) if is_over_before_expiry else (*expiry, ended)
@@ -101,6 +101,10 @@ def users_of(timeline: Timeline) -> Reason:
 def percent_text(percent: float) -> str:
     """An availability, rounded down so that only a name without any interruption has 100 %."""
     return "100 %" if percent >= 100 else f"{math.floor(percent * 1000) / 1000:.3f} %"
+
+
+def _is_unproven(incident: LoggedIncident) -> bool:
+    return incident.partial_reason == Reason("report_unproven")
 
 
 def _distinct_timelines(timelines: Sequence[Timeline]) -> list[Timeline]:

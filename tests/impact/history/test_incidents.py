@@ -292,7 +292,8 @@ def test_the_report_is_complete_in_both_languages() -> None:
     english, chinese = (alert_language(code, None)(report).split("\n") for code in ("en", "zh"))
     assert len(english) == len(chinese)
     assert re.match(rf"Incident \d{{8}}-\d{{6}}: {NAME}: users on China Mobile .*had no service for 3 s to", english[0])
-    facts = ["Cause", "Began", "First failed check", "Detected", "Answer changed", "Expiry from caches", "Ended"]
+    firsts = ["First failed check", "First detected", "First changed answer"]
+    facts = ["Cause", "Began", *firsts, "Expiry from caches", "Ended"]
     assert [line.partition(":")[0] for line in english[-8:-1]] == facts
     assert "中国移动用户" in chinese[0]
 

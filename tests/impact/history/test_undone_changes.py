@@ -4,6 +4,7 @@ import pytest
 
 from tests.impact.history.site import CARRIERS, NAME, Site, carrier_config, everywhere, outage
 from tests.support import given
+from trunkline.client.incident_report import report_of
 from trunkline.reasons.reason import Reason
 
 
@@ -60,7 +61,7 @@ def test_servers_that_fail_the_corrected_check_too_leave_the_incident_of_the_typ
     site.repeat_checks(15)
     typo, *later = site.incidents()
     assert typo.ended
-    assert typo.summary == f"{NAME}: some users may have had failed requests"
+    assert typo.summary == f"{NAME}: it is unknown whether users were affected"
     assert [incident.summary for incident in later] == ([f"{NAME} is down for all users"] if dead == CARRIERS else [])
     (lasting,) = site.record.open.values()
     assert (lasting.servers, lasting.revision, lasting.is_unproven) == (dead, None, False)
@@ -72,3 +73,11 @@ def test_another_edit_of_a_mistyped_check_proves_no_outage() -> None:
     site.repeat_checks(15)
     (incident,) = site.record.open.values()
     assert incident.is_unproven
+
+
+def test_the_report_of_a_typo_in_the_check_of_all_servers_tells_of_no_failover() -> None:
+    site = site_with_typo()
+    correct(site)
+    (typo,) = site.incidents()
+    assert typo.answer_changed
+    assert report_of(typo).codes.isdisjoint({"report_answer_changed", "report_caches_expired"})

@@ -130,5 +130,5 @@ def _render_availability(availability: NameAvailability) -> output.Output:
     if unknown_seconds := math.ceil(availability.unknown_seconds):
         yield f"unknown for up to {duration(unknown_seconds)}, in which this node was not running or kept no record"
     if any(line.unknown_seconds > availability.unknown_seconds for line in availability.lines):
-        yield "a line is unknown while none of its locations checks the name; unknown time does not count as available"
+        yield "unknown time, in which no check could tell whether users had service, does not count as available"
     yield ""

@@ -134,9 +134,11 @@ class Incident:
 
     def as_far_as_known(self, sentence: Reason, config: Config) -> Reason:
         """A sentence about its outage, without what no check has shown. Other sentences stay as they are."""
+        parameters = dict(sentence.parameters)
+        if sentence.code == "may_have_failed" and self.is_unproven:
+            return Reason("effect_unknown", **parameters)
         if sentence.code not in ("down_for_users", "was_down"):
             return sentence
-        parameters = dict(sentence.parameters)
         if (self.doubted_location or self.is_unproven) and sentence.code == "down_for_users":
             users = parameters.pop("users")
             return Reason("users_may_be_affected", users=users, **parameters)

@@ -50,6 +50,9 @@ TEXTS = {
     "may_have_failed": Text(
         "[{name}][{names}]: some users may have had failed requests", "[{name}][{names}]：部分用户的请求可能曾失败"
     ),
+    "effect_unknown": Text(
+        "[{name}][{names}]: it is unknown whether users were affected", "[{name}][{names}]：无法确定用户是否受到影响"
+    ),
     "others_may_have_failed": Text("{summary}; other requests may have failed too", "{summary}；其他请求也可能曾失败"),
     "length_at_least": Text("at least {least}", "{least}以上"),
     "length_unknown": Text("unknown", "未知"),
@@ -129,8 +132,8 @@ TEXTS = {
     "report_more_causes": Text("Further causes: {count:,}", "其他原因：{count:,} 个"),
     "report_began": Text("Began: {time}", "开始：{time}"),
     "report_first_check": Text("First failed check: by {at}", "首次检查失败：不晚于 {at}"),
-    "report_detected": Text("Detected: {at}", "发现：{at}"),
-    "report_answer_changed": Text("Answer changed: {at}", "解析切换：{at}"),
+    "report_detected": Text("First detected: {at}", "首次发现：{at}"),
+    "report_answer_changed": Text("First changed answer: {at}", "首次切换解析：{at}"),
     "report_caches_expired": Text(
         "Expiry from caches: by {at}, if they respect the TTL", "缓存过期：不晚于 {at}（限遵守 TTL 的缓存）"
     ),
