@@ -17,7 +17,7 @@ REGIONS = st.sets(st.sampled_from(list(subregions())))
     ("lines", "others", "english", "chinese"),
     [
         ("os_euro", "os_asia", "Europe", "欧洲"),
-        ("os_oceanica_au os_asia", "os_asia_tr", "most of Asia and Australia", "亚洲大部分地区和澳大利亚"),
+        ("os_oceanica_au os_asia", "os_asia_tr", "Australia and most of Asia", "澳大利亚和亚洲大部分地区"),
         ("os_asia", "", "Asia outside mainland China", "中国内地以外的亚洲"),
         ("os_namerica_us", "os_namerica_us_west", "the eastern and central US", "美国中东部"),
         ("os_namerica_us", "os_namerica_us_tx", "most of the US", "美国大部分地区"),

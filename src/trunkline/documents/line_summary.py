@@ -1,4 +1,4 @@
-"""Says in a few words who is on many lines: "mainland China, most of Asia and Australia", the most populous first.
+"""Says in a few words who is on many lines: "mainland China, Australia and most of Asia", the most populous first.
 
 All results are reasons, so each reader gets them in their language.
 """
@@ -178,6 +178,7 @@ def _listed(covered: Covered, networks: Sequence[Reason]) -> Reason:
     if not (parts or networks):
         parts = [_unlocated(region) for region in sorted(covered)]
     named = _to_name(parts)
+    named.sort(key=lambda part: part.words.code == "most_of_region")  # or "most of" would seem to cover what follows
     words = [*networks, *(part.words for part in named)]
     if others := [part for part in parts if part not in named]:
         count = sum(_size(part.covered) or 1 for part in others)

@@ -81,7 +81,7 @@ def test_a_region_with_a_carrier_on_another_site_is_affected_only_in_part(by_lin
     stop(site, "sin")
 
     (incident,) = site.incidents()
-    assert "users in most of Oceania, and some users in most of Asia and mainland China" in incident.summary
+    assert "users in most of Oceania, and some users in mainland China and most of Asia" in incident.summary
 
 
 def test_failovers_of_two_record_types_overlap_only_in_their_common_regions() -> None:
