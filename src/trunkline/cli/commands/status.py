@@ -107,8 +107,8 @@ def _problem_text(problem: ListedProblem, now: float, *, with_details: bool) -> 
     """The severity, the summary and the duration. The cause of the incident follows if it says more."""
     summary = " ".join(problem.summary.split())  # a user's reason may have line breaks
     text = Text.assemble((f"{problem.severity:8}", STYLES.get(problem.severity, "")), "  ", summary)
-    if problem.since and problem.kind != "flapping":  # its summary has that time, and may end with a newer failover
-        text.append(f", {duration(now - problem.since)} ago", "dim")
+    if problem.since and problem.kind != "flapping":  # its summary has that time
+        text.append(f"; this began {duration(now - problem.since)} ago", "dim")
     if problem.incident and problem.cause_reason and not problem.cause_reason.codes <= problem.summary_reason.codes:
         text.append(f"\n          cause: {' '.join(problem.cause.split())}")
     if with_details:
