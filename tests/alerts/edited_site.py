@@ -94,8 +94,10 @@ class EditedSite:
         with patch("time.time", lambda: self.now):
             return list(filter(None, map(self._record.describe, self._record.tracker.incidents.all())))
 
-    def problems(self):
-        sources = ProblemSources(self._state, self.config, None, (), (), {}, open_incidents=self._record.open)
+    def problems(self, flapping=None):
+        sources = ProblemSources(
+            self._state, self.config, None, (), (), flapping or {}, open_incidents=self._record.open
+        )
         return ProblemLister().list(sources)
 
     def open_alerts(self):

@@ -29,9 +29,9 @@ def test_one_alert_is_sent_in_full_with_its_time() -> None:
 
 def test_several_alerts_are_sent_in_full_if_they_fit() -> None:
     message = message_of_all([alert(1), alert(2, Event.ADDR_RESUME, body="good again")], ROOMY)
-    assert message.title == "trunkline: alert 1 (+1 more)"
+    assert message.title == "trunkline: alert 1; 1 earlier alert has ended"
     assert message.body.split("\n\n") == [
-        "alert 1\nwhy\nWarning, 2026-01-02 03:04:06 UTC",
+        "why\nWarning, 2026-01-02 03:04:06 UTC",
         f"alert 2\ngood again\nResolved, 2026-01-02 03:04:07 UTC\n{FOOTER}",
     ]
 
@@ -74,12 +74,9 @@ def test_problems_come_before_recoveries_and_only_programs_get_what_no_longer_ho
     ]
     message = message_of_all(alerts, ROOMY)
     assert [fields["event"] for fields in message.alerts] == [alert.event for alert in alerts]
-    titles = [block.split("\n")[0] for block in message.body.split("\n\n")]
-    assert titles == [
-        "pool p addr_pool_unavailable",
-        "address a addr_alert",
-        "address back addr_resume",
-    ]
+    assert message.title == "trunkline: pool p addr_pool_unavailable (+2 more)"
+    first_lines = [block.split("\n")[0] for block in message.body.split("\n\n")]
+    assert first_lines == ["why", "address a addr_alert", "address back addr_resume"]
 
 
 @pytest.mark.parametrize(

@@ -46,7 +46,7 @@ def test_the_failure_of_a_site_sends_one_message_of_a_few_lines(servers, version
     (incident,) = site.incidents()
     if not by_line:  # or else the carriers have their own times
         (timeline,) = merged_timelines(incident)
-        assert str(timeline.regions) == "most of Asia, mainland China and most of Oceania"
+        assert str(timeline.regions) == "mainland China, most of Asia and most of Oceania"
 
 
 def stop(site, *servers, seconds=30):
@@ -69,7 +69,7 @@ def test_a_site_is_down_when_its_last_server_is(pause, incident_count) -> None:
     site.run(60)
 
     assert titles(site)[:2] == [
-        "fra-0 is down: its users get other servers in Frankfurt",
+        "fra-0 is down: its users get fra-1",
         "Frankfurt is down: its users get Virginia and Singapore",
     ]
     assert incident_count > 1 or titles(site)[2:] == ["Frankfurt is up again"]

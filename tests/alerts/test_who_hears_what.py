@@ -180,7 +180,7 @@ STORIES = {
     "a drain begins while the other monitor has time": ("a/http,~a a/http,~a a/http +60", []),
     "flapping ends degraded": (
         "a,,a,a/http,a/http +300",
-        ["a is down", "a is up again", "a is flapping", "a is degraded (+1 more)"],
+        ["a is down", "a is up again", "a is flapping", "a is degraded; 1 earlier alert has ended"],
     ),
     "a dead server loses its monitors": ("a,a =a", ["a is down", f"a {UNCHECKED}"]),
     "it loses the monitor that fails": ("a/http,a/http +60,a/http =a/tcp", ["a is degraded", f"a {UNCHECKED}"]),

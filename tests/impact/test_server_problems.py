@@ -171,7 +171,7 @@ def test_each_cause_is_one_row_and_the_worst_comes_first(
     ("pools", "down", "expected"),
     [
         ((T, U, D), "", "flapping: u is flapping, 12 changes in 5 min"),
-        ((T, U, D), "u", f"flapping: u is flapping, 12 changes in 5 min; u down {REFUSED}: 1 name moved to d"),
+        ((T, U, D), "u", f"flapping: u down {REFUSED}: 1 name moved to d; u is flapping, 12 changes in 5 min"),
         (
             ("U",),
             "u",
@@ -182,6 +182,14 @@ def test_each_cause_is_one_row_and_the_worst_comes_first(
 def test_a_flapping_server_is_listed_whether_it_is_up_or_down(pools: tuple[Any, ...], down: str, expected: str) -> None:
     rows = listed(config(SERVERS, names(1, *pools)), down, {"u": Flaps(12, 100.0, 390.0)})
     assert [row for row in rows if ": " in row] == [expected]
+
+
+def test_a_flapping_server_that_is_down_is_not_said_to_be_down_since_its_first_change() -> None:
+    documents = config(SERVERS, names(1, T, U, D))
+    statuses = availability(documents, "u")
+    _, (row,) = examined(Compiler(carriers()).compile(documents, statuses), statuses, {"u": Flaps(12, 100.0, 390.0)})
+    assert row.reason
+    assert row.since is None  # the node fills in the time of the present failure
 
 
 def test_a_silenced_server_that_flaps_is_listed_as_silenced() -> None:

@@ -106,7 +106,7 @@ def test_users_are_not_said_to_be_moved_to_a_server_whose_checks_are_undecided()
     faults = stops(MOBILE).at(25, 40), loses_power(TELECOM).at(25, 40), loses_power(UNICOM).at(25, 40)
     begin, worse, _ = messages_of(Installation((on("", "ns1"),), within=90), *faults, seconds=110)
     assert "have lost their server" in begin.title
-    assert f"The last check of {TELECOM} has failed too" in begin.body
+    assert f"The last check of {TELECOM} has failed too, so the users who were moved there may" in begin.body
     assert "are down for all users" in worse.title
 
 
@@ -165,7 +165,7 @@ def test_a_flapping_server_that_stays_down_gets_a_message():
     messages = messages_of(Installation((on("", "ns1"),)), *faults, seconds=600)
     (message,) = (message for message in messages if 130 < message.at < 230)
     assert message.at < 130 + 75
-    assert "It failed on and off before, and now stays down" in message.body
+    assert "It had also failed shortly before, and now stays down" in message.body
 
 
 @pytest.mark.slow

@@ -21,7 +21,9 @@ from trunkline.runtime.logs import log
 REMINDER = "reminder"
 """In place of a node's problem: the weekly reminder."""
 
-_WITHOUT_RECOVERY = frozenset({"up_unchecked", "used_unchecked", "alert_moved", "passes_with_fault", "fault_closed"})
+_WITHOUT_RECOVERY = frozenset(
+    {"up_unchecked", "used_unchecked", "alert_moved", "passes_with_fault", "fault_closed", "notice_came_true"}
+)
 
 
 class AffectedUsers(NamedTuple):
@@ -154,6 +156,11 @@ class Alert:
         """Whether the alert ends a failure, although no check has seen a recovery."""
         codes = self.reasons.title.codes if self.reasons and self.event not in BAD else ()
         return self.is_withdrawal or not _WITHOUT_RECOVERY.isdisjoint(codes)
+
+    @property
+    def is_warning(self) -> bool:
+        """Whether it is bad news: a failure, or the end of a notice that has come true."""
+        return self.event in BAD or (self.reasons is not None and self.reasons.title.code == "notice_came_true")
 
     @property
     def id(self) -> str:

@@ -23,7 +23,7 @@ from trunkline.health.events import (
     users_of,
 )
 from trunkline.impact.history.news import UserNews
-from trunkline.impact.problems.checked_pages import only_checked
+from trunkline.impact.problems.checked_pages import foreign_check, only_checked
 from trunkline.reasons.reason import Reason
 
 temporary_numbers = count(-1, -1)
@@ -79,19 +79,24 @@ def _alert(change: StatusChange, users: Users, impacts: Impacts, config: Config,
     muted_change = replace(change, status=replace(change.status, planned=True)) if is_leftover else change
     decision = gate.decide(muted_change, severity, flapping_window)
     announces_flapping = decision.is_flapping and not (decision.not_sent or change.stays_down)
-    message = alert_message(change, config, users, impact, flapping_window if announces_flapping else None)
     news = impacts.news(change)
+    is_unproven = impacts.is_unproven(news)
+    if is_unproven and event not in BAD:  # the names may never have been away
+        impact = replace(impact, without_server=0)
+    message = alert_message(change, config, users, impact, flapping_window if announces_flapping else None)
     if impacts.fails_on_other_lines(change):
         message = _as_partial_failure(message, key)
     if doubtful := impacts.doubtful_replacements(change):
         doubt = Reason("replacement_in_doubt", names=doubtful)
         message = replace(message, body=Reason("message", sentences=(doubt, message.body)))
     is_outage = event in BAD and kind == "address" and impact.without_server
-    if is_outage and (note := only_checked({key: change.status.reason}, config)):
+    if is_outage and not is_unproven and (note := only_checked({key: change.status.reason}, config)):
         sentences = message.body, Reason("note_on_outage", note=note)
         message = replace(message, body=Reason("message", sentences=sentences))
     if news and event in BAD and news.incident.revision:
         undo = Reason("began_after_revision", revision=news.incident.revision)
+        if is_unproven:
+            undo = foreign_check(changed_addresses(change, config), news.incident.revision, config)
         message = replace(message, body=Reason("message", sentences=(message.body, undo)))
     if news and (event in BAD or not (change.is_unchecked or impact.unconfirmed_lines or impact.site_fault)):
         message = _users_first(message, news, change)

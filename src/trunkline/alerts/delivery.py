@@ -230,7 +230,7 @@ def _message_type(alerts: Sequence[Alert]) -> MessageType:
     """The type of a message, which follows from its worst alert."""
     if any(alert.is_critical for alert in alerts):
         return "failure"
-    if any(alert.event in BAD for alert in alerts):
+    if any(alert.is_warning for alert in alerts):
         return "warning"
     return "info" if all(alert.problem == REMINDER for alert in alerts) else "success"
 

@@ -47,6 +47,9 @@ _RANK = {
 }
 """The order of alerts in one message: lower ranks come first."""
 
+_ABOUT_CHECKS = ("names_unproven", "checks_pass_again")
+"""The headlines to which a title adds no servers, because these have probably not failed."""
+
 MAX_IN_FULL = 3
 """If more servers of an incident have failed, a message has details only for its busiest name."""
 
@@ -102,10 +105,12 @@ def _text_of_all(alerts: Sequence[Alert], limit: TextLimit, language_code: Langu
         server_ids = {alert.id for alert in servers}
         others = [alert for alert in alerts if alert.id not in server_ids]
         ordered = _as_details(servers, common_title)
-        is_summed_up = site_title or len(servers) > MAX_SERVER_LINES
+        is_summed_up = site_title or len(servers) > MAX_SERVER_LINES or common_title.code in _ABOUT_CHECKS
         alerts = [_summed_up(ordered, common_title), *others] if is_summed_up else [*ordered, *others]
     if alerts[0].is_end and not alerts[0].is_unchecked and _begins_failure(first_by_id[alerts[0].id]):
         title = language(Reason("failure_came_and_went", title=title))
+    if alerts[0].event in BAD:  # good news must not bury the failure
+        alerts = [_without_body(alert) if alert.is_end and not alert.is_unchecked else alert for alert in alerts]
     alerts = [_with_cause_first(alert).written_in(language) for alert in alerts]
     footer = _footer(alerts, language)
     if len(alerts) == 1:
@@ -116,9 +121,15 @@ def _text_of_all(alerts: Sequence[Alert], limit: TextLimit, language_code: Langu
         lines = [reason, severity_and_time, *details]  # by importance, in case the last lines must be cut
         compose_body = partial(_fit_lines, full_text, lines, language)
         return fit_message(title, limit, compose_body, footer)
+    compose_body = partial(_fit_alerts, alerts, title, language)
     if others:
-        title = language(Reason("title_of_several", title=title, count=len(others)))
-    return fit_message(title, limit, partial(_fit_alerts, alerts, language), footer)
+        are_ends = alerts[0].event in BAD and all(alert.is_end for alert in others)
+        title = language(Reason("title_with_ends" if are_ends else "title_of_several", title=title, count=len(others)))
+    return fit_message(title, limit, compose_body, footer)
+
+
+def _without_body(alert: Alert) -> Alert:
+    return replace(alert, reasons=alert.reasons and replace(alert.reasons, body=Reason("message", sentences=())))
 
 
 def _cause_of(alert: Alert) -> Reason | None:
@@ -129,12 +140,14 @@ def _cause_of(alert: Alert) -> Reason | None:
 
 def _with_cause_first(alert: Alert) -> Alert:
     """The title has said what has failed, so the body begins with why. An example keeps its cause."""
-    cause = _cause_of(alert)
-    if not (alert.reasons and cause) or "server_as_example" in alert.reasons.body.codes:
+    if not alert.reasons:
         return alert
-    others = (sentence for sentence in sentences_of(alert.reasons.body) if sentence != cause)
-    body = Reason("message", sentences=(Reason("cause_is", cause=dict(cause.parameters)["cause"]), *others))
-    return replace(alert, reasons=AlertReasons(alert.reasons.title, body))
+    sentences = list(sentences_of(alert.reasons.body))
+    if (cause := _cause_of(alert)) and "server_as_example" not in alert.reasons.body.codes:
+        sentences.remove(cause)
+        sentences.insert(0, Reason("cause_is", cause=dict(cause.parameters)["cause"]))
+    sentences.sort(key=lambda sentence: sentence.code != "check_of_foreign_name")
+    return replace(alert, reasons=AlertReasons(alert.reasons.title, Reason("message", sentences=tuple(sentences))))
 
 
 def _begins_failure(alert: Alert) -> bool:
@@ -218,6 +231,8 @@ def _title_of_servers(servers: Sequence[Alert]) -> Reason:
     """Such as "www.example.com is down for all users (failure of a, b, c at the same time)"."""
     incidents = _incidents_of(servers)
     headline = next((incident.headline for incident in incidents if incident.headline), None)
+    if headline and headline.code in _ABOUT_CHECKS:
+        return headline
     title = next((incident.cause for incident in incidents if incident.cause), _listed(servers))
     if len(servers) > MAX_SERVER_LINES and "cause_site" in title.codes:  # the body has examples
         title = _counted(title)
@@ -235,14 +250,14 @@ def _title_of_site(servers: Sequence[Alert]) -> Reason | None:
     """Such as "Frankfurt is down: its users get Virginia", or "Frankfurt is up again"."""
     plain = [alert for alert in servers if _is_plain(alert)]
     parts = _parts_of(plain)
-    if not parts:
-        return None
     incidents = _incidents_of(servers)
+    headline = next((incident.headline for incident in incidents if incident.headline), None)
+    if not parts or (headline and headline.code in _ABOUT_CHECKS):
+        return None
     if servers[0].event in BAD:
         return incidents[0].site if incidents and any(part.is_server_down for part in parts) else None
     addresses = {part.address for part in parts}.union(*{part.returned for part in parts})
     title = site_recovery(sorted(addresses), parts[-1].faults.config)
-    headline = next((incident.headline for incident in incidents if incident.headline), None)
     return Reason("users_first", headline=headline, title=title) if title and headline else title
 
 
@@ -265,7 +280,11 @@ def _summed_up(servers: Sequence[Alert], title: Reason) -> Alert:
     if first.reasons is None:
         return first
     if len(servers) == 1:
-        sentences = [first.reasons.title, first.reasons.body]
+        is_named = title.code == "site_is_down" and "site" not in dict(title.parameters)["name"].codes
+        sentences = [first.reasons.body] if is_named else [first.reasons.title, first.reasons.body]
+    elif first.event not in BAD and all(map(_is_plain, servers)):
+        details = example_sentences(first.reasons.body, ())
+        sentences = [sentence for sentence in details if sentence.code != "is_available"] or [_listed(servers)]
     elif len(servers) <= MAX_IN_TITLE and (cause := _common_cause(servers)):
         names = tuple(subject_of(alert.parts) for alert in servers)
         details = common_sentences(first.reasons.body, _parts_of(servers))
@@ -344,8 +363,8 @@ def _as_detail(alert: Alert, *, has_body: bool) -> Alert:
     title = alert.reasons.title
     if title.code == "users_first":
         title = dict(title.parameters)["title"]
-    body = alert.reasons.body if has_body else Reason("message", sentences=())
-    return replace(alert, reasons=AlertReasons(title, body))
+    detail = replace(alert, reasons=AlertReasons(title, alert.reasons.body))
+    return detail if has_body else _without_body(detail)
 
 
 def _footer(alerts: Sequence[Alert], language: Language) -> str:
@@ -414,8 +433,8 @@ def _fit_lines(full_text: str, lines: Sequence[str], language: Language, fits: F
     return first_lines(line_count) if line_count else cut("\n".join(lines), language, fits)
 
 
-def _fit_alerts(alerts: Sequence[Alert], language: Language, fits: Fits) -> str:
-    """The body for several alerts.
+def _fit_alerts(alerts: Sequence[Alert], title: str, language: Language, fits: Fits) -> str:
+    """The body for several alerts. A failure that is the `title` of the message begins with its cause.
 
     The body has all alerts in full if they are few and fit. Otherwise it has one line each for the first. If not
     even one line fits, the body is the title of the first alert.
@@ -429,6 +448,8 @@ def _fit_alerts(alerts: Sequence[Alert], language: Language, fits: Fits) -> str:
     blocks = [f"{alert.title}\n{alert.body}\n{_severity_and_time(alert, language)}" for alert in alerts if alert.body]
     short_lines = [line for alert, line in zip(alerts, lines, strict=True) if not alert.body]
     full_text = "\n\n".join(filter(None, [*blocks, "\n".join(short_lines)]))
+    if alerts[0].event in BAD:
+        full_text = full_text.removeprefix(f"{title}\n")
     for text in (full_text, "\n".join(lines)):
         if len(alerts) <= MAX_ALERTS and fits(text):
             return text
@@ -489,8 +510,8 @@ def _largest_fitting(limit: int, fits: Callable[[int], bool]) -> int:
 
 def _severity_and_time(alert: Alert, language: Language) -> str:
     """Severity and local time, such as `Critical, 2026-01-02 11:04:05 UTC+08:00`."""
+    if alert.is_warning:
+        return language(Reason("critical_at" if alert.is_critical else "warning_at", at=alert.at))
     if alert.is_unchecked:
         return language(Reason("alert_ended_at", at=alert.at))
-    if alert.event not in BAD:
-        return language(Reason("checked_at" if alert.problem == REMINDER else "resolved_at", at=alert.at))
-    return language(Reason("critical_at" if alert.is_critical else "warning_at", at=alert.at))
+    return language(Reason("checked_at" if alert.problem == REMINDER else "resolved_at", at=alert.at))

@@ -273,11 +273,13 @@ def _heading(t: Translator, problem: ListedProblem) -> Markup:
         [t("{count} more with a milder effect", count=f"{problem.further_names:,}")] if problem.further_names else []
     )
     others = (join_markup(span(note, "quiet age"), " ") for note in notes)
-    title = t.reason(problem.fault_reason or problem.cause_reason)
+    title_reason = problem.fault_reason or problem.cause_reason
+    title = t.reason(title_reason)
     paragraphs = []
-    if problem.summary_reason.code == "check_of_foreign_name":
+    names_sites = title_reason.code in ("site_is_down", "sites_are_down")
+    if problem.summary_reason.code in ("check_of_foreign_name", "report_unproven"):
         paragraphs.append(html_tag("p", {"class": "outcome"}, t.without_remedy(problem.summary_reason)))
-    elif not (is_lost_site(problem) and problem.kind == "failover"):  # that title says where the users are
+    elif not (names_sites and problem.kind == "failover"):  # that title says where the users are
         paragraphs.append(html_tag("p", {"class": "outcome"}, grid_title(t, problem.grid)))
     if problem.fault_reason:
         cause = t("Cause: {text}", text=t.reason(problem.cause_reason))

@@ -19,11 +19,13 @@ from trunkline.health.by_line import category_of, main_lines
 from trunkline.impact.problems.effects import widest_lines
 from trunkline.impact.problems.left_pages import left_pages_of
 from trunkline.impact.problems.lost_pages import LostPages
+from trunkline.impact.problems.server_problems import first_names
 from trunkline.lines.catalogue import DEFAULT, Category, chain
 from trunkline.node.traffic.series import SeriesTable
 from trunkline.reasons.reason import Reason, several
 from trunkline.results.series import SeriesKind
 from trunkline.results.servers import STATE_WORDS, WITHOUT_TROUBLE, ServerGroup, ServerGroups, ServerRow, state_word
+from trunkline.snapshot.compile import Choices
 from trunkline.snapshot.state import EngineState
 from trunkline.snapshot.views import View
 from trunkline.steering.candidates import answer_key
@@ -141,20 +143,33 @@ def _users(addresses: Collection[str], published: EngineState) -> Reason | None:
     pools = dict.fromkeys(pool for name in addresses for pool in config.pools_of_address.get(name, ()))
     keys = (key for pool in pools for key in config.domains_of_pool.get(pool, ()) if key in choices)
     distinct = {answer_key(config.access_domains[key], config): key for key in keys}
+    examined = list(islice(distinct.values(), MAX_EXAMINED))
+    moved_names = {page.key: page.name for page in left_pages_of(published)}
+    usual_keys = [key for key in examined if key not in moved_names] or examined
     served = defaultdict[frozenset[View], set[View]](set)
-    for key in islice(distinct.values(), MAX_EXAMINED):
-        among = frozenset(choices[key])
-        for view, choice in choices[key].items():
-            if any(address.name in addresses for pool in choice.pools for address in pool.addresses):
-                served[among].add(view)
-    if not served:
-        return Reason("no_users") if len(distinct) <= MAX_EXAMINED else None
+    for key in usual_keys:
+        served[frozenset(choices[key])] |= _views_with(addresses, choices[key])
     if any(views == among for among, views in served.items()):
         return Reason("all_users")
-    return several([*dict.fromkeys(_users_with(views, among) for among, views in served.items())])
+    phrases = [_users_with(views, among) for among, views in served.items() if views]
+    for key in (key for key in examined if key not in usual_keys):
+        among = frozenset(choices[key])
+        if further := _views_with(addresses, choices[key]) - served[among]:
+            names = first_names(sorted({name for other, name in moved_names.items() if choices[other] == choices[key]}))
+            phrases.append(Reason("only_for_name", users=_users_with(further, among), name=names))
+    if not phrases:
+        return Reason("no_users") if len(distinct) <= MAX_EXAMINED else None
+    return several([*dict.fromkeys(phrases)])
+
+
+def _views_with(addresses: Collection[str], choices: Choices) -> set[View]:
+    answered = ((view, pool) for view, choice in choices.items() for pool in choice.pools)
+    return {view for view, pool in answered if any(address.name in addresses for address in pool.addresses)}
 
 
 def _users_with(views: Collection[View], among: Collection[View]) -> Reason:
+    if len(views) == len(among):
+        return Reason("all_users")
     if regions := summarise_clients(views, among):
         return regions
     lines = widest_lines(view[0] if view else DEFAULT for view in views)

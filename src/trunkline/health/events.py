@@ -355,6 +355,10 @@ def node_message(event: Event, node: str, problem_type: ProblemType, problem: Re
         return _delegation_message(event, problem)
     if problem.code == "spilling":
         return _spill_message(event, problem)
+    if problem.code == "name_failed_over" and event is Event.NODE_RECOVERED:
+        return _return_message(problem)
+    if problem.code == "closed_by_expiry":
+        return AlertReasons(Reason("notice_came_true"), problem)
     if problem.code in UNREPAIRED:
         title = _fault_title(node, problem_type, dict(problem.parameters)["cause"])
         return AlertReasons(Reason("fault_closed", title=title), problem)
@@ -372,6 +376,13 @@ def _fault_title(node: str, problem_type: ProblemType, problem: Reason) -> Reaso
     wanted = names_in(TEMPLATES[code])
     fault = Reason(code, **{name: value for name, value in problem.parameters if name in wanted})
     return fault if problem_type.shared or not node else Reason("on_node", title=fault, node=node)
+
+
+def _return_message(problem: Reason) -> AlertReasons:
+    """The alert that names are back on the servers which they had left."""
+    parameters = dict(problem.parameters)
+    title = Reason("name_has_returned", names=parameters.pop("names"), servers=parameters.pop("servers"))
+    return AlertReasons(Reason("fault_resolved", title=title), Reason("over", cause=Reason(problem.code, **parameters)))
 
 
 def _spill_message(event: Event, problem: Reason) -> AlertReasons:

@@ -14,6 +14,7 @@ from trunkline.health.utilisation import Overload
 from trunkline.impact.analyses import object_problems_of, outages_of, spills_of
 from trunkline.impact.changes.maintenance import outage_while_drained
 from trunkline.impact.history.incident import Incident, newest_with
+from trunkline.impact.problems.checked_pages import foreign_check
 from trunkline.impact.problems.effects import MAX_EXAMPLES
 from trunkline.impact.problems.lost_pages import NO_LOST_PAGES, LostPages
 from trunkline.impact.problems.lost_sites import lost_sites
@@ -139,16 +140,17 @@ def _examine(sources: ProblemSources) -> _ServerProblems:
     }
     if causes and causes <= unproven and not sources.lost_pages.everywhere:
         title = Reason("names_unproven", count=names_down)
-        problems = [_as_unproven(problem, sources.open_incidents.get(problem.incident)) for problem in problems]
+        problems = [_as_unproven(problem, sources) for problem in problems]
     outage_without = cache(partial(outage_while_drained, published))
     return _ServerProblems(problems, names_down, title, outage_without)
 
 
-def _as_unproven(problem: ListedProblem, incident: Incident | None) -> ListedProblem:
+def _as_unproven(problem: ListedProblem, sources: ProblemSources) -> ListedProblem:
     """Claims no outage if only checks for a foreign name fail."""
+    incident = sources.open_incidents.get(problem.incident)
     if not (incident and incident.is_unproven):
         return problem
-    reason = Reason("check_of_foreign_name", revision=incident.revision)
+    reason = foreign_check(problem.addresses, incident.revision, sources.published.config)
     return replace(problem, summary=str(reason), summary_reason=reason)
 
 

@@ -56,8 +56,9 @@ def test_a_dead_machine_is_one_paragraph_but_programs_get_each_address(site, lan
 
 def test_a_paragraph_counts_all_names_that_have_no_server(site):
     stop(site, [*MOBILE, *addresses_of("telecom"), *addresses_of("unicom")])
-    body = message_about(site, [*MOBILE, *addresses_of("telecom")], has_news=False).body
-    assert "mobile-1 is down: no working server for 2 names" in body
+    message = message_about(site, [*MOBILE, *addresses_of("telecom")], has_news=False)
+    assert "mobile-1 is down: no working server for 2 names" in message.title
+    assert "telecom-1 is down: no working server for 2 names" in message.body
 
 
 def test_a_name_is_down_only_over_the_version_that_is_lost(site):

@@ -302,5 +302,6 @@ async def test_the_failure_of_a_verifying_check_replaces_the_notice_of_the_expir
     assert reason.code == "closed_by_expiry"
     end = node_alert(Event.NODE_RECOVERED, "", "all", notice.type, reason, given.config(), 0)
     message = message_of_all([end], TextLimit(250, 2000))
-    assert message.title == "trunkline: closed without a repair: a server's certificate expires soon"
+    assert message.title == "trunkline: a server's certificate has expired"
+    assert message.body.splitlines()[-1].startswith("Warning, ")
     assert "Resolved" not in message.body

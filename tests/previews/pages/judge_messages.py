@@ -88,7 +88,8 @@ def _warns_of(page: Page, alert: Json, scene: Scene, paragraph: str) -> bool:
     if is_about_it and "may still fail" in paragraph:
         return True
     if alert["kind"] not in ("address", "pool"):
-        return page.name in paragraph and "closed without a repair" in paragraph
+        is_closed = "closed without a repair" in paragraph or "a server's certificate has expired" in paragraph
+        return page.name in paragraph and is_closed
     is_named = any(_is_named(use.address, paragraph) for use in _uses_of(alert, scene) if use.page == page)
     return is_named and ("does not mean that it works" in paragraph or "may still fail" in paragraph)
 

@@ -53,6 +53,14 @@ def asks_for_other_site(address: str, cause: Reason, revision: int, config: Conf
     return revisions == {revision} and _may_spare_other_names(cause) and has_only_foreign_checks(address, config)
 
 
+def foreign_check(addresses: Iterable[str], revision: int | None, config: Config) -> Reason:
+    """Why the failure of these addresses proves no outage. It names no host if the check is already corrected."""
+    known = filter(config.addresses.__contains__, addresses)
+    foreign = (name for name in known if has_only_foreign_checks(name, config))
+    hosts = _hosts_of(_web_monitors(foreign, config))
+    return Reason("check_of_foreign_name", revision=revision, host=min(hosts)) if hosts else Reason("report_unproven")
+
+
 def has_only_foreign_checks(address: str, config: Config) -> bool:
     """Whether each check of an address asks for a host that is none of its names."""
     monitors = [monitor for monitor in _web_monitors([address], config) if monitor.host]

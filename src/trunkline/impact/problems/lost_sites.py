@@ -43,6 +43,8 @@ def as_sites(addresses: Collection[str], config: Config) -> Reason | None:
             sites.append(Reason("servers_at_site", count=count, name=_name_of(site)))
         else:
             others += config.servers.titles(failed)
+    if sites and others and len(config.servers.grouped(addresses)) == len(sites) + len(others):
+        return _listed(config.servers.titles(sorted(addresses)))  # as short, and no mix of sites and servers
     return _listed([*sorted(sites, key=str), *others]) if sites else None
 
 
@@ -73,7 +75,7 @@ def _destinations(effects: Collection[Reason], failed: Collection[Site | None], 
     replacements = dict.fromkeys(name for effect in effects for name in replacements_in(effect))
     titles: list[Title] = []
     for site, addresses in _by_site(replacements, config).items():
-        if site is None:
+        if site is None or (site in failed and len(config.servers.names(addresses)) == 1):
             titles += config.servers.names(addresses)
         else:
             titles.append(Reason("others_at_site", name=_name_of(site)) if site in failed else _name_of(site))

@@ -33,6 +33,9 @@ T = TypeVar("T")
 MAX_DETAILED = 10
 """The maximum number of objects that the details of one row describe."""
 
+_STATES_BEFORE_SITE = ("site_is_down", "sites_are_down", "server_flaps")
+"""A summary with one of these is not preceded by its site: a joined row has it, and flapping is a second state."""
+
 
 class OpenIncident(NamedTuple):
     """The recorded incident of a failure. `cause` says what its failures share, if that is more than their time."""
@@ -243,8 +246,7 @@ class _Rows:
             summary = Reason("cannot_replace", cause=state, servers=first_names(self._config.servers.names(failed)))
         else:
             summary = Reason("without_effect", cause=state)
-        flaps = self._flaps(_addresses(problems))
-        summary = several([*flaps, summary] if kind is kinds.FLAPPING else [summary, *flaps])
+        summary = several([summary, *self._flaps(_addresses(problems))])
         if kind is kinds.SILENCED:
             summary = self._config.silences[widest.name].added_to(summary)
         subject = min(problem.name for problem in problems)
@@ -339,13 +341,12 @@ class _Rows:
         site = self._site_failure(kind, problems) if "only_page_checked" not in summary.codes else None
         if site and kind is kinds.FAILOVER and _are_down(problems):
             summary = Reason("with_name_count", title=site, count=extent.name_count)
-        elif site and summary.codes.isdisjoint({"site_is_down", "sites_are_down"}):  # or else a joined row has it
+        elif site and summary.codes.isdisjoint(_STATES_BEFORE_SITE):
             summary = several([site, summary])
         row = kind.problem(
             subject,
             summary,
             Reason("message", sentences=details) if details else None,
-            since=self._flapping[subject].first if kind is kinds.FLAPPING else None,
             addresses=addresses,
             overridden=bool(addresses) and all(name in self._config.overrides for name in addresses),
             access_domains=extent.access_domains,

@@ -15,8 +15,8 @@ TEXTS = {
         "[{name}][{names}]：{users}无法访问原来的服务器",
     ),
     "replacement_in_doubt": Text(
-        "The last check of {names:, } has failed too, so these users may have no working server",
-        "{names:、} 的最近一次检查也未通过，这些用户可能没有可用的服务器",
+        "The last check of {names:, } has failed too, so the users who were moved there may still get errors",
+        "{names:、} 的最近一次检查也未通过，切换到那里的用户可能仍无法访问",
     ),
     "address_fails_often": Text("{address} fails many of its checks", "{address} 的检查频繁失败"),
     "fails_on_other_lines": Text(
@@ -78,7 +78,7 @@ TEXTS = {
         "恢复后不久再次异常。持续异常，或状态稳定 {seconds} 秒后，才会发送下一条告警",
     ),
     "stable_again": Text("It is no longer flapping", "状态已不再抖动"),
-    "stays_down": Text("It failed on and off before, and now stays down", "此前时好时坏，现已持续不可用"),
+    "stays_down": Text("It had also failed shortly before, and now stays down", "不久前也曾异常，现已持续不可用"),
     "and_stable": Text("{title}, and no longer flapping", "{title}，状态已不再抖动"),
     "in_drill": Text("failover drill: {title}", "故障切换演练：{title}"),
     "degraded_answered": Text(
@@ -96,6 +96,9 @@ TEXTS = {
     "alert_ended_at": Text("Alert ended, {at}", "告警结束，{at}"),
     "checked_at": Text("Checked, {at}", "已检查，{at}"),
     "title_of_several": Text("{title} (+{count} more)", "{title}（另有 {count} 条）"),
+    "title_with_ends": Text(
+        "{title}; {count:earlier alert has|earlier alerts have} ended", "{title}；此前的 {count} 条告警已结束"
+    ),
     "see_troubleshooting": Text("For details and remedies: trunkline status", "详情和处理方法：trunkline status"),
     "characters_left_out": Text("{text} ... {count} more characters", "{text}……省略 {count} 字"),
     "lines_left_out": Text("({count:more line|more lines})", "（省略 {count} 行）"),

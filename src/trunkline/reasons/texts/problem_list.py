@@ -14,10 +14,11 @@ TEXTS = {
         "a changed check fails on all servers of {count:name|names}; users may be unaffected",
         "修改后的检查在 {count} 个域名的所有服务器上都未通过；用户可能未受影响",
     ),
+    "checks_pass_again": Text("[{name}][{names}]: the checks pass again", "[{name}][{names}]：检查已重新通过"),
     "check_of_foreign_name": Text(
-        "since revision {revision}, the failing check asks for none of these servers' names | "
+        "since revision {revision} the check asks for {host}, which is not a name of these servers | "
         "`trunkline undo {revision}` restores it",
-        "自配置版本 {revision} 起，失败的检查请求的不是这些服务器的域名 | 可用 `trunkline undo {revision}` 恢复",
+        "自配置版本 {revision} 起，检查请求的 {host} 不是这些服务器的域名 | 可用 `trunkline undo {revision}` 恢复",
     ),
     "names_may_be_down": Text(
         "{names} are down[ over {version}][ for {lines:, }]", "{names}[通过 {version} 访问时][对{lines:、}]不可用"
@@ -70,6 +71,7 @@ TEXTS = {
     "sites_are_up": Text("{name} are up again", "{name}已恢复"),
     "servers_at_site": Text("{count:,} servers in {name}", "{name}的 {count:,} 台服务器"),
     "others_at_site": Text("other servers in {name}", "{name}的其他服务器"),
+    "only_for_name": Text("{users} only for {name}", "{users}（仅限 {name}）"),
     "names_and_last": Text("{names:, } and {last}", "{names:、}和{last}"),
     "names_and_others": Text("{names:, } and others", "{names:、}等"),
     "with_name_count": Text("{title} ({count:name|names})", "{title}（{count} 个域名）"),

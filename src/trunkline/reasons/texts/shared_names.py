@@ -44,9 +44,10 @@ TEXTS = {
         "[{names}: ]users are kept away[ from {servers}]", "[{names}：]用户已避开故障服务器[ {servers}]"
     ),
     "name_failed_over": Text(
-        "{causes:; }[; and {more} more]. Users get other servers until {servers} can serve {names} again",
-        "{causes:；}[；另有 {more} 项]。在 {servers} 恢复提供 {names} 之前，用户会解析到其他服务器",
+        "{causes:; }[; and {more} more][. Users get other servers until {servers} can serve {names} again]",
+        "{causes:；}[；另有 {more} 项][。在 {servers} 恢复提供 {names} 之前，用户会解析到其他服务器]",
     ),
+    "name_has_returned": Text("{names}: users get {servers} again", "{names}：用户已切回 {servers}"),
     "names_failed_on": Text("{names} failed on {servers}: {cause}", "{names} 在 {servers} 上访问失败：{cause}"),
     "name_avoids": Text(
         "it has left {server}, where its page failed: {cause}", "已切离 {server}，其上的页面访问失败：{cause}"
@@ -117,9 +118,10 @@ TEXTS = {
         "last seen: {causes:; }[; and {more} more]", "此前发现：{causes:；}[；另有 {more} 项]"
     ),
     "fault_closed": Text("closed without a repair: {title}", "已关闭，未确认修复：{title}"),
+    "notice_came_true": Text("a server's certificate has expired", "服务器的证书已过期"),
     "closed_by_expiry": Text(
-        "The certificate has expired, and the server's checks now fail. The notice was: {cause}",
-        "证书已过期，该服务器的健康检查已开始失败。此前的提醒：{cause}",
+        "The server's checks now fail. The earlier notice was: {cause}",
+        "该服务器的健康检查已开始失败。此前的提醒：{cause}",
     ),
     "closed_unrepaired": Text(
         "No response has shown that the web site works. Users no longer get the server, it is down or no longer asked "
