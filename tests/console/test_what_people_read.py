@@ -248,11 +248,11 @@ def test_a_mistyped_check_is_undone_on_its_card_and_costs_no_certain_time(browse
             card = page.locator(".problem-list > li").filter(has_text="→ www.exmaple.com")
             expect(card.locator(".problem-summary")).to_contain_text("HTTP 404")
             expect(page.locator(".outage")).to_contain_text("users may be unaffected")
-            expect(card.locator(".outcome")).to_contain_text("asks for none of")
+            expect(card.locator(".outcome")).to_contain_text("asks for www.exmaple.com, which is not a name")
             button(card, "Undo").click()
             agree(page, Translator())
             (incident,) = eventually(client.logged_incidents, lambda incidents: incidents[0].ended)
-            assert incident.summary == "www.example.com: some users may have had failed requests"
+            assert incident.summary == "www.example.com: it is unknown whether users were affected"
             assert "Without service" not in output_of(node, f"log incidents {incident.id}")
             for line in client.availability("www.example.com").lines:
                 assert line.seconds.high == 0 < line.unknown_seconds
