@@ -202,7 +202,7 @@ def test_as_if_up_keeps_a_line_on_its_dead_server_and_says_so(setup: Setup) -> N
     setup.fail("two")
     setup.get(ONE, client=MOBILE)
     assert (dig(MOBILE), dig(BEIJING_UNICOM), dig("8.8.8.8")) == ([ONE], [THREE], [THREE])
-    assert "(as_if_up)" in setup.node.run("explain", NAME, "--from", MOBILE).stdout
+    assert "; rule: as_if_up" in setup.node.run("explain", NAME, "--from", MOBILE).stdout
     outage = f"no working server for {NAME} on mobile: one, two down"  # they may also be flapping from earlier tests
     with setup.node.client() as client:
         eventually(lambda: client.problems().problems[0].summary, lambda summary: summary.startswith(outage))
