@@ -14,9 +14,9 @@ from tests.support.waiting import TIMEOUT
 from trunkline.alerts.alert import Alert
 from trunkline.alerts.attempt import error_within
 from trunkline.alerts.delivery import RETRY_DELAYS, Delivery
+from trunkline.alerts.fitting import ComposeMessage
 from trunkline.alerts.limits import TextLimit
 from trunkline.alerts.pace import BURST, INTERVAL, Pace
-from trunkline.alerts.text import ComposeMessage
 from trunkline.documents.contact_group import Channel, ContactGroup, Event, Severity
 from trunkline.health.events import Message
 from trunkline.reasons.reason import Reason

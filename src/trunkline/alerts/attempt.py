@@ -11,9 +11,9 @@ from functools import partial
 from typing import Literal
 
 from trunkline.alerts.channels import missing_url, title_of, url_of
+from trunkline.alerts.fitting import ComposeMessage, cut, fit_message
 from trunkline.alerts.language import alert_language
 from trunkline.alerts.limits import TextLimit
-from trunkline.alerts.text import ComposeMessage, cut, fit_message
 from trunkline.documents.contact_group import Channel, ContactGroup, LanguageCode
 from trunkline.health.events import Message
 from trunkline.reasons.reason import Reason

@@ -33,10 +33,10 @@ from apprise import Apprise, AppriseAsset, NotifyBase, NotifyFormat, NotifyType
 from trunkline.alerts.alert import FinalError, PartialError, TooLargeError
 from trunkline.alerts.connections import Adapter, ProxyFailed, default_context
 from trunkline.alerts.credentials import misread_credentials
+from trunkline.alerts.fitting import ComposeMessage
 from trunkline.alerts.limits import TextLimit, limit_of
 from trunkline.alerts.markup import as_plain_text
 from trunkline.alerts.refusals import reason_of, refusal_of
-from trunkline.alerts.text import ComposeMessage
 from trunkline.documents.values.alert_services import TLS_PORT
 from trunkline.health.events import Message
 from trunkline.runtime.destinations import Destinations

@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-from bisect import bisect_left
-from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
+from collections.abc import Hashable, Iterable, Iterator, Sequence
 from dataclasses import replace
 from functools import partial
 from urllib.parse import quote
@@ -13,6 +12,15 @@ from trunkline.alerts.alert import (
     Alert,
     IncidentTitle,
     still_true,
+)
+from trunkline.alerts.fitting import (
+    TITLE_PREFIX,
+    Fits,
+    fit_lines,
+    fit_message,
+    fits_title,
+    largest_fitting,
+    without_middle,
 )
 from trunkline.alerts.language import alert_language
 from trunkline.alerts.limits import TextLimit
@@ -30,12 +38,6 @@ from trunkline.documents.contact_group import BAD, Event, LanguageCode, Severity
 from trunkline.health.events import AlertReasons, Message
 from trunkline.impact.problems.lost_sites import site_recovery
 from trunkline.reasons.reason import Language, Reason
-
-MAX_TITLE = 240
-"""Maximum number of characters of a title, and of an alert's line in a list, even if the service accepts more."""
-
-MIN_BODY = 24
-"""If there is no room for this many characters of body, only the title is sent."""
 
 _RANK = {
     Event.ADDR_POOL_UNAVAILABLE: 0,
@@ -61,18 +63,6 @@ MAX_ALERTS = 12
 
 MAX_IN_TITLE = 3
 """The number of servers that a title names."""
-
-TITLE_PREFIX = "trunkline: "
-"""The start of every title."""
-
-TITLE_END_LENGTH = 22
-"""A title that is too long loses its middle. It keeps at most this many characters of its end."""
-
-ComposeMessage = Callable[[TextLimit], Message]
-"""A function that composes a message to fit the text limit of a service."""
-
-Fits = Callable[[str], bool]
-"""A function that checks whether a text is within a limit."""
 
 
 def message_of_all(
@@ -119,7 +109,7 @@ def _text_of_all(alerts: Sequence[Alert], limit: TextLimit, language_code: Langu
         severity_and_time = _severity_and_time(alert, language)
         full_text = f"{alert.body}\n{severity_and_time}"
         lines = [reason, severity_and_time, *details]  # by importance, in case the last lines must be cut
-        compose_body = partial(_fit_lines, full_text, lines, language)
+        compose_body = partial(fit_lines, full_text, lines, language)
         return fit_message(title, limit, compose_body, footer)
     compose_body = partial(_fit_alerts, alerts, title, language)
     if others:
@@ -382,57 +372,6 @@ def _footer(alerts: Sequence[Alert], language: Language) -> str:
     return f"\n{first_alert.console_url}/"
 
 
-def fit_message(title: str, limit: TextLimit, compose_body: Callable[[Fits], str], footer: str = "") -> Message:
-    """Builds a message within `limit`. `compose_body(fits)` must return a body for which `fits(body)` is true.
-    `footer` is added if there is room.
-
-    If there is hardly any room, the title is sent as the body.
-    """
-    max_title = min(MAX_TITLE, limit.title or MAX_TITLE)
-
-    def title_fits(text: str) -> bool:
-        return len(text) <= max_title and limit.size(text) <= limit.body
-
-    title = _without_middle(TITLE_PREFIX + title, title_fits)
-    heading = f"{title}\r\n" if limit.title_counts_towards_body else ""
-
-    def fits(body: str) -> bool:
-        return limit.size(heading + body) <= limit.body
-
-    has_room_for_body = fits("m" * MIN_BODY)
-    body = compose_body(fits) if has_room_for_body else ""
-    if not body:
-        return Message(title="", body=title)
-    if fits(body + footer):
-        body += footer
-    return Message(title, body)
-
-
-def cut(text: str, language: Language, fits: Fits) -> str:
-    """The text, or its beginning with a note on how much is missing; empty if nothing fits."""
-
-    def beginning(length: int) -> str:
-        return language(Reason("characters_left_out", text=text[:length].rstrip(), count=len(text) - length))
-
-    if fits(text):
-        return text
-    length = _largest_fitting(len(text), lambda length: fits(beginning(length)))
-    return beginning(length) if length else ""
-
-
-def _fit_lines(full_text: str, lines: Sequence[str], language: Language, fits: Fits) -> str:
-    """The whole text if it fits; otherwise as many of the first lines as fit, and a note on how many are left out."""
-
-    def first_lines(line_count: int) -> str:
-        left_out = Reason("lines_left_out", count=len(lines) - line_count)
-        return "\n".join([*lines[:line_count], language(left_out)])
-
-    if fits(full_text):
-        return full_text
-    line_count = _largest_fitting(len(lines) - 1, lambda line_count: fits(first_lines(line_count)))
-    return first_lines(line_count) if line_count else cut("\n".join(lines), language, fits)
-
-
 def _fit_alerts(alerts: Sequence[Alert], title: str, language: Language, fits: Fits) -> str:
     """The body for several alerts. A failure that is the `title` of the message begins with its cause.
 
@@ -444,7 +383,7 @@ def _fit_alerts(alerts: Sequence[Alert], title: str, language: Language, fits: F
         left_out = Reason("alerts_left_out", count=len(lines) - line_count)
         return "\n".join([*lines[:line_count], language(left_out)])
 
-    lines = [_without_middle(f"{_severity_and_time(alert, language)} {alert.title}", _fits_title) for alert in alerts]
+    lines = [without_middle(f"{_severity_and_time(alert, language)} {alert.title}", fits_title) for alert in alerts]
     blocks = [f"{alert.title}\n{alert.body}\n{_severity_and_time(alert, language)}" for alert in alerts if alert.body]
     short_lines = [line for alert, line in zip(alerts, lines, strict=True) if not alert.body]
     full_text = "\n\n".join(filter(None, [*blocks, "\n".join(short_lines)]))
@@ -453,8 +392,8 @@ def _fit_alerts(alerts: Sequence[Alert], title: str, language: Language, fits: F
     for text in (full_text, "\n".join(lines)):
         if len(alerts) <= MAX_ALERTS and fits(text):
             return text
-    line_count = _largest_fitting(min(len(lines) - 1, MAX_ALERTS), lambda line_count: fits(first_lines(line_count)))
-    return first_lines(line_count) if line_count else _without_middle(alerts[0].title, fits)
+    line_count = largest_fitting(min(len(lines) - 1, MAX_ALERTS), lambda line_count: fits(first_lines(line_count)))
+    return first_lines(line_count) if line_count else without_middle(alerts[0].title, fits)
 
 
 def _by_importance(alerts: Sequence[Alert]) -> list[Alert]:
@@ -471,41 +410,6 @@ def _by_importance(alerts: Sequence[Alert]) -> list[Alert]:
         return is_recovery, not has_site_fault, *urgency
 
     return sorted(alerts, key=rank)
-
-
-def _fits_title(text: str) -> bool:
-    return len(text) <= MAX_TITLE
-
-
-def _without_middle(title: str, fits: Fits) -> str:
-    """Shortens a title that does not fit by cutting out its middle. The end is kept, because it says what happened:
-    "... is no longer available".
-
-    If wide characters leave little room, less of the end is kept, so that the prefix "trunkline: " stays.
-    """
-
-    def shortened(start_length: int, end_length: int) -> str:
-        return f"{title[:start_length]}...{title[len(title) - end_length :]}"
-
-    if fits(title):
-        return title
-    end_length = min(TITLE_END_LENGTH, len(title) // 2)
-    while end_length and not fits(shortened(len(TITLE_PREFIX), end_length)):
-        end_length -= 1
-    start_length = _largest_fitting(len(title) - end_length, lambda length: fits(shortened(length, end_length)))
-    return shortened(start_length, end_length)
-
-
-def _largest_fitting(limit: int, fits: Callable[[int], bool]) -> int:
-    """The greatest number up to `limit` that fits; 0 if none does. Assumes that all smaller numbers fit too."""
-
-    def is_too_large(number: int) -> bool:
-        return not fits(number)
-
-    # A binary search for the first number that is too large. Its index is the count of the numbers that fit, and
-    # because the numbers start at 1, that count is also the greatest of them.
-    numbers = range(1, limit + 1)
-    return bisect_left(numbers, True, key=is_too_large)
 
 
 def _severity_and_time(alert: Alert, language: Language) -> str:
