@@ -57,6 +57,32 @@ def test_a_half_dead_server_has_one_second_message_unless_it_is_dead_for_further
     assert gate.next_due == pytest.approx(due, abs=1)
 
 
+@pytest.mark.parametrize(("is_unsteady", "due"), [(True, 69), (False, 17)])
+def test_a_line_that_was_told_as_dead_does_not_hasten_the_message_about_an_unsteady_one(is_unsteady, due):
+    """One location can find a half-dead server dead by chance, before the others find it unsteady."""
+    addresses = given.addresses("a", monitors=["web"])
+    config = given.config(given.zone(), given.monitor(interval=5, timeout=2), addresses)
+    availability = given.availability(config, "")
+    gate = Gate()
+    up = Status(Health.OK, True, text("up"))
+    dead = Status(Health.EXCEPTIONAL, False, text("502"))
+    unsteady = replace(dead, reason=Reason("unsteady", cause=text("502")), unsteady=True)
+
+    def take(telecom, unicom, before, at):
+        lines = ("telecom", telecom), ("unicom", unicom), ("default", up)
+        status = StatusRecord(Health.OK_ALERT, True, True, text("down for some lines"), at=at, lines=lines)
+        availability.addresses["a"] = status.status
+        change = StatusChange(Event.ADDR_ALERT, ("address", "a"), status, before)
+        assert gate.ready([change], config, availability, at) == []
+        return status
+
+    told = take(dead, up, before=None, at=0)
+    (first,) = gate.ready([], config, availability, 8)
+    gate.decide(first, Severity.WARNING, 300)
+    take(dead, unsteady if is_unsteady else dead, before=told, at=9)
+    assert gate.next_due == pytest.approx(due, abs=1)
+
+
 def test_a_planned_restart_is_no_change_of_a_flapping_server_and_does_not_end_its_alert():
     config = given.config(given.zone(), given.monitor(), given.addresses("a", monitors=["web"]))
     gate = Gate()

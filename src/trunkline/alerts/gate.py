@@ -296,11 +296,13 @@ class Gate:
         """Whether a reported address is only unsteady for further lines. Each location finds that at its own time."""
         kind, _ = change.subject
         sent = self._sent.get(change.subject)
-        was_down_for_a_line = change.before is not None and bool(change.before.down_lines)
-        if kind != "address" or not (was_down_for_a_line and sent and sent.severity) or sent.is_flapping:
+        before = change.before
+        if kind != "address" or not (before and before.down_lines and sent and sent.severity) or sent.is_flapping:
             return False
-        if down := [status for _, status in change.status.lines if status.health is Health.EXCEPTIONAL]:
-            return all(status.unsteady for status in down)
+        known_as_dead = {line for line, status in before.lines if where_dead(status)}
+        down = ((line, status) for line, status in change.status.lines if status.health is Health.EXCEPTIONAL)
+        if others := [status for line, status in down if line not in known_as_dead]:
+            return all(status.unsteady for status in others)
         return change.status.reason.code == "unsteady"
 
     def _count(self, subject: SubjectKey, event: Event, at: float, config: Config) -> None:
