@@ -1,8 +1,10 @@
 """`make qualify`, with small checks in a repository of their own."""
 
+import os
 import shlex
 import shutil
 import subprocess
+import sys
 from pathlib import Path
 
 import pytest
@@ -88,3 +90,13 @@ def test_a_changed_checkout_gets_no_result():
 def test_an_unknown_part_is_refused_with_the_known_ones():
     with pytest.raises(SystemExit, match="no part third; choose from: first second"):
         qualify(PARTS, ["third"])
+
+
+@pytest.mark.slow
+def test_it_refuses_to_start_under_nohup():
+    root = Path(__file__).parents[2]
+    command = ["nohup", sys.executable, "-m", "tests.qualification", "--minutes", "0"]
+    environment = os.environ | {"PYTHONPATH": "examples/carriers:bench"}
+    ended = subprocess.run(command, cwd=root, env=environment, capture_output=True, text=True, check=False)
+    assert ended.returncode == 1
+    assert "SIGHUP is ignored" in ended.stderr
