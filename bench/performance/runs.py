@@ -52,7 +52,7 @@ CITIES = "build/dbip-city-lite.mmdb"
 PARTS = {
     "company": Part("company", has_own_machine=True),
     "limit": Part("site-outage", "--members 4 --names 700 900 1100", has_own_machine=True),
-    "limit_https": Part("site-outage", "--members 4 --protocol https --names 350 500 670", has_own_machine=True),
+    "limit_https": Part("site-outage", "--members 4 --protocol https --names 240 500 670", has_own_machine=True),
     "sizing": Part("sizing"),
     "compare": Part("compare", f"--no-count {MANY_ROUNDS}"),
     "xdp": Part("xdp", f"--alone {MANY_ROUNDS}"),
