@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+import sys
 from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
@@ -24,6 +25,9 @@ SECTIONS = {
 }
 """The file in which each template replaces the section with the same heading."""
 
+PROMISED_SECONDS = 14
+"""The part of `--within 30s` in which the node must change its answer."""
+
 
 def pages(runs: Mapping[str, Run]) -> dict[Path, str]:
     """The new text of each file. A template that uses a figure which no benchmark has recorded raises an error."""
@@ -34,6 +38,7 @@ def pages(runs: Mapping[str, Run]) -> dict[Path, str]:
         trim_blocks=True,
     )
     templates.filters["digits"] = digits
+    templates.filters["planned_addresses"] = planned_addresses
     variables = _variables(runs)
     texts = {path: templates.get_template(name).render(variables) for name, path in PAGES.items()}
     for name, path in SECTIONS.items():
@@ -48,6 +53,21 @@ def digits(value: float, significant: int = 2) -> str:
     exponent = int(rounded.partition("e")[2])
     decimals = max(significant - 1 - exponent, 0)
     return f"{float(rounded):,.{decimals}f}"
+
+
+def planned_addresses(sizes: Mapping[str, Mapping[str, float]]) -> float:
+    """The largest measured size below the first that failed over too slowly, or had a gap of `doctor`."""
+    planned = None
+    for size in sorted(sizes.values(), key=lambda size: size["addresses"]):
+        if size["failover_seconds"] > PROMISED_SECONDS or size["gaps_of_doctor"]:
+            break
+        planned = size["addresses"]
+    if planned is None:
+        sys.exit(
+            f"no size of site-outage is safe to plan with: each of {', '.join(sizes)} is too large for this machine; "
+            "measure on an idle one, or add a smaller size in bench/performance/runs.py"
+        )
+    return planned
 
 
 def _variables(runs: Mapping[str, Run]) -> dict[str, Any]:

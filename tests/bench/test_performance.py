@@ -8,7 +8,7 @@ from pathlib import Path
 import jinja2
 import pytest
 from performance.outages import SERVERS, Outages, adopt_new_runs, save_new_run
-from performance.pages import SECTIONS, digits, pages
+from performance.pages import SECTIONS, digits, pages, planned_addresses
 from performance.runs import OUTAGES_FILE, PARTS, Run, load_runs
 
 
@@ -28,6 +28,31 @@ def test_a_missing_figure_is_an_error_and_not_an_empty_cell() -> None:
     runs = load_runs()
     runs["history"] = replace(runs["history"], figures={"store": {}})
     with pytest.raises(jinja2.UndefinedError, match="bytes_per_update"):
+        pages(runs)
+
+
+def sizes_of(*rows):
+    names = ("addresses", "failover_seconds", "gaps_of_doctor")
+    return {f"{row[0]} addresses": dict(zip(names, row, strict=True)) for row in rows}
+
+
+@pytest.mark.parametrize(
+    ("rows", "planned"),
+    [
+        ([(600, 14, 0), (300, 13, 0)], 600),
+        ([(300, 13, 0), (600, 14.1, 0), (900, 13, 0)], 300),
+        ([(300, 13, 0), (600, 13, 1), (900, 13, 0)], 300),
+    ],
+)
+def test_the_size_to_plan_with_is_below_the_first_that_failed(rows, planned):
+    assert planned_addresses(sizes_of(*rows)) == planned
+
+
+def test_no_page_is_written_if_the_smallest_size_failed():
+    runs = load_runs()
+    smallest = min(runs["limit_https"].figures.values(), key=lambda size: size["addresses"])
+    smallest["gaps_of_doctor"] = 1
+    with pytest.raises(SystemExit, match="add a smaller size"):
         pages(runs)
 
 
