@@ -64,8 +64,8 @@ def planned_addresses(sizes: Mapping[str, Mapping[str, float]]) -> float:
         planned = size["addresses"]
     if planned is None:
         sys.exit(
-            f"no size of site-outage is safe to plan with: each of {', '.join(sizes)} is too large for this machine; "
-            "measure on an idle one, or add a smaller size in bench/performance/runs.py"
+            "no size of site-outage is safe to plan with: even the smallest failed over too slowly, or had a gap of "
+            "doctor; measure on an idle machine, or add a smaller size in bench/performance/runs.py"
         )
     return planned
 
