@@ -398,6 +398,11 @@ class Config:
         stored = self.documents.get((node_documents.Authority.kind, "nodes"))
         return stored if isinstance(stored, node_documents.Authority) else None
 
+    @property
+    def shares_active_members(self) -> bool:
+        """Whether other nodes may have changed an active member while this node was off."""
+        return bool(self.active_members) and len(self.nodes) > 1
+
     @cached_property
     def shares_failovers(self) -> bool:
         """Whether other nodes may have changed an active member, or moved a name, while this node was off."""

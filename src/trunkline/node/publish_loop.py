@@ -281,6 +281,7 @@ class PublishLoop:
         while not self._documents.has_documents:
             await self._next_work()
         if self._documents.config.shares_failovers and not (self.published or self._takes_over):
+            # Outdated moves of names would repeat alerts. Without active members, the snapshot answers meanwhile.
             self.reason = Reason("asking_for_active_members")
             await self._ask_for_active_members()
         await self._wait_for_hosts(self._documents.config)

@@ -89,7 +89,7 @@ class RestartState:
 
     def _set_newest(self, snapshot: Snapshot, held: BrakeHold | None) -> None:
         config = self._publisher.compiled.config
-        self._newest = snapshot, SavedState(config.revision, {}, held=held, asks_first=config.shares_failovers)
+        self._newest = snapshot, SavedState(config.revision, {}, held=held, asks_first=config.shares_active_members)
 
     def _collect(self) -> tuple[Snapshot, SavedState]:
         """The snapshot and the state to save. Called in a thread."""
