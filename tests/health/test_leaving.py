@@ -3,7 +3,7 @@
 import pytest
 
 from trunkline.health.observation import Observation
-from trunkline.health.web.leaving import Page, PageCount, pages_to_leave
+from trunkline.health.web.leaving import Page, PageCount, pages_to_store
 from trunkline.reasons.reason import Reason
 
 FLAPPING = Page("192.0.2.1", "pay.example.com")
@@ -19,7 +19,7 @@ def moves(fails_at, seconds):
     for time in range(0, seconds, 5):
         counts[FLAPPING].add(RESULTS[not fails_at(time)], time)
         counts[STEADY].add(RESULTS[True], time)
-        wanted = pages_to_leave(counts, left, [page.endpoint for page in counts])
+        wanted = pages_to_store(counts, left, counts.keys())
         if wanted != left:
             times.append(time)
         left = wanted

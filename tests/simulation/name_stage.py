@@ -1,6 +1,7 @@
 """Plays the failures of single names on whole nodes, and finds the pages that users then load.
 
-Three servers, one on each carrier, have all names. Their health check is a page that no application serves.
+Three servers, one on each carrier, have all names. Their health check is a page that no application serves, or the
+home page of the first name, as in `going_live`.
 """
 
 import asyncio
@@ -31,10 +32,13 @@ from trunkline.control.incidents import list_incidents
 from trunkline.documents.monitors.requests import HttpReply, SeenCertificate
 from trunkline.errors import CannotProbe
 from trunkline.health.observation import Observation
+from trunkline.health.outlook import Outlook
 from trunkline.node.node import Node
 from trunkline.reasons.durations import DAY
 from trunkline.reasons.reason import Reason
+from trunkline.scenarios.check_url import advised_check
 from trunkline.scenarios.within import TIMINGS
+from trunkline.store.contract import Edit
 from trunkline.store.document_codec import edit_of
 
 TIMING = TIMINGS[30]
@@ -59,15 +63,22 @@ class Failure(NamedTuple):
     only_for_nodes: bool = False
 
 
+def everywhere(*arguments, **details):
+    """The same failure on all servers."""
+    return tuple(Failure(carrier, *arguments, **details) for carrier in CARRIERS)
+
+
 @dataclass(frozen=True)
 class NameStory:
-    """`faults` are those of machines. `writes` has the operator's documents by time. All names get the `fields`."""
+    """`faults` are those of machines. `writes` has the operator's documents by time, or the key of one to
+    delete. All names get the `fields`."""
 
     failures: tuple[Failure, ...]
     faults: tuple = ()
     writes: dict = field(default_factory=dict)
     fields: dict = field(default_factory=dict)
     installation: Installation = ONE_NODE
+    check: dict = field(default_factory=lambda: {"protocol": "https", "host": name_of(0), "path": "/health"})
     name_count: int = 3
     types: tuple[str, ...] = ("A",)
     nodes_have_ipv6: bool = True
@@ -77,6 +88,12 @@ class NameStory:
     def failure_at(self, time, number, carrier):
         of_page = (one for one in self.failures if one.carrier == carrier and number in one.names)
         return next((one for one in of_page if one.begins <= time < one.ends), None)
+
+
+def going_live(*failures, fields=(), **details):
+    """A story with the settings of a scenario whose `--check` is the home page of the first name."""
+    fields = {"all_down": "responding", **dict(fields)}
+    return NameStory(failures, fields=fields, check=advised_check(f"https://{name_of(0)}/"), **details)
 
 
 def play_names(story, log=None):
@@ -156,7 +173,7 @@ class NameStage(Stage):
     # The installation
 
     def _servers(self, installation, addresses):
-        yield given.monitor(protocol="https", host=name_of(0), path="/health", **TIMING.monitor_fields())
+        yield given.monitor(**self.story.check, **TIMING.monitor_fields())
         for ip, carrier in self._carrier_of.items():
             record_type = "AAAA" if ":" in ip else "A"
             if record_type in self.story.types:
@@ -174,7 +191,7 @@ class NameStage(Stage):
             if record_type == "AAAA":
                 fields["all_down"] = "empty"
             for name in map(name_of, range(self.story.name_count)):
-                yield given.domain(name, pools, type=record_type, public_names=[name], **fields)
+                yield given.domain(name, pools, type=record_type, **{"public_names": [name]} | fields)
 
     async def _check(self, monitor, endpoint, port, ip=""):
         if ":" in endpoint and not self.story.nodes_have_ipv6:
@@ -195,15 +212,17 @@ class NameStage(Stage):
         headers = {"cf-mitigated": "challenge"} if response == "challenge" else {}
         status = {"untrusted": 200, "challenge": 503}.get(response, response)
         certificate = SeenCertificate(80 * DAY, 90 * DAY, refusal=refusal)
-        result = monitor.judge(HttpReply(status, 0.05, headers, certificate=certificate))
+        reply = HttpReply(status, 0.05, headers, certificate=certificate)
+        result = monitor.judge(reply)
         if result.says_nothing:
             raise CannotProbe(result.reason)
-        return Observation(result.ok, result.reason)
+        return Observation(result.ok, result.reason, seen_outlook=None if result.ok else Outlook.of_reply(reply))
 
     def _write_at_primary(self, documents):
         """A function among the documents gets the configuration, and returns a document."""
         process = self._network.processes["ns1"]
-        edits = [edit_of(one(process.node.stored) if callable(one) else one) for one in documents]
+        documents = (one(process.node.stored) if callable(one) else one for one in documents)
+        edits = [Edit(*one, None) if isinstance(one, tuple) else edit_of(one) for one in documents]
         process.create_task(self._stores["ns1"].write(edits, by="the operator", why="", at=0.0))
 
     @contextmanager

@@ -7,7 +7,7 @@ from dataclasses import replace
 import pytest
 
 from tests.simulation.installation import CARRIERS
-from tests.simulation.name_stage import ONE_NODE, TWO_NODES, Failure, NameStory, play_names
+from tests.simulation.name_stage import ONE_NODE, TWO_NODES, Failure, NameStory, everywhere, play_names
 from tests.simulation.story import loses_power, stops
 from tests.support import given
 from trunkline.control.status import brake_status, statuses
@@ -47,7 +47,7 @@ def test_only_the_failing_name_leaves(response, by):
 @pytest.mark.parametrize(
     "story",
     [
-        pytest.param(NameStory(tuple(Failure(carrier, 30, 80) for carrier in CARRIERS)), id="all servers fail"),
+        pytest.param(NameStory(everywhere(30, 39.9)), id="all servers restart"),
         pytest.param(NameStory(tuple(Failure("mobile", at, at + 9.9) for at in range(30, 120, 17))), id="restarts"),
         *(
             pytest.param(NameStory((CRASH._replace(response=response),)), id=str(response))

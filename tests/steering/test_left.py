@@ -2,9 +2,13 @@
 
 import pytest
 
+from tests.steering.checked_site import BY_LINE, OWN_POOLS, Site
 from tests.support import given
 from tests.support.sites import KEY, Sites, carrier_domain, percent_on, sites
+from trunkline.documents.node_documents import LeftAddresses
 from trunkline.documents.staged import with_urgent_changes
+from trunkline.snapshot.advance import advance
+from trunkline.snapshot.step import Inputs
 
 
 def company(*more, first="a", endpoint="192.0.2.1", **fields):
@@ -43,3 +47,76 @@ def test_spill_over_avoids_the_server_for_that_name():
     failure = given.left_addresses(given.config(*servers).addresses["telecom"].endpoint, KEY)
     compiled = Sites.of(servers, carrier_domain(fail_over_alone=True), failure).compile({KEY: {"mobile": 100}})
     assert percent_on(compiled, "mobile") == {"mobile": 80, "unicom": 20}
+
+
+def failing(*, key=KEY, **servers_by_label):
+    """The record for a `Site` on whose servers these public names fail."""
+    entries = [
+        given.left_addresses(f"192.0.2.{server}", f"{label}.example.com/A").addresses[0]
+        for label, servers in servers_by_label.items()
+        for server in servers
+    ]
+    return LeftAddresses(name=key, addresses=tuple(entries))
+
+
+def site(*more, **servers_by_label):
+    names = [f"{label}.example.com" for label in servers_by_label]
+    fields = {"policy": "source_nearest", "all_down": "responding", "fail_over_alone": True, "public_names": names}
+    return Site(given.domain(pools=OWN_POOLS, **fields), failing(**servers_by_label), *more)
+
+
+@pytest.mark.parametrize(
+    ("failures", "checks", "expected"),
+    [
+        pytest.param({"pay": "123"}, "200 200 200", "1 2 3", id="it fails everywhere"),
+        pytest.param({"pay": "23"}, "502 200 200", "1 1 1", id="only a responding server has it"),
+        pytest.param({"pay": "23"}, "off 200 200", "2 2 3", id="that server is silent"),
+        pytest.param({"pay": "123"}, "502 200 200", "2 2 3", id="that server fails it too"),
+        pytest.param({"pay": "2"}, "502 200 200", "3 3 3", id="a server that is up comes first"),
+        pytest.param({"pay": "1"}, "502 502 502", "2 2 3", id="all checks fail"),
+        pytest.param({"pay": "1"}, "403 502 502", "2 2 3", id="a known failure beats a guess"),
+        pytest.param({"pay": "12"}, "502 502 off", "1 2 1", id="all that respond fail it"),
+        pytest.param({"pay": "1", "old": "123"}, "200 200 200", "2 2 3", id="another public name fails everywhere"),
+        pytest.param({"pay": "1", "shop": "23"}, "200 200 200", "1 2 3", id="no server has both"),
+        pytest.param({"pay": "23", "shop": ""}, "502 200 200", "2 2 3", id="those that are up serve something"),
+    ],
+)
+def test_an_address_is_down_for_a_name_unless_all_candidates_fail_the_page(failures, checks, expected):
+    assert site(**failures).check(checks) == expected
+
+
+def test_a_name_that_keeps_a_responding_server_does_not_lack_one():
+    stranded = site(pay="23")
+    stranded.check("502 200 200")
+    choice = stranded.choice("mobile")
+    assert not choice.lacks_server
+    assert str(choice.reason).startswith("this name fails on the servers that are up")
+
+
+@pytest.mark.parametrize(
+    ("failing_servers", "by_location", "expected"),
+    [
+        ("1", {"mobile": "200 off 200"}, "3 2 3"),
+        ("1", {"mobile": "200 off 200", "telecom": "200 200 off"}, "3 2 3"),
+        ("13", {"mobile": "200 off 200"}, "2 2 2"),
+        ("123", {"mobile": "off 200 200"}, "2 2 3"),
+    ],
+)
+def test_with_health_by_line_a_server_is_a_candidate_if_some_line_reaches_it(failing_servers, by_location, expected):
+    assert site(BY_LINE, pay=failing_servers).check("200 200 200", **by_location) == expected
+
+
+def test_ipv6_returns_together_with_ipv4():
+    """The change concerns only the A record's address, and a node that sends no alerts runs no loop for it."""
+    ipv6 = "gtm.example.com/AAAA"
+    config = company(
+        given.address("a6", "2001:db8::1"),
+        given.pool("all6", ["a6"], type="IPv6"),
+        given.domain(pools=["all6"], type="AAAA", all_down="empty", fail_over_alone=True),
+        given.left_addresses("192.0.2.1"),
+        given.left_addresses("2001:db8::1", ipv6),
+    )
+    before = given.state(config)
+    after = advance(before, Inputs(config=config.changed([given.override("b", "drain")], (), 2))).state
+    answers = [[choice.answers for choice in state.compiled.choices[ipv6].values()] for state in (before, after)]
+    assert answers == [[("NODATA",)], [("2001:db8::1",)]]

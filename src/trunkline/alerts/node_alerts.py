@@ -43,16 +43,20 @@ def node_alert(
     return replace(alert, problem=_problem_id(problem_type, reason))
 
 
-def with_users(alert: Alert, earlier: Alert | None, incident: LoggedIncident | None, began: float | None) -> Alert:
-    """Links the alert about a problem to its incident. The alert about a repair says how long it has lasted since it
-    `began`, because the incident may have earlier failures."""
+def with_users(alert: Alert, earlier: Alert | None, incident: LoggedIncident | None) -> Alert:
+    """Links the alert about a problem to its incident."""
     known_users = earlier.users if earlier else None
-    users = AffectedUsers.of(incident) if incident else known_users
-    if users and alert.reasons and alert.event is Event.NODE_RECOVERED and not alert.is_unchecked:
-        length = duration(alert.at - (began or users.start))
-        body = Reason("users_back_after", length=length, cause=alert.reasons.body)
-        alert = alert.saying(replace(alert.reasons, body=body))
-    return replace(alert, users=users)
+    return replace(alert, users=AffectedUsers.of(incident) if incident else known_users)
+
+
+def with_time_away(alert: Alert, began: float | None) -> Alert:
+    """The alert about a name's return says how long it was away since its failure `began`, because the incident may
+    have earlier failures."""
+    if not (alert.users and alert.reasons and alert.event is Event.NODE_RECOVERED) or alert.is_unchecked:
+        return alert
+    length = duration(alert.at - (began or alert.users.start))
+    body = Reason("users_back_after", length=length, cause=alert.reasons.body)
+    return alert.saying(replace(alert.reasons, body=body))
 
 
 def reminder_alert(

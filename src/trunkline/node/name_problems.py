@@ -78,7 +78,10 @@ def as_critical(warning: Finding, pages: Sequence[LostPage], faults: NameFaults,
     way_out = _way_out(avoidable, faults, config) if avoidable else None
     reason = Reason("users_without_page", names=names, cause=warning.reason, way_out=way_out)
     subjects = {page.subject for page in pages}
-    return Finding(WITHOUT_PAGE[pages[0].problem_type], reason, subjects, objects=warning.objects)
+    began = min(page.began.high for page in pages)
+    failing = {page.address for page in pages}
+    problem_type = WITHOUT_PAGE[pages[0].problem_type]
+    return Finding(problem_type, reason, subjects, objects=warning.objects, failing=failing, began=began)
 
 
 def _way_out(pages: Sequence[LostPage], faults: NameFaults, config: Config) -> Reason:

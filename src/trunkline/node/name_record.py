@@ -45,7 +45,7 @@ class NameRecord:
         self.reported = ReportedFaults(self.faults, on_change)
         self.config = Config()
         self.location = location
-        self._published = published
+        self.published = published
         self._file = file
         self._may_save = may_save
         self._resolutions = NOTHING_RESOLVED
@@ -57,7 +57,7 @@ class NameRecord:
     async def follow(self, now: Now) -> None:
         """Derives the visits from a new configuration. With the first one, resumes the saved faults."""
         async with self._following:
-            published = self._published()
+            published = self.published()
             config = published.compiled.config
             resolutions = published.current.resolutions
             if (config is self.config and resolutions is self._resolutions) or not config.documents:
@@ -85,7 +85,7 @@ class NameRecord:
     async def findings(self, now: Now) -> list[Finding]:
         """The problems that the faults are. Saves what has changed."""
         self.faults.settle(now.monotonic)
-        published = self._published()
+        published = self.published()
         if published.config is self.config:
             lost = find_lost_pages(self.faults, published, now.monotonic, now.wall)
             self.reported.update(published, lost, now.monotonic)
@@ -111,5 +111,5 @@ class NameRecord:
 
     def _is_in_service(self, address: str) -> bool:
         """False for an address that is down, drained or disabled."""
-        status = self._published().current.addresses.get(address)
+        status = self.published().current.addresses.get(address)
         return status is not None and status.anywhere.available

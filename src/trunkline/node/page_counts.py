@@ -2,20 +2,23 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence, Set
 from functools import cache
 from typing import NamedTuple
 
 from trunkline.documents.config import Config
 from trunkline.documents.monitors.http import GATE_STATUSES
+from trunkline.health.observation import Report
 from trunkline.health.steadiness import CALM_TIME
 from trunkline.health.tally import Tally
 from trunkline.health.web.leaving import CONSECUTIVE, REPEAT_SECONDS, Page, PageCount, observation_of
 from trunkline.health.web.name_faults import NameFaults
 from trunkline.health.web.response import Response
 from trunkline.health.web.visits import Visit
+from trunkline.impact.analyses import once_per_state
 from trunkline.results.checks import TaskState
-from trunkline.steering.left import may_move_alone
+from trunkline.snapshot.state import EngineState
+from trunkline.steering.left import candidates, may_move_alone
 
 
 class Repeat(NamedTuple):
@@ -29,12 +32,13 @@ class Repeat(NamedTuple):
 class PageCounts:
     """It is empty unless this node decides the moves of names. Its visits are those of `config`."""
 
-    def __init__(self, faults: NameFaults) -> None:
+    def __init__(self, faults: NameFaults, published: Callable[[], EngineState]) -> None:
         self.config = Config()
         self.decides = False
         self.of_visit: Mapping[Visit, PageCount] = {}
         self.visits_of_domain: Mapping[str, Sequence[Visit]] = {}
         self._faults = faults
+        self._published = published
         self._passed_before_failure: dict[Visit, float] = {}
 
     def expect(self, config: Config, *, decides: bool) -> None:
@@ -51,6 +55,7 @@ class PageCounts:
                 if counts[visit].tally.state is TaskState.NO_DATA and self.is_left(visit):
                     counts[visit].tally = Tally(TaskState.ALERT)
         self.of_visit = counts
+        self._faults.relapsed.intersection_update(counts)
         self.visits_of_domain = by_domain
         self._passed_before_failure = {
             visit: at for visit, at in self._passed_before_failure.items() if visit in counts
@@ -64,6 +69,22 @@ class PageCounts:
         """Whether a failure of this visit is stored."""
         stored = self.config.left_addresses.get(visit.domain)
         return bool(stored and any((left.endpoint, left.name) == self.page_of(visit) for left in stored.addresses))
+
+    def is_candidate(self, visit: Visit) -> bool:
+        """Whether the name's users could get this server. One that is down counts if the name has nothing better."""
+        state = self._published()
+        status = state.current.addresses.get(visit.task.address)
+        if status is None:
+            return False
+        if status.anywhere.available or not status.responding:
+            return status.anywhere.available
+        domain = state.config.access_domains.get(visit.domain)
+        if domain is None or visit not in self.of_visit:
+            return False
+        known = _known_candidates(state)
+        if domain.key not in known:
+            known[domain.key] = candidates(domain, state.config, state.current)
+        return visit.task.address in known[domain.key]
 
     def has_just_failed(self, visit: Visit) -> bool:
         return visit in self.of_visit and self.of_visit[visit].tally.failures > 0
@@ -81,10 +102,10 @@ class PageCounts:
         if count := self.of_visit.get(visit):
             count.interrupt()
 
-    def add(self, visit: Visit, response: Response, asked_at: float, passed_at: float) -> Sequence[Repeat]:
-        """Counts a response. `passed_at` is the time of the last passed check of the address.
+    def add(self, visit: Visit, response: Response, asked_at: float, check: Report) -> Sequence[Repeat]:
+        """Counts a response. `check` is the last one that shows the server at work.
 
-        The deciding failure counts only if a check has passed since the first. Otherwise the whole server may be dead,
+        The deciding failure counts only after another such check. Otherwise the whole server may be dead,
         and its names would leave one by one before its checks have noticed.
         """
         count = self.of_visit.get(visit)
@@ -96,11 +117,16 @@ class PageCounts:
             count.interrupt()
             return ()
         if not count.tally.failures:
-            self._passed_before_failure[visit] = passed_at
+            self._passed_before_failure[visit] = check.checked
         is_deciding = not observation.ok and count.tally.failures == CONSECUTIVE - 1
-        if is_deciding and passed_at == self._passed_before_failure[visit]:
+        if is_deciding and check.checked == self._passed_before_failure[visit]:
             return [Repeat(visit, asked_at + REPEAT_SECONDS, is_urgent=False)]
         count.add(observation, asked_at)
+        count.was_server_up = check.state is TaskState.OK
+        if count.is_down and count.calm:
+            self._faults.relapsed.add(visit)
+        else:
+            self._faults.relapsed.discard(visit)
         return list(self._repeats_after(visit, asked_at))
 
     def _repeats_after(self, visit: Visit, now: float) -> Iterator[Repeat]:
@@ -119,3 +145,9 @@ class PageCounts:
                 of_peer = self.of_visit[peer]
                 at = max(now, of_peer.tally.checked + REPEAT_SECONDS)
                 yield Repeat(peer, at, is_urgent=count.is_returning if of_peer.fails else is_suspected)
+
+
+@once_per_state
+def _known_candidates(_: EngineState) -> dict[str, Set[str]]:
+    """The candidates that have been found in a state, by the key of the access domain."""
+    return {}

@@ -229,7 +229,10 @@ def _rows_of(problem: NodeProblem, sources: ProblemSources) -> Iterator[ListedPr
         return
     pages = (page for page in sources.lost_pages.pages if WITHOUT_PAGE.get(page.problem_type) is problem.type)
     addresses = sorted({page.address for page in pages})
-    yield replace(row, addresses=tuple(addresses), address_count=len(addresses))
+    incident = newest_with(problem.failing, sources.open_incidents.values())
+    yield replace(
+        row, addresses=tuple(addresses), address_count=len(addresses), incident=incident.id if incident else ""
+    )
 
 
 def _about_names(row: ListedProblem, problem: NodeProblem, sources: ProblemSources) -> ListedProblem:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import time
 from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass, field, replace
+from math import inf
 
 from trunkline.reasons.reason import Reason
 from trunkline.results.problem_types import ProblemType
@@ -61,6 +62,8 @@ class Finding:
     objects: Objects = field(default_factory=dict, compare=False)
     failing: Collection[str] = field(default=(), compare=False)
     """The addresses whose incident the problem belongs to."""
+    began: float = field(default=inf, compare=False)
+    """The time of its first sign, if that was before it was found."""
 
 
 class Problems:
@@ -147,8 +150,9 @@ class Problems:
             else:
                 self.report(finding.type, finding.reason, zone=finding.zone)
             known = self._known[code]
-            if (known.objects, known.failing) != (finding.objects, finding.failing):
-                self._known[code] = replace(known, objects=finding.objects, failing=finding.failing)
+            since = min(known.since, finding.began)
+            if (known.objects, known.failing, known.since) != (finding.objects, finding.failing, since):
+                self._known[code] = replace(known, objects=finding.objects, failing=finding.failing, since=since)
 
     def _resume(self, finding: Finding, since: float) -> None:
         problem = NodeProblem(finding.type, finding.reason, since, is_resumed=True, zone=finding.zone)

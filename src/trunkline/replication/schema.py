@@ -25,6 +25,7 @@ from typing import Any
 from trunkline.documents.document import Document
 from trunkline.documents.kinds import KINDS
 from trunkline.health.outlook import OUTLOOKS
+from trunkline.health.web.leaving import FAILING_PAGES
 
 Constraints = Mapping[str, Any]
 """Keywords of JSON Schema, such as {"type": "integer", "maximum": 100}."""
@@ -51,7 +52,7 @@ ACTIVE_MEMBERS = "active_members"
 STATE_LINES = "state_lines"
 """The feature of nodes that know where the states in a line table are."""
 
-FEATURES = (DIFFS, ALIAS_RECORDS, DEMAND, RELAYED_REPORTS, ACTIVE_MEMBERS, OUTLOOKS, STATE_LINES)
+FEATURES = (DIFFS, ALIAS_RECORDS, DEMAND, RELAYED_REPORTS, ACTIVE_MEMBERS, OUTLOOKS, STATE_LINES, FAILING_PAGES)
 """The features of messages between nodes that this release understands and some earlier releases lack."""
 
 OLDEST_VERSION = "0.1.0"

@@ -106,6 +106,9 @@ SHARED_NAME_FAILS = ProblemType("shared_name_fails", kinds.NOTICE, shared=True)
 NAME_FAILED_OVER = ProblemType("name_failed_over", kinds.FAILOVER, shared=True)
 """Names with `fail_over_alone` have left servers that pass their checks."""
 
+ONLY_DOWN_SERVER = ProblemType("only_down_server", kinds.FAILING_SERVER, shared=True)
+"""Names with `fail_over_alone` fail on all servers that are up, and keep one whose check fails."""
+
 WITHOUT_PAGE = {
     warning: ProblemType(warning.code, kinds.FAILING_SERVER, shared=True, title=f"no_page_by_{warning.code}")
     for warning in (UNEXPECTED_STATUS, SERVER_CERTIFICATE_EXPIRED, SERVER_CERTIFICATE_REFUSED, SHARED_NAME_FAILS)

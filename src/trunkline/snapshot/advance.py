@@ -32,6 +32,7 @@ from trunkline.snapshot.compile import Compiled, Compiler
 from trunkline.snapshot.moves import Moves
 from trunkline.snapshot.state import EngineState
 from trunkline.snapshot.step import Inputs, Step
+from trunkline.steering.left import following_ipv4
 from trunkline.steering.memory import documents_to_store
 from trunkline.steering.sidelined import has_sidelined_server
 
@@ -182,6 +183,7 @@ def _affected_answers(
     judged = state.awaiting_brake.difference(kept.awaiting_brake)
     keys = {**scope.documents.get(AccessDomain.kind, {})}
     keys |= _domains_with_other_status(scope.addresses | judged, config, state.availability, availability)
+    keys |= dict.fromkeys(following_ipv4(keys, config))
     compiler = state.compiler
     if inputs.table is not None:
         compiler = compiler.with_table(apply_custom_lines(inputs.table, config.lines.values()))

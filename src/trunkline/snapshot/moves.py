@@ -15,7 +15,7 @@ from trunkline.snapshot.compile import Choices, Compiled, Compiler
 from trunkline.snapshot.views import View, values_for, view_of, views_by_objects
 from trunkline.steering.brake import HeldAnswers, History, Move, answer_count, examples_of, still_held, with_hold
 from trunkline.steering.choice import Choice
-from trunkline.steering.left import left_by
+from trunkline.steering.left import failing_addresses
 
 NO_HISTORY: History = {}
 
@@ -117,7 +117,7 @@ class MoveFinder:
         new_history: dict[View, tuple[Move, ...]] = dict.fromkeys(views, ())
         former: dict[View, Choice] = {}
         holdable_views: set[View] = set()
-        leaves_alone = not set(left_by(domain, config)).issubset(self._left_before(key))
+        leaves_alone = not failing_addresses(domain, config) <= self._failing_before(key)
         for first, alike in views_by_objects(views, examples, old_choices, new_choices, earlier_moves).items():
             old_choice = old_choices[first]
             new_choice = new_choices[first]
@@ -134,9 +134,9 @@ class MoveFinder:
             new_history |= dict.fromkeys(alike, moves)
         return _DomainChange(new_history, former, answer_count(domain, config, holdable_views))
 
-    def _left_before(self, key: str) -> tuple[str, ...]:
+    def _failing_before(self, key: str) -> set[str]:
         config = self.before.config
-        return left_by(config.access_domains[key], config)
+        return failing_addresses(config.access_domains[key], config)
 
     def _held(self, key: str, view: View, old: Choice, new: Choice) -> Choice | None:
         config = self.after.config

@@ -6,7 +6,7 @@ The policy `sequence` answers with the first available member, which is called t
 
 from __future__ import annotations
 
-from collections.abc import Container, Iterable, Mapping, Sequence
+from collections.abc import Container, Hashable, Iterable, Mapping, Sequence
 from functools import lru_cache
 from operator import attrgetter
 from typing import Literal
@@ -22,14 +22,14 @@ from trunkline.lines.catalogue import DEFAULT, ancestors, canonical
 from trunkline.policies import find_policy
 from trunkline.policies.policy import Member, Members, Picked, PolicyInput
 from trunkline.reasons.reason import Reason
-from trunkline.steering.left import left_by
+from trunkline.steering.left import failure_key
 from trunkline.steering.site_orders import Order, order_from, orders_by_line, pools_at_sites, sites_of
 
 Owner = AccessDomain | Pool
 """The object that contains a list: an access domain lists pools, a pool lists addresses."""
 
 
-AnswerKey = tuple[SharedSettings, str | None, tuple[str, ...] | None, tuple[LineOrder, ...], tuple[str, ...]]
+AnswerKey = tuple[SharedSettings, str | None, tuple[str, ...] | None, tuple[LineOrder, ...], Hashable]
 """Settings of access domains with the stored state that their answers depend on; see `answer_key`."""
 
 BestLines = tuple[str | None, str | None]
@@ -165,7 +165,7 @@ def answer_key(domain: AccessDomain, config: Config) -> AnswerKey:
         active_member(domain, config),
         remembered.addresses if remembered else None,
         ranking_of(domain, config),
-        left_by(domain, config),
+        failure_key(domain, config),
     )
 
 

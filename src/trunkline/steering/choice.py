@@ -34,6 +34,9 @@ FALLBACK_TO_OTHER_LINES = frozenset((Rule.PARENT_LINE, Rule.DEFAULT_LINE, Rule.F
 NOTHING_FOR_LINE = Reason("nothing_for_line")
 """The first step of the explanation if the client gets servers that are down for its line, but up for other lines."""
 
+NO_PAGE_AMONG_UP = Reason("no_page_among_up")
+"""The first step if the name fails on all servers that are up, and the client gets one that is down but responds."""
+
 ONLY_UNSTEADY = Reason("only_unsteady")
 """The first step if no server is up for the client, and it gets one that fails often."""
 
@@ -201,7 +204,9 @@ class Choice:
     @property
     def lacks_server(self) -> bool:
         """Whether nothing is available for the clients that get this choice."""
-        return self.rule in FALLBACK_RULES or NOTHING_FOR_LINE in self.steps or ONLY_UNSTEADY in self.steps
+        if self.rule in FALLBACK_RULES:
+            return NO_PAGE_AMONG_UP not in self.steps
+        return NOTHING_FOR_LINE in self.steps or ONLY_UNSTEADY in self.steps
 
     @property
     def keeps_sidelined_server(self) -> bool:

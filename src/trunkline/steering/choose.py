@@ -41,6 +41,7 @@ from trunkline.steering.candidates import (
 from trunkline.steering.choice import (
     FALLBACK_RULES,
     FALLBACK_TO_OTHER_LINES,
+    NO_PAGE_AMONG_UP,
     NOTHING_FOR_LINE,
     ONLY_UNSTEADY,
     UNSTEADY_KEPT,
@@ -59,7 +60,7 @@ from trunkline.steering.fallback import (
     responding_availability,
     responding_statuses,
 )
-from trunkline.steering.left import for_name
+from trunkline.steering.left import LEFT, for_name
 from trunkline.steering.sidelined import (
     LAST_RESORTS,
     has_sidelined_server,
@@ -129,7 +130,7 @@ def deciding_lines(domain: AccessDomain, config: Config, availability: Availabil
 def split_lines(domain: AccessDomain, config: Config, availability: Availability) -> set[str]:
     """The lines on which an address of this access domain has a separate status. An address has such statuses while it
     is up for some lines and down for others, or if `all_down: responding` applies and it responds only for some."""
-    statuses = list(responding_statuses(domain, config, availability).values())
+    statuses = list(responding_statuses(domain, config, for_name(domain, config, availability)).values())
     sidelined_ranks = SIDELINED_RANKS if has_sidelined_server(domain, availability) else ()
     for rank in (Rank.UP, *sidelined_ranks):
         statuses += _statuses_by_line(domain, config, _for_type(domain, config, availability.tolerating(rank)))
@@ -417,7 +418,8 @@ def _choose_responding(
         if assumed := responding_availability(domain, similar_views[0], config, statuses):
             members = pool_members(domain, config, assumed.pools)
             choices |= _choose_available(domain, members, similar_views, config, assumed)
-    return _as_fallback(choices, Rule.RESPONDING, (NOTHING_AVAILABLE, AMONG_RESPONDING))
+    cause = NO_PAGE_AMONG_UP if LEFT in statuses.values() else NOTHING_AVAILABLE
+    return _as_fallback(choices, Rule.RESPONDING, (cause, AMONG_RESPONDING))
 
 
 def _replace_other_lines(domain: AccessDomain, choices: Choices, config: Config, availability: Availability) -> Choices:

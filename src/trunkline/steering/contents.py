@@ -15,7 +15,7 @@ from trunkline.documents.config import Config
 from trunkline.documents.document import Document
 from trunkline.documents.pool import Pool
 from trunkline.steering.candidates import Owner, active_member, ranking_of
-from trunkline.steering.left import left_by
+from trunkline.steering.left import failure_key
 
 _WITHOUT_EFFECT_ON_CHOICES = {
     "ttl",
@@ -64,7 +64,7 @@ class Contents:
             _domain_fields(domain),
             members,
             self._stored_order(domain, pool_names),
-            left_by(domain, self._config),
+            failure_key(domain, self._config),
         )
         stored = self._config.last_good.get(domain.key) if domain.all_down == "last_good" else None
         return Content(settings, pools, stored.addresses if stored else None), pool_names

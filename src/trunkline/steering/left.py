@@ -1,18 +1,33 @@
-"""A name with `fail_over_alone` counts the addresses that it has left as down, while all its clients have another."""
+"""For a name with `fail_over_alone`, an address on which its page fails is down, unless all candidates fail the page.
+
+Nodes store only where a page fails. What follows from that is decided here, so previews agree with the answers.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Container, Hashable, Iterator, Mapping, Sequence, Set
 from dataclasses import replace
+from typing import NamedTuple
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.documents.node_documents import LeftAddress
 from trunkline.health.availability import Availability, has_non_preemptive_list, pool_status
 from trunkline.health.status import Health, Status
-from trunkline.reasons.reason import Reason
+from trunkline.reasons.reason import Reason, several
 
 LEFT = Status(Health.EXCEPTIONAL, False, Reason("name_has_left"))
+"""The status, for one name, of an address that passes its checks."""
+
+Failures = Mapping[str, Set[str]]
+"""By public name: the addresses on which its page fails."""
+
+
+class OwnView(NamedTuple):
+    """The failures that an access domain avoids, and the availability from which it answers."""
+
+    avoided: Failures
+    availability: Availability
 
 
 def may_move_alone(domain: AccessDomain, config: Config) -> bool:
@@ -23,11 +38,6 @@ def may_move_alone(domain: AccessDomain, config: Config) -> bool:
 def could_move_alone(domain: AccessDomain, config: Config) -> bool:
     """Whether only the field is missing."""
     return not (domain.fail_over_alone or has_non_preemptive_list(domain, config))
-
-
-def falls_back_to_ipv4(domain: AccessDomain) -> bool:
-    """Whether clients without an IPv6 server get an empty answer, and so use the servers of the name's A record."""
-    return domain.type == "AAAA" and domain.all_down == "empty"
 
 
 def stored_failures(domain: AccessDomain, config: Config) -> Sequence[tuple[str, LeftAddress]]:
@@ -44,20 +54,101 @@ def stored_failures(domain: AccessDomain, config: Config) -> Sequence[tuple[str,
     return failures
 
 
-def left_by(domain: AccessDomain, config: Config) -> tuple[str, ...]:
-    """The names of the addresses that an access domain has left."""
-    failures = stored_failures(domain, config)
-    return tuple(sorted({name for name, left in failures if left.held_by is None})) if failures else ()
+def failing_addresses(domain: AccessDomain, config: Config) -> set[str]:
+    """The addresses of an access domain on which a page fails, unless the brake keeps the users there."""
+    return {address for address, left in stored_failures(domain, config) if left.held_by is None}
+
+
+def failure_key(domain: AccessDomain, config: Config) -> Hashable:
+    """A value that is equal for access domains with equal settings, if their stored failures have the same effect."""
+    if not (domain.key in config.left_addresses and failing_addresses(domain, config)):
+        return ()
+    failures = _failures(domain, config)
+    address_sets = frozenset(map(frozenset, failures.values()))
+    return address_sets, frozenset(_without_page(domain, failures)), _last_resort(domain, config).settings
+
+
+def following_ipv4(keys: Container[str], config: Config) -> Iterator[str]:
+    """The AAAA access domains whose answers may change with those of the A access domains among these keys."""
+    for key in config.left_addresses:
+        name, _, record_type = key.rpartition("/")
+        if record_type == "AAAA" and f"{name}/A" in keys:
+            yield key
+
+
+def candidates(domain: AccessDomain, config: Config, real: Availability) -> Set[str]:
+    """The addresses that the users of an access domain could get."""
+    return _candidates(domain, config, real, _failures(domain, config))
 
 
 def for_name(domain: AccessDomain, config: Config, real: Availability) -> Availability:
     """The availability of an access domain's own addresses and pools, in its answers."""
-    left = left_by(domain, config)
-    if not left:
-        return real
+    return own_view(domain, config, real).availability if domain.key in config.left_addresses else real
+
+
+def own_view(domain: AccessDomain, config: Config, real: Availability) -> OwnView:
+    """Applies the stored failures. A page that fails on all candidates says nothing about which of them is better."""
+    unchanged = OwnView({}, real)
+    if not failing_addresses(domain, config):
+        return unchanged
+    failures = _failures(domain, config)
+    usable = _candidates(domain, config, real, failures)
+    avoided = {name: failing for name, failing in failures.items() if not usable <= failing}
+    worse = set[str]().union(*avoided.values())
+    if usable <= worse:
+        return unchanged
     addresses = {address.name: real.addresses[address.name] for address in config.addresses_of([domain])}
-    addresses |= {name: LEFT for name in left if addresses[name].anywhere.available or addresses[name].tolerated}
+    addresses |= {name: _as_left(addresses[name]) for name in worse.intersection(addresses)}
     pools = {pool.name: pool_status(pool, config, addresses) for pool in config.pools_of([domain])}
-    if not falls_back_to_ipv4(domain) and not any(status.is_available_everywhere for status in pools.values()):
-        return real
-    return replace(real, addresses=addresses, pools=pools)
+    has_pool = any(status.anywhere.available for status in pools.values())
+    has_fallback = any(name not in addresses or not addresses[name].anywhere.available for name in usable - worse)
+    if not (has_pool or has_fallback):  # the judgement of each pool needs the failing addresses
+        return unchanged
+    return OwnView(avoided, replace(real, addresses=addresses, pools=pools))
+
+
+def _last_resort(domain: AccessDomain, config: Config) -> AccessDomain:
+    """The access domain that answers if this one has no server. An empty AAAA answer sends users to the A record."""
+    if domain.type != "AAAA" or domain.all_down != "empty":
+        return domain
+    ipv4 = config.access_domains.get(f"{domain.name}/A")
+    return ipv4 if ipv4 and ipv4.enabled else domain
+
+
+def _failures(domain: AccessDomain, config: Config) -> Failures:
+    failures: dict[str, set[str]] = {}
+    for compared in (domain, _last_resort(domain, config)):
+        for address, left in stored_failures(compared, config):
+            if left.held_by is None:
+                failures.setdefault(left.name, set()).add(address)
+    return failures
+
+
+def _without_page(domain: AccessDomain, failures: Failures) -> set[str]:
+    """The addresses on which all public names fail."""
+    first, *others = (failures.get(name, set()) for name in domain.public_names or (domain.name,))
+    return set(first).intersection(*others)
+
+
+def _candidates(domain: AccessDomain, config: Config, real: Availability, failures: Failures) -> set[str]:
+    """The addresses that are up. If they serve nothing, `all_down: responding` adds those that respond."""
+    last_resort = _last_resort(domain, config)
+    up = {name for name, status in _statuses([domain, last_resort], config, real) if status.anywhere.available}
+    if last_resort.all_down != "responding" or not up <= _without_page(domain, failures):
+        return up
+    statuses = _statuses([domain, last_resort], config, real)
+    return up | {name for name, status in statuses if status.responding and status.responding.anywhere.available}
+
+
+def _statuses(domains: Sequence[AccessDomain], config: Config, real: Availability) -> Iterator[tuple[str, Status]]:
+    pools = (pool for pool in config.pools_of(domains) if pool.enabled)
+    return ((ref.address, real.addresses[ref.address]) for pool in pools for ref in pool.addresses)
+
+
+def _as_left(status: Status) -> Status:
+    """An address that is down keeps its reason, but no longer counts as responding."""
+    if status.anywhere.available or status.tolerated:
+        return LEFT
+    if status.responding:
+        return Status(Health.EXCEPTIONAL, False, several([status.reason, LEFT.reason]))
+    return status

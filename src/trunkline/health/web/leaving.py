@@ -1,12 +1,12 @@
-"""Decides which addresses a name with `fail_over_alone` leaves, and when it returns. Times are monotonic.
+"""Finds where the page of a name with `fail_over_alone` fails; `steering.left` decides what follows from that.
 
-The requests for its home page are counted like health checks. Three consecutive failures take the name from an address,
-if another has served it meanwhile. Three good responses bring it back.
+The requests for its home page are counted like health checks. Three consecutive failures are stored once the other
+servers have been asked too. Three good responses end a failure. Times are monotonic.
 """
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping, Set
+from collections.abc import Mapping, Set
 from dataclasses import dataclass, field
 from math import inf
 from typing import NamedTuple
@@ -18,6 +18,9 @@ from trunkline.health.web.response import Response, as_reason
 from trunkline.health.web.symptoms import Baselines, Symptom
 from trunkline.health.web.visits import Visit
 from trunkline.results.checks import TaskState
+
+FAILING_PAGES = "failing_pages"
+"""The feature of nodes that answer as usual while a page is stored as failing on all servers, also for AAAA."""
 
 CONSECUTIVE = 3
 
@@ -49,6 +52,8 @@ class PageCount:
     worked_at: float = -inf
     changed_at: float = -inf
     """The first of the present failures, or the first good response after them."""
+    was_server_up: bool = True
+    """Whether the server passed its checks at the last request."""
     is_turned_away: bool = False
     """Whether the last response may have come from a firewall, which leaves the page unknown."""
 
@@ -101,6 +106,13 @@ class PageCount:
         moment = failing.tally.checked - REPEAT_SECONDS
         return is_steady and tally.successes >= CONSECUTIVE and tally.good_since <= moment <= tally.checked
 
+    def is_known_since(self, repaired: PageCount) -> bool:
+        """Whether this page works too, or has still failed 10 seconds after the other's repair."""
+        tally = self.tally
+        if tally.failures:
+            return tally.checked >= repaired.tally.good_since + 2 * REPEAT_SECONDS
+        return tally.successes >= CONSECUTIVE
+
 
 def observation_of(visit: Visit, response: Response, baselines: Baselines) -> Observation | None:
     """How a response counts; None if it says nothing. A new 4xx may be meant only for this node, and what a web site
@@ -116,21 +128,24 @@ def observation_of(visit: Visit, response: Response, baselines: Baselines) -> Ob
     return Observation(True, as_reason(response.status or 0))
 
 
-def pages_to_leave(counts: Mapping[Page, PageCount], left: Set[Page], in_service: Collection[str]) -> set[Page]:
-    """The pages of one access domain for which it stays away from an endpoint. `in_service` has endpoints.
+def pages_to_store(counts: Mapping[Page, PageCount], stored: Set[Page], usable: Set[Page]) -> set[Page]:
+    """Where one public name fails. Its users could get the `usable` pages.
 
-    A page that is `left` stays so without a count, because a node that has just started has none.
+    Servers are asked one after the other, so a failure that begins or ends on all would move users in between.
+    Therefore each change waits for the other servers. A `stored` page stays so without a count, as after a restart.
     """
-    staying = {page for page in left if page not in counts or not counts[page].works}
-    failing = {page for page, count in counts.items() if count.fails and page.endpoint in in_service}
-    used = set(in_service) - {page.endpoint for page in staying}
-    if used <= {page.endpoint for page in failing}:  # no replacement is better
-        staying = set()
-        used = set(in_service)
-    working = used - {page.endpoint for page, count in counts.items() if count.tally.failures}
-
-    def has_replacement(page: Page) -> bool:
-        others = (counts.get(Page(endpoint, page.name)) for endpoint in working)
-        return any(other and other.has_served_during(counts[page]) for other in others)
-
-    return staying | set(filter(has_replacement, failing))
+    lasting = {page for page in stored if page not in counts or not counts[page].works}
+    known = {page: counts[page] for page in usable if page in counts}
+    failing = {page: count for page, count in known.items() if count.fails}
+    serving = {page for page, count in known.items() if any(map(count.has_served_during, failing.values()))}
+    if usable <= lasting | failing.keys():
+        if serving or any(count.was_server_up for count in failing.values()):
+            return (lasting - serving).union(failing)
+        return lasting  # whole servers have failed, and entries would move the name after their repair
+    if usable <= stored:
+        repaired = [count for page, count in known.items() if page not in lasting]
+        others = [count for page, count in known.items() if page in lasting]
+        if not any(all(other.is_known_since(first) for other in others) for first in repaired):
+            return lasting | usable
+    worse = (page for page, count in failing.items() if any(known[other].has_served_during(count) for other in serving))
+    return lasting.union(worse)

@@ -3,16 +3,18 @@
     suspected ──► confirmed ──► reported ──► ending: all servers are asked again ─┬─► repaired, after good responses
                                                                                   └─► closed, without them
 
+A stored failure that users meet is reported at once, because three requests have proved it.
 A reported fault stays for as long as its server gives no response that shows the symptom gone. `symptoms.py` says what
 is a fault. All times are monotonic.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Mapping, Set
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from http import HTTPStatus
 from math import inf
+from typing import NamedTuple
 
 from trunkline.documents.monitors.http import GATE_STATUSES
 from trunkline.health.observation import Task
@@ -79,6 +81,16 @@ class NameFault:
 
 FaultKey = tuple[Visit, ProblemType]
 
+StoredPage = tuple[str, str, str]
+"""The key of an access domain, the name of an address, and a public name."""
+
+
+class StoredFailure(NamedTuple):
+    """A failure that three requests have proved. If it `is_avoided`, the failover has its own problem."""
+
+    alert: str
+    is_avoided: bool
+
 
 class NameFaults:
     """The last result of each visit, and the faults that follow from them. `is_in_service` takes an address's name."""
@@ -97,8 +109,9 @@ class NameFaults:
         self.ending: dict[FaultKey, NameFault] = {}
         self.to_repeat: set[Visit] = set()
         """The visits of shared names that should be made out of turn, because a fault may have ended."""
-        self._left: Set[tuple[str, str]] = frozenset()
-        """The keys of access domains, each with an address that it has left. That failover has its own problem."""
+        self._stored: Mapping[StoredPage, StoredFailure] = {}
+        self.relapsed: set[Visit] = set()
+        """The visits whose stored failure stays until they have been calm for a while. So does their alert."""
         self.was_repaired: dict[str, bool] = {}
         """By the code of a problem: whether its faults that ended last were repaired."""
         self.has_expired = False
@@ -235,15 +248,25 @@ class NameFaults:
         site = visit.site
         return [peer for peer in self.visits_of_name.get(visit.name, ()) if peer.site == site]
 
-    def note_left(self, left: Set[tuple[str, str]]) -> None:
-        """Sets the addresses that names have left. One that gets its users back is asked at once: it may still fail."""
-        if returned := self._left - left:
-            visits = (visit for visit in self.server_of if (visit.domain, visit.task.address) in returned)
-            self.to_repeat.update(visit for visit in visits if visit not in self.results)
-        self._left = left
+    def note_stored(self, stored: Mapping[StoredPage, StoredFailure]) -> None:
+        """Sets the stored failures. A server whose users may meet one, or have just returned, is asked at once."""
+        changed = {page for page, _ in self._stored.items() ^ stored.items()}
+        self._stored = stored
+        for visit in (
+            visit for name in {name for _, _, name in changed} for visit in self.visits_of_name.get(name, ())
+        ):
+            is_unknown = visit not in self.results or (self._met_failure(visit) and not self.has_fault(visit))
+            if _page_of(visit) in changed and is_unknown and not self.has_left(visit):
+                self.to_repeat.add(visit)
 
     def has_left(self, visit: Visit) -> bool:
-        return (visit.domain, visit.task.address) in self._left
+        stored = self._stored.get(_page_of(visit))
+        return stored is not None and stored.is_avoided
+
+    def _met_failure(self, visit: Visit) -> StoredFailure | None:
+        """The stored failure of a visit, if the server is in service and the name does not avoid it."""
+        stored = self._stored.get(_page_of(visit))
+        return stored if stored and not stored.is_avoided and self.is_in_service(visit.task.address) else None
 
     def is_in_view(self, visit: Visit) -> bool:
         """Whether users get the server, and results can be expected."""
@@ -255,6 +278,16 @@ class NameFaults:
             return False
         fault = self.faults.get((visit, problem_type))
         return fault.takes_page if fault else visit not in self.results
+
+    def without_known_replacement(self) -> set[str]:
+        """The names whose users have met a fault, and now get a server that has not served them since."""
+        unserved = set()
+        for (visit, _), fault in self.ending.items():
+            if fault.takes_page and self.has_left(visit) and visit.name not in unserved:
+                peers = list(filter(self.is_in_view, self.peers(visit)))
+                if not any(self.worked_at(peer) >= fault.since and not self.has_fault(peer) for peer in peers):
+                    unserved.add(visit.name)
+        return unserved
 
     def proof_of(self, key: FaultKey, covered: Mapping[FaultKey, FaultKey]) -> NameFault | None:
         """The finding that makes a fault certain enough to page somebody, if there is one.
@@ -272,7 +305,8 @@ class NameFaults:
             return None
         if key in covered and self.faults[covered[key]].takes_page:
             return self._found_by_most(*covered[key])
-        return fault if self._known_at[visit] >= fault.since + CONFIRM_SECONDS else None
+        is_confirmed = self._met_failure(visit) or self._known_at[visit] >= fault.since + CONFIRM_SECONDS
+        return fault if is_confirmed else None
 
     def _found_by_most(self, visit: Visit, problem_type: ProblemType) -> NameFault | None:
         """The latest finding, if more locations have lost the page than may still get it. One clock may be wrong."""
@@ -345,10 +379,18 @@ class NameFaults:
             self.has_expired = True
 
     def settle(self, now: float) -> None:
-        """Drops suspicions of servers that are out, the faults that a failover has replaced, and the ending faults of
-        names whose state is known again."""
+        """Reports the stored failures that users meet. Drops suspicions of servers that are out, the faults that a
+        failover has replaced, and the ending faults of names whose state is known again."""
+        unsettled = {
+            (visit.name, type_): fault.alert
+            for (visit, type_), fault in self.ending.items()
+            if _page_of(visit) in self._stored
+        }
         for key, fault in list(self.faults.items()):
             visit, problem_type = key
+            if fault.costs_page and not fault.alert and (stored := self._met_failure(visit)):
+                fault.alert = unsettled.get((visit.name, problem_type), stored.alert)
+                fault.alerted_at = now
             is_replaced = fault.costs_page and self.has_left(visit)
             if is_replaced or not (fault.alert or self.is_in_service(visit.task.address)):
                 self.end(visit, problem_type, now)
@@ -367,7 +409,8 @@ class NameFaults:
             ended_at = max(self.ending[key].ended_at for key in keys)
             if (name, problem_type) not in continued:
                 may_continue = name in suspected or problem_type in suspected_types
-                is_awaited = may_continue or any(self._not_seen_since(ended_at, name))
+                may_relapse = any(visit in self.relapsed and self._met_failure(visit) for visit, _ in keys)
+                is_awaited = may_continue or may_relapse or any(self._not_seen_since(ended_at, name))
                 if is_awaited and problem_type is not UNEXPECTED_STATUS and now < ended_at + MAX_ENDING_SECONDS:
                     continue
                 code = problem_type.code
@@ -424,6 +467,10 @@ class NameFaults:
             return is_usual or result.grade is Grade.WORKS
         is_comparable = visit == faulty or result.has_certificate or problem_type is UNEXPECTED_STATUS
         return is_comparable and all(symptom.problem_type is not problem_type for symptom in result.symptoms)
+
+
+def _page_of(visit: Visit) -> StoredPage:
+    return visit.domain, visit.task.address, visit.name
 
 
 def _types_of(visit: Visit) -> tuple[ProblemType, ...]:

@@ -27,7 +27,7 @@ from trunkline.health.status import Health, Rank, Status, lines_of_statuses
 from trunkline.impact.changes.dead_ends import DeadEnds
 from trunkline.impact.name_counts import names_of
 from trunkline.impact.problems.effects import ANY, keys_by_choices, widest_lines
-from trunkline.impact.problems.left_pages import LeftPage
+from trunkline.impact.problems.left_pages import LeftPage, on_down_servers
 from trunkline.impact.problems.lost_pages import NO_LOST_PAGES, LostPages
 from trunkline.impact.problems.outages import Outage, outages_among
 from trunkline.lines.catalogue import DEFAULT, Category, ancestors, chain
@@ -164,12 +164,20 @@ def caught_users(before: EngineState, failed: Statuses, now: EngineState) -> lis
     died, although its second monitor has yet to notice.
     """
     pools = {pool for name in failed for pool in before.config.pools_of_address.get(name, ())}
-    groups = keys_by_choices(before.compiled, pools)
+    groups = _without_stranded(keys_by_choices(before.compiled, pools), now)
     known = before.current.tolerating(Rank.PASSING).addresses
     failing = {name: status.tolerating(Rank.PASSING) for name, status in failed.items()}
     sidelined = {name for name in failed if not (_fails(failing[name]) or is_failing(name, before))}
     failing |= {name: failed[name] for name in sidelined - answered_among(sidelined, now)}
     return _exposures(_given_failing(groups, before, "failover", failing, known), before)
+
+
+def _without_stranded(groups: Iterable[list[str]], state: EngineState) -> Iterable[list[str]]:
+    """Leaves out the names that keep a server which is down, because it has their page."""
+    stranded = on_down_servers(state)
+    if stranded is None:
+        return groups
+    return filter(None, ([key for key in keys if key not in stranded.keys] for keys in groups))
 
 
 def users_of_pages(before: EngineState, pages: Iterable[LeftPage]) -> list[Exposure]:

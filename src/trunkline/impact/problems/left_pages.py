@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Sequence, Set
 from dataclasses import dataclass
+from typing import NamedTuple
 
 from trunkline.documents.config import Config
 from trunkline.documents.servers import Title
@@ -13,8 +14,8 @@ from trunkline.impact.problems.server_problems import first_names
 from trunkline.reasons.reason import Reason, read_reason
 from trunkline.results.incidents import Bounds
 from trunkline.snapshot.state import EngineState
-from trunkline.steering.choice import distinct_choices
-from trunkline.steering.left import stored_failures
+from trunkline.steering.choice import NO_PAGE_AMONG_UP, distinct_choices
+from trunkline.steering.left import own_view, stored_failures
 
 
 @dataclass(frozen=True, slots=True)
@@ -36,7 +37,7 @@ class LeftPage:
 
 @once_per_state
 def left_pages_of(state: EngineState) -> tuple[LeftPage, ...]:
-    """Leaves out the failures whose address is in answers all the same, as when the other servers are down."""
+    """The stored failures that users avoid. They meet the others, as when the page fails on all servers."""
     config = state.config
     pages = []
     for key in sorted(key for key, record in config.left_addresses.items() if record.addresses):
@@ -44,13 +45,45 @@ def left_pages_of(state: EngineState) -> tuple[LeftPage, ...]:
             continue
         pools = (pool for choice in distinct_choices(choices) for pool in choice.pools)
         answered = {address.name for pool in pools for address in pool.addresses}
-        for address, left in stored_failures(config.access_domains[key], config):
-            if address not in answered and left.held_by is None:
+        domain = config.access_domains[key]
+        avoided = own_view(domain, config, state.availability).avoided
+        for address, left in stored_failures(domain, config):
+            if address in avoided.get(left.name, ()) and address not in answered:
                 cause = read_reason(left.cause, str(left.cause.get("code")))
                 began = Bounds(left.worked_at, left.failed_at)
                 (server,) = config.servers.titles([address])
                 pages.append(LeftPage(key, address, left.name, cause, began, left.alerted_at, server))
     return tuple(pages)
+
+
+class Stranded(NamedTuple):
+    """The access domains with these `keys` fail on all servers that are up, so users get `servers` that are down."""
+
+    keys: Set[str]
+    servers: Sequence[str]
+    reason: Reason
+
+
+@once_per_state
+def on_down_servers(state: EngineState) -> Stranded | None:
+    """The names that have only a server that is down; None if there are none."""
+    servers = state.config.servers
+    pages = []
+    answered: set[str] = set()
+    for page in left_pages_of(state):
+        kept = [
+            choice for choice in distinct_choices(state.compiled.choices[page.key]) if NO_PAGE_AMONG_UP in choice.steps
+        ]
+        if kept:
+            pages.append(page)
+            answered.update(address.name for choice in kept for pool in choice.pools for address in pool.addresses)
+    if not pages:
+        return None
+    down = servers.names(sorted(answered))
+    names = first_names(sorted({page.name for page in pages}))
+    failing = first_names(servers.names(sorted({page.address for page in pages})))
+    reason = Reason("only_down_server", names=names, servers=first_names(down), failing=failing)
+    return Stranded({page.key for page in pages}, down, reason)
 
 
 def in_words(pages: Sequence[LeftPage], config: Config) -> Reason:

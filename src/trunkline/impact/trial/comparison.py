@@ -37,7 +37,7 @@ from trunkline.results.checks import TaskState
 from trunkline.snapshot.advance import advance, settle
 from trunkline.snapshot.state import EngineState
 from trunkline.snapshot.step import Inputs, Step
-from trunkline.steering.left import left_by
+from trunkline.steering.left import failing_addresses
 
 MAX_ORIGINS = 3
 """With how many of the present servers a page is compared."""
@@ -429,7 +429,7 @@ def _with_names_returned(transition: Transition) -> EngineState:
     before = transition.before.state
     records = []
     for key in filter(config.left_addresses.__contains__, transition.keys):
-        left = left_by(config.access_domains[key], config) if key in config.access_domains else ()
+        left = failing_addresses(config.access_domains[key], config) if key in config.access_domains else ()
         was_out = (name for name in left if name in before.config.addresses and not _is_in_service(name, before))
         if returning := {config.addresses[name].endpoint for name in was_out if _is_in_service(name, after)}:
             others = tuple(entry for entry in config.left_addresses[key].addresses if entry.endpoint not in returning)

@@ -17,7 +17,7 @@ from trunkline.alerts.ends import with_site_fault
 from trunkline.alerts.gate import Gate
 from trunkline.alerts.impacts import Situation, site_fault_of
 from trunkline.alerts.kept import Addressed
-from trunkline.alerts.node_alerts import TeamNews, node_alert, reminder_alert, team_alert, with_users
+from trunkline.alerts.node_alerts import TeamNews, node_alert, reminder_alert, team_alert, with_time_away, with_users
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import BAD, Event, Severity
 from trunkline.documents.pool import Address
@@ -40,7 +40,7 @@ from trunkline.node.store_session import HANDOVER
 from trunkline.reasons.flapping import Flaps
 from trunkline.results.incidents import LoggedIncident
 from trunkline.results.logs import DeliveryResult
-from trunkline.results.problem_types import CHECKS_OFTEN_FAIL
+from trunkline.results.problem_types import CHECKS_OFTEN_FAIL, NAME_FAILED_OVER
 from trunkline.runtime.logs import log
 from trunkline.runtime.observers import Observers
 from trunkline.runtime.supervise import uninterrupted
@@ -333,9 +333,11 @@ class Reporter:
             event, self._shown_node(), key, newest.type, newest.reason, config, now, was_critical=was_critical
         )
         if newest.failing:
+            alert = with_users(alert, reported, self._incident_of(newest, now))
+        if newest.type is NAME_FAILED_OVER:
             failures = (self._incidents.tracker.incidents.last_failure(("address", name)) for name in newest.failing)
             began = min((failure.began.high for failure in failures if failure), default=None)
-            alert = with_users(alert, reported, self._incident_of(newest, now), began)
+            alert = with_time_away(alert, began)
         if event is Event.NODE_PROBLEM:
             self._reported[problem.code] = alert
         self._send(PendingEvents(now, alerts=[replace(alert, delay=delay)]))

@@ -1,17 +1,18 @@
-"""Stores the addresses that names with `fail_over_alone` have left, so that all nodes answer alike."""
+"""Stores where the pages of names with `fail_over_alone` fail, so that all nodes answer alike."""
 
 from __future__ import annotations
 
 import asyncio
 from collections import Counter
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from math import inf
 
 from trunkline.documents.config import Config
 from trunkline.documents.node_documents import LeftAddress, LeftAddresses
-from trunkline.health.web.leaving import Page, PageCount, pages_to_leave
+from trunkline.health.web.leaving import FAILING_PAGES, Page, PageCount, pages_to_store
 from trunkline.health.web.name_faults import NameFaults
 from trunkline.health.web.shared_names import REQUEST_GAP
+from trunkline.impact.name_counts import names_of
 from trunkline.node.loops.loop import DerivedChange, Loop, Now, Outcome, watch_slowdown
 from trunkline.node.page_counts import PageCounts
 from trunkline.reasons.reason import Reason
@@ -19,7 +20,6 @@ from trunkline.snapshot.advance import advance
 from trunkline.snapshot.braking import holds_names
 from trunkline.snapshot.state import EngineState
 from trunkline.snapshot.step import Inputs
-from trunkline.steering.left import falls_back_to_ipv4
 
 REASON = Reason("change_left_addresses")
 
@@ -27,7 +27,7 @@ UNKNOWN_SECONDS = 120.0
 """A name returns to a server that this node has not been able to ask for so long, because unknown is not down."""
 
 MANY_NAMES = 4
-"""While more names than this have left an endpoint, it causes at most two writes in a round of requests."""
+"""While more names than this fail on an endpoint, it causes at most two writes in a round of requests."""
 
 Records = dict[str, dict[Page, LeftAddress]]
 """By the key of the access domain."""
@@ -62,7 +62,7 @@ class LeavingNames(Loop):
         stored = {key: _by_page(record) for key, record in config.left_addresses.items() if record.addresses}
         self.slowdown = watch_slowdown(len(stored))
         wanted = self._wanted({key: pages for key, pages in stored.items() if key not in obsolete}, now)
-        if _can_wait(wanted, stored, config) and now.monotonic < self._written_at + self._half_round():
+        if now.monotonic < self._written_at + self._half_round() and self._can_wait(wanted, stored, config):
             return Outcome()
         wanted = await _within_brake(wanted, stored, state, now.monotonic)
         put = _documents({key: pages for key, pages in wanted.items() if pages != stored.get(key, {})})
@@ -78,37 +78,69 @@ class LeavingNames(Loop):
     def _half_round(self) -> float:
         return max(Counter(self._faults.server_of.values()).values(), default=0) * REQUEST_GAP / 2
 
+    def _can_wait(self, wanted: Records, stored: Records, config: Config) -> bool:
+        """Whether many names have had each change already, and no operator waits for a release.
+
+        Names that fail everywhere are counted apart, so that they delay no move of another name.
+        """
+        changes: set[tuple[str, bool]] = set()
+        name_counts: Counter[tuple[str, bool]] = Counter()
+        for key, pages in wanted.items():
+            before = stored.get(key, {})
+            has_moved = self._moves_users(key, before)
+            name_counts.update((page.endpoint, has_moved) for page in before)
+            if changed := pages.keys() ^ before.keys():
+                is_move = has_moved or self._moves_users(key, pages)
+                changes.update((page.endpoint, is_move) for page in changed)
+        is_released = any(_is_released(key, left, config) for key, pages in stored.items() for left in pages.values())
+        return bool(changes) and not is_released and all(name_counts[change] > MANY_NAMES for change in changes)
+
+    def _moves_users(self, key: str, failing: Collection[Page]) -> bool:
+        """Whether some candidate of the access domain does not have the failure."""
+        counts = self._counts
+        names = {page.name for page in failing}
+        visits = (visit for visit in counts.visits_of_domain.get(key, ()) if visit.name in names)
+        return any(counts.page_of(visit) not in failing and counts.is_candidate(visit) for visit in visits)
+
     def _wanted(self, stored: Records, now: Now) -> Records:
         counts = self._counts
-        failing = (visit for visit, count in counts.of_visit.items() if count.fails)
-        keys = {peer.domain for visit in failing for peer in self._faults.peers(visit) if peer in counts.of_visit}
+        failing = {visit.domain for visit, count in counts.of_visit.items() if count.fails}
         unknown = self._unknown_pages(stored)
         self._unknown_since = {page: self._unknown_since.get(page, now.monotonic) for page in unknown}
         expired = {page for page, since in self._unknown_since.items() if now.monotonic >= since + UNKNOWN_SECONDS}
         last_alerts = self._last_alerts(stored)
         wanted: Records = {}
-        for key in sorted(keys | stored.keys()):
-            compared = _compared_with(key, counts.config)
-            left = {page for other in compared for page in stored.get(other, ()) if (other, page) not in expired}
-            to_leave = self._pages_to_leave(compared, left)
-            wanted[key] = {page: entry for page, entry in stored.get(key, {}).items() if page in to_leave}
-            for visit in counts.visits_of_domain.get(key, ()):
-                page = counts.page_of(visit)
-                count = counts.known_of(visit)
-                if count and page in to_leave and page not in wanted[key]:
-                    wanted[key][page] = _new_entry(page, count, last_alerts.get(self._faults.server_of[visit]), now)
+        for name in sorted(names_of(failing | stored.keys())):
+            keys = [domain.key for domain in counts.config.domains_named(name)]
+            lasting = {page for key in keys for page in stored.get(key, ()) if (key, page) not in expired}
+            pages = self._pages_to_store(keys, lasting)
+            for key in keys:
+                wanted[key] = {page: entry for page, entry in stored.get(key, {}).items() if page in pages}
+                for visit in counts.visits_of_domain.get(key, ()):
+                    page = counts.page_of(visit)
+                    count = counts.known_of(visit)
+                    if count and page in pages and page not in wanted[key]:
+                        wanted[key][page] = _new_entry(page, count, last_alerts.get(self._faults.server_of[visit]), now)
         return wanted
 
-    def _pages_to_leave(self, keys: Sequence[str], left: set[Page]) -> set[Page]:
+    def _pages_to_store(self, keys: Sequence[str], stored: set[Page]) -> set[Page]:
+        """The failures of one name. Its A and AAAA are judged together, so that their entries come and go together."""
+        counts = self._counts
         known = {}
-        in_service = set()
-        for visit in (visit for key in keys for visit in self._counts.visits_of_domain.get(key, ())):
-            page = self._counts.page_of(visit)
-            if count := self._counts.known_of(visit):
+        usable_by_name: dict[str, set[Page]] = {page.name: set() for page in stored}
+        for visit in (visit for key in keys for visit in counts.visits_of_domain.get(key, ())):
+            page = counts.page_of(visit)
+            if count := counts.known_of(visit):
                 known[page] = count
-            if self._faults.is_in_service(visit.task.address):
-                in_service.add(page.endpoint)
-        return pages_to_leave(known, left, in_service) if in_service else left
+            if counts.is_candidate(visit):
+                usable_by_name.setdefault(page.name, set()).add(page)
+        wanted = set()
+        for name, usable in usable_by_name.items():
+            pages = pages_to_store(known, {page for page in stored if page.name == name}, usable)
+            fails_everywhere = bool(usable) and usable <= pages
+            if not fails_everywhere or counts.config.all_nodes_have(FAILING_PAGES):  # the build 5df64785 lacks it
+                wanted |= pages
+        return wanted
 
     def _unknown_pages(self, stored: Records) -> Iterator[tuple[str, Page]]:
         counts = self._counts
@@ -126,20 +158,6 @@ class LeavingNames(Loop):
                     server = self._faults.server_of[visit]
                     times[server] = max(left.alerted_at, times.get(server, -inf))
         return times
-
-
-def _compared_with(key: str, config: Config) -> Sequence[str]:
-    """The access domains whose addresses the users of this one can get."""
-    domain = config.access_domains[key]
-    return (key, f"{domain.name}/A") if falls_back_to_ipv4(domain) else (key,)
-
-
-def _can_wait(wanted: Records, stored: Records, config: Config) -> bool:
-    """Whether all changes are at endpoints that many names have left, and no operator waits for a release."""
-    changed = {page.endpoint for key, pages in wanted.items() for page in pages.keys() ^ stored.get(key, {}).keys()}
-    name_counts = Counter(page.endpoint for pages in stored.values() for page in pages)
-    is_released = any(_is_released(key, left, config) for key, pages in stored.items() for left in pages.values())
-    return bool(changed) and not is_released and all(name_counts[endpoint] > MANY_NAMES for endpoint in changed)
 
 
 def _new_entry(page: Page, count: PageCount, last_alert: float | None, now: Now) -> LeftAddress:

@@ -1,23 +1,28 @@
-"""Reports the names that have failed over alone."""
+"""Reports the names that have failed over alone, and those that have only a server that is down."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.health.web.leaving import observation_of
-from trunkline.health.web.name_faults import NameFaults
-from trunkline.impact.problems.left_pages import LeftPage, in_words, left_pages_of
+from trunkline.health.web.name_faults import NameFaults, StoredFailure, StoredPage
+from trunkline.impact.analyses import once_per_state
+from trunkline.impact.problems.left_pages import LeftPage, in_words, left_pages_of, on_down_servers
 from trunkline.node.events.reporter import PROBLEM_DELAY
 from trunkline.node.loops.loop import Loop, Now, Outcome, Trigger
 from trunkline.node.problems import Finding
-from trunkline.results.problem_types import NAME_FAILED_OVER
+from trunkline.results.problem_types import NAME_FAILED_OVER, ONLY_DOWN_SERVER
 from trunkline.runtime.threads import off_loop
 from trunkline.snapshot.state import EngineState
+from trunkline.steering.left import stored_failures
+
+STEP_SECONDS = 1.0
+"""Seconds between two steps while it is unknown whether a move has helped."""
 
 
 class LeftNameWatch(Loop):
-    """It also tells the record of faults which of them a failover has replaced."""
+    """It also tells the record of faults which failures are stored, and which of them users avoid."""
 
     name = "left_names"
     triggers = frozenset({Trigger.PUBLICATION})
@@ -29,18 +34,31 @@ class LeftNameWatch(Loop):
         self._pages: Sequence[LeftPage] | None = None
 
     async def step(self, now: Now) -> Outcome:
-        """Reads the stored failures. Those that are older than this process have had their alert."""
+        """Reads the stored failures. Those that are older than this process have had their alert.
+
+        A name that has failed everywhere also moves to a server that comes back. That is a failover only once this
+        server has served it. Until then the name keeps its critical problem.
+        """
         state = self._published()
         if not state.config.documents:
             return Outcome()
-        pages = await off_loop(lambda: left_pages_of(state), len(state.config.left_addresses))
+        stored = await off_loop(lambda: _stored_failures(state), len(state.config.left_addresses))
+        self._faults.note_stored(stored)
+        self._faults.settle(now.monotonic)
+        unserved = self._faults.without_known_replacement()
+        pages = [page for page in left_pages_of(state) if page.name not in unserved]
+        due_in = STEP_SECONDS if unserved else None
         former = self._pages
         self._pages = pages
-        self._faults.note_left({(page.key, page.address) for page in pages})
         if former and not pages:
             self._faults.was_repaired[NAME_FAILED_OVER.code] = all(map(self._works, former))
+        findings = []
+        if stranded := on_down_servers(state):
+            objects = {AccessDomain.kind: stranded.keys}
+            findings.append(Finding(ONLY_DOWN_SERVER, stranded.reason, stranded.servers, objects=objects))
+        self._faults.was_repaired[ONLY_DOWN_SERVER.code] = all(failure.is_avoided for failure in stored.values())
         if not pages:
-            return Outcome()
+            return Outcome(findings=findings, due_in=due_in)
         alert_times = {page.alerted_at for page in pages}
         is_resumed = former is None and max(alert_times) < now.wall - PROBLEM_DELAY
         finding = Finding(
@@ -50,8 +68,9 @@ class LeftNameWatch(Loop):
             resumed_since=min(alert_times) if is_resumed else None,
             objects={AccessDomain.kind: {page.key for page in pages}},
             failing={page.address for page in pages},
+            began=min(page.began.high for page in pages),
         )
-        return Outcome(findings=[finding])
+        return Outcome(findings=[finding, *findings], due_in=due_in)
 
     def _works(self, page: LeftPage) -> bool:
         """Whether the server's last responses for the name were good. A name also returns if no server is better."""
@@ -63,3 +82,15 @@ class LeftNameWatch(Loop):
             return False
         observations = (observation_of(visit, faults.results[visit], faults.baselines) for visit in asked)
         return all(observation and observation.ok for observation in observations)
+
+
+@once_per_state
+def _stored_failures(state: EngineState) -> Mapping[StoredPage, StoredFailure]:
+    config = state.config
+    avoided = {(page.key, page.address, page.name) for page in left_pages_of(state)}
+    failures = {}
+    for key in filter(state.compiled.choices.__contains__, config.left_addresses):
+        for address, left in stored_failures(config.access_domains[key], config):
+            page = key, address, left.name
+            failures[page] = StoredFailure(str(left.alerted_at), page in avoided)
+    return failures

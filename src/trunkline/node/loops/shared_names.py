@@ -16,11 +16,12 @@ from trunkline.errors import CannotProbe
 from trunkline.health.assignment import runs_at
 from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Report, Task
+from trunkline.health.outlook import is_response
 from trunkline.health.web.name_faults import CONFIRM_SECONDS
 from trunkline.health.web.response import Response
 from trunkline.health.web.shared_names import ROUND_SECONDS, NameCheck
 from trunkline.health.web.symptoms import Symptom
-from trunkline.health.web.visits import Visit, reports_of_up
+from trunkline.health.web.visits import Visit
 from trunkline.node.cluster import Cluster
 from trunkline.node.loops.loop import WATCH_CPU_SHARE, Loop, Now, Outcome
 from trunkline.node.name_problems import address_warning
@@ -52,7 +53,7 @@ class SharedNameWatch(Loop):
         self._health = health
         self._record = record
         self._faults = record.faults
-        self.counts = PageCounts(record.faults)
+        self.counts = PageCounts(record.faults, record.published)
         self._cluster = cluster
         self._asked_at: dict[Visit, float] = {}
         self._queued: Mapping[Visit, str] = {}
@@ -60,18 +61,18 @@ class SharedNameWatch(Loop):
         self._queues: dict[str, NameQueue] = {}
         self._needs_get: dict[Visit, bool] = {}
         self._passed_at: dict[Visit, float] = {}
-        """The time of the monitor's last success when each visit had its last result."""
+        """The time of the server's last sign of life when each visit had its last result."""
 
     async def step(self, now: Now) -> Outcome:
         """Takes the responses that have arrived, and sends the requests that are due. It waits for no server."""
         await self._record.follow(now)
         is_sender = not self._faults.server_of or self._cluster().is_responsible()
         self._update_queues(is_sender=is_sender)
-        last_pass = cache(partial(self._last_pass, now.wall))
+        sign_of_life = partial(self._sign_of_life, cache(partial(self._last_check, now.wall)))
         slowdown = 1 if is_sender else max(1, len(self._record.config.nodes) - 1)
         for visit in [visit for visit, request in self.running.items() if request.done()]:
-            self._finish(visit, last_pass(visit.task), slowdown, now.monotonic)
-        self._start_due(last_pass, slowdown, now.monotonic)
+            self._finish(visit, sign_of_life(visit), slowdown, now.monotonic)
+        self._start_due(sign_of_life, slowdown, now.monotonic)
         for problem_type in {key[1] for key, fault in self._faults.faults.items() if not fault.alert}:
             # Only the start of a problem causes an alert. So other nodes wait for the sender, which may be lost.
             delay = 0.0 if is_sender or self._is_listed(problem_type) else ROUND_SECONDS
@@ -116,27 +117,39 @@ class SharedNameWatch(Loop):
                 self._queues[server_of[visit]].hasten(visit)
         self._faults.to_repeat.clear()
 
-    def _last_pass(self, now: float, task: Task) -> Report | None:
-        """The report that shows the server at work: this node's, if it runs the monitor. None if there is none."""
+    def _last_check(self, now: float, task: Task) -> Report | None:
+        """The report that shows the server at work: this node's, if it runs the monitor. None if there is none.
+
+        For a server that is down, any response will do.
+        """
         monitor = self._record.config.monitors.get(task.monitor)
         if monitor is None:
             return None
-        reports = reports_of_up(task, self._health, now)
+        reports = [report for report, counts in self._health.reports_on(task, now) if counts]
         if runs_at(monitor, self._record.location):
             reports = [report for report in reports if report.place == self._record.location]
-        return next((report for report in reports if Response.of_pass(monitor, report.reason)), None)
+        up = (report for report in reports if report.state is TaskState.OK)
+        passed = next((report for report in up if Response.of_pass(monitor, report.reason)), None)
+        if passed or self._faults.is_in_service(task.address):
+            return passed
+        down = (report for report in reports if report.state is TaskState.ALERT)
+        return next((report for report in down if is_response(report.reason)), None)
 
-    def _start_due(self, last_pass: Callable[[Task], Report | None], slowdown: int, now: float) -> None:
+    def _sign_of_life(self, last_check: Callable[[Task], Report | None], visit: Visit) -> Report | None:
+        """The last check, if the server may be asked. One that is down is asked only while it is a candidate."""
+        check = last_check(visit.task)
+        return check if check and (check.state is TaskState.OK or self.counts.is_candidate(visit)) else None
+
+    def _start_due(self, sign_of_life: Callable[[Visit], Report | None], slowdown: int, now: float) -> None:
         faults = self._faults
         faulty = {visit for (visit, _), fault in faults.faults.items() if fault.alert}
-        is_in_service = cache(faults.is_in_service)
 
         def can_ask(visit: Visit) -> bool:
             """A drained server is asked only to see a repair."""
             if visit in self.running:
                 return False
-            is_wanted = is_in_service(visit.task.address) or visit in faulty or self.counts.is_left(visit)
-            if is_wanted and last_pass(visit.task):
+            check = sign_of_life(visit)
+            if check and (self.counts.is_candidate(visit) or visit in faulty or self.counts.is_left(visit)):
                 return True
             self.counts.interrupt(visit)
             if self._is_up_only_elsewhere(visit.task):
@@ -160,7 +173,7 @@ class SharedNameWatch(Loop):
         own = self._health.reports.get(task, {}).get(self._record.location)
         return bool(own and (own.unable or own.state is TaskState.ALERT)) and self._faults.is_in_service(task.address)
 
-    def _finish(self, visit: Visit, last_pass: Report | None, slowdown: int, now: float) -> None:
+    def _finish(self, visit: Visit, check: Report | None, slowdown: int, now: float) -> None:
         faults = self._faults
         asked_at = self._asked_at.pop(visit)
         try:
@@ -175,26 +188,26 @@ class SharedNameWatch(Loop):
             return
         self._needs_get[visit] = needs_get
         self._queues[faults.server_of[visit]].charge(cost, slowdown)
-        if last_pass is None:
+        if check is None:
             return
-        if result.failure and last_pass.place != self._record.location:
+        if result.failure and check.place != self._record.location:
             faults.obstacles[visit] = result.failure  # the cause may be this node's route to the server
             return
-        for repeat in self.counts.add(visit, result, asked_at, last_pass.checked):
+        for repeat in self.counts.add(visit, result, asked_at, check):
             if repeat.visit not in self.running:
                 self._queues[faults.server_of[repeat.visit]].repeat(repeat.visit, repeat.at, is_urgent=repeat.is_urgent)
-        if self._may_be_of_server(visit, result, last_pass):
+        if self._may_be_of_server(visit, result, check):
             return
-        self._passed_at[visit] = last_pass.checked
+        self._passed_at[visit] = check.checked
         if faults.record(visit, result, now) and not faults.has_left(visit):
             for peer in faults.peers(visit):
                 if peer.domain:
                     self._queues[faults.server_of[peer]].confirm(peer, now + CONFIRM_SECONDS)
 
-    def _may_be_of_server(self, visit: Visit, result: Response, last_pass: Report) -> bool:
+    def _may_be_of_server(self, visit: Visit, result: Response, check: Report) -> bool:
         """A suspected failure is confirmed only if the monitor has passed in between."""
         fault = self._faults.faults.get((visit, SHARED_NAME_FAILS))
-        return bool(result.grade and fault and not fault.alert) and last_pass.checked == self._passed_at.get(visit)
+        return bool(result.grade and fault and not fault.alert) and check.checked == self._passed_at.get(visit)
 
     def _is_listed(self, problem_type: ProblemType) -> bool:
         """Whether some node has a problem of this type."""

@@ -57,6 +57,7 @@ TEXTS = {
     ),
     "as_if_up": Text("as if all servers were up", "按全部服务器正常处理"),
     "another_probably_works": Text("{cause}, while another server probably works", "{cause}，而另一台服务器很可能正常"),
+    "no_page_among_up": Text("this name fails on the servers that are up", "此域名在正常的服务器上均访问失败"),
     "among_responding": Text("among the servers that still respond", "在仍有响应的服务器中选择"),
     "given_records": Text("configured records", "指定的记录"),
     "servfail": Text("SERVFAIL", "SERVFAIL"),

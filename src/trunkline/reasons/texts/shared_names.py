@@ -47,12 +47,20 @@ TEXTS = {
         "{causes:; }[; and {more} more][. Users get other servers until {servers} can serve {names} again]",
         "{causes:；}[；另有 {more} 项][。在 {servers} 恢复提供 {names} 之前，用户会解析到其他服务器]",
     ),
+    "fault_only_down_server": Text(
+        "only a server that is down is left[ for {names}]", "[{names} ]只剩下检查失败的服务器可用"
+    ),
+    "only_down_server": Text(
+        "users of {names} get {servers}, which is down but still responds, because the page fails on {failing}. "
+        "Repair either server",
+        "{names} 的页面在 {failing} 上访问失败，因此用户解析到检查失败但仍有响应的 {servers}。请修复其中任意一台",
+    ),
     "name_has_returned": Text("{names}: users get {servers} again", "{names}：用户已切回 {servers}"),
     "names_failed_on": Text("{names} failed on {servers}: {cause}", "{names} 在 {servers} 上访问失败：{cause}"),
     "name_avoids": Text(
         "it has left {server}, where its page failed: {cause}", "已切离 {server}，其上的页面访问失败：{cause}"
     ),
-    "name_has_left": Text("its checks pass, but this name has failed on it", "健康检查通过，但此域名在其上访问失败"),
+    "name_has_left": Text("the page of this name has failed on it", "此域名的页面在其上访问失败"),
     "users_back_after": Text("Users are back after {length}. {cause}", "用户已在 {length}后切回。{cause}"),
     "brake_holds_names": Text(
         "moving {name}[ and {more:more name|more names}] from a server on which the page fails would exceed the limit "

@@ -1,0 +1,214 @@
+"""A name gets a server that has its page, also if two things are wrong: whole nodes on a virtual clock.
+
+The check asks for the home page of app0. The answers are those for Mobile, Telecom and Unicom.
+"""
+
+from dataclasses import replace
+from unittest.mock import patch
+
+import pytest
+
+from tests.simulation.installation import CARRIERS, on
+from tests.simulation.name_stage import (
+    ONE_NODE,
+    TWO_NODES,
+    Failure,
+    NameStory,
+    everywhere,
+    going_live,
+    name_of,
+    play_names,
+)
+from tests.simulation.processes import FIRST_DAY
+from tests.simulation.story import stops
+from tests.support import given
+from trunkline.control.status import brake_status
+from trunkline.documents.config import Config
+from trunkline.documents.settings import Brake
+from trunkline.health.web.leaving import FAILING_PAGES
+
+pytestmark = pytest.mark.slow
+
+BOTH = "A", "AAAA"
+PAY = range(1, 2)
+MOVED = "telecom", "telecom", "unicom"
+ALL_ON_MOBILE = ("mobile",) * 3
+ONLY_ON_MOBILE = Failure("telecom", 30, names=PAY), Failure("unicom", 30, names=PAY)
+OTHERS_STOP = tuple(stops(f"server-{carrier}").at(90, 25) for carrier in CARRIERS[1:])
+DRAIN = given.override("mobile A", "drain")
+NO_PAGE = "node/all/shared_name_fails"
+
+
+def play(*failures, **details):
+    return play_names(going_live(*failures, **details))
+
+
+def problems(stage):
+    return {problem.id: problem.severity for problem in stage.problems}
+
+
+def alerts(stage, id):
+    """The time, state and severity of each alert with this ID."""
+    sent = ((message.at, alert) for message in stage.messages for alert in message.alerts)
+    return [(at, alert["state"], alert["severity"]) for at, alert in sent if alert["id"] == id]
+
+
+def low_brake(config):
+    return config.settings.model_copy(update={"brake": Brake(per_cent=10, window=120)})
+
+
+def test_all_names_follow_the_checked_page():
+    stage = play(Failure("mobile", 30), seconds=60)
+    assert [stage.servers_at(45, number) for number in range(3)] == [MOVED] * 3
+
+
+def test_a_name_keeps_a_server_that_is_down_if_only_that_has_its_page():
+    stage = play(*ONLY_ON_MOBILE, Failure("mobile", 100), seconds=200)
+    assert [stage.servers_at(200, number) for number in range(3)] == [MOVED, ALL_ON_MOBILE, MOVED]
+    assert len(stage.answers["ns1", 1, "A"]) == 2
+    ((at, _, severity),) = alerts(stage, "node/all/only_down_server")
+    assert (at < 115, severity) == (True, "critical")
+    assert "outage" not in {problem.kind for problem in stage.problems}
+    assert name_of(1) not in stage.incidents[0].names
+
+
+def test_it_gets_its_usual_servers_if_that_server_fails_the_page_too():
+    stage = play(*ONLY_ON_MOBILE, Failure("mobile", 100, names=range(3)), seconds=140)
+    assert stage.servers_at(125, 1) == MOVED
+    assert problems(stage)["failing_server:shared_name_fails"] == "critical"
+
+
+def test_it_does_not_keep_a_server_that_is_off():
+    stage = play(*ONLY_ON_MOBILE, faults=(stops("server-mobile").at(100, 100),), seconds=140)
+    assert stage.servers_at(115, 1) == MOVED
+
+
+@pytest.mark.parametrize(("pay_fails", "check_fails"), [(30, 80), (80, 30)])
+def test_a_name_leaves_a_server_while_the_checked_page_fails_everywhere(pay_fails, check_fails):
+    stage = play(Failure("mobile", pay_fails, names=PAY), *everywhere(check_fails, response=503), seconds=150)
+    assert [stage.servers_at(time, number) for time in (110, 150) for number in (1, 2)] == [MOVED, CARRIERS] * 2
+    assert problems(stage) == {"outage:mobile A": "critical", "failover:name_failed_over": "warning"}
+
+
+def test_nothing_is_stored_while_all_checks_and_pages_fail():
+    stage = play(*everywhere(30, 100, names=range(3)), types=BOTH, seconds=160)
+    assert not stage.node.stored.left_addresses
+    assert len(stage.messages) == 2
+
+
+@pytest.mark.parametrize(("on_one", "on_all"), [(70, 30), (30, 70)])
+def test_a_public_name_that_fails_everywhere_does_not_keep_the_others_from_moving(on_one, on_all):
+    failures = Failure("mobile", on_one), *everywhere(on_all, names=PAY)
+    story = NameStory(failures, name_count=1, fields={"public_names": [name_of(0), name_of(1)]}, seconds=160)
+    stage = play_names(story)
+    assert [servers for _, servers in stage.answers["ns1", 0, "A"]] == [CARRIERS, MOVED]
+    critical, warning = stage.problems
+    assert (critical.severity, warning.id) == ("critical", "failover:name_failed_over")
+    assert (name_of(0) in critical.summary, name_of(1) in warning.summary) == (False, False)
+
+
+def test_a_name_leaves_again_as_soon_as_its_replacement_is_back():
+    drains = [given.override(f"{carrier} {type_}", "drain") for carrier in CARRIERS[1:] for type_ in BOTH]
+    writes = {90: drains, 110: [(drain.kind, drain.key) for drain in drains]}
+    stage = play(Failure("mobile", 30, names=PAY), writes=writes, types=BOTH, seconds=130)
+    answers = [stage.servers_at(time, 1, type_) for time in (89, 90.1, 110.1) for type_ in BOTH]
+    assert answers == [MOVED] * 2 + [ALL_ON_MOBILE] * 2 + [MOVED] * 2
+    (at, _, severity), _ = alerts(stage, NO_PAGE)
+    assert (at < 100, severity) == (True, "critical")
+
+
+@pytest.mark.parametrize("writes", [{}, {105: [low_brake]}], ids=["without a brake", "with a brake"])
+def test_the_same_holds_if_the_replacement_fails_its_checks(writes):
+    stage = play(Failure("mobile", 30, names=PAY), faults=OTHERS_STOP, writes=writes, seconds=130)
+    assert [stage.servers_at(time, 1) for time in (110, 121)] == [ALL_ON_MOBILE, MOVED]
+    assert stage.node.stored.revision == 2 + len(writes)
+
+
+@pytest.mark.parametrize("installation", [ONE_NODE, TWO_NODES], ids=["one node", "two nodes"])
+def test_a_name_that_fails_everywhere_is_critical_after_three_failures(installation):
+    stage = play(*everywhere(30, 120, names=PAY), types=BOTH, installation=installation, seconds=160)
+    assert stage.moved_names == set()
+    begin, end = stage.messages
+    assert (begin.type, begin.at < 65, end.type, end.at < 140) == ("failure", True, "success", True)
+    assert begin.alerts[0]["names"] == [name_of(1)]
+    assert not any(record.addresses for record in stage.node.stored.left_addresses.values())
+
+
+@pytest.mark.parametrize(
+    ("failures", "writes"),
+    [
+        pytest.param((), {}, id="at once"),
+        pytest.param((Failure("mobile", 20, names=PAY),), {}, id="after it has left a server"),
+        pytest.param((), {10: [DRAIN], 70: [("override", "mobile A")]}, id="drain, early"),
+        pytest.param((), {10: [DRAIN], 120: [("override", "mobile A")]}, id="drain, late"),
+    ],
+)
+def test_it_stays_critical_and_its_time_counts_from_the_first_failure(failures, writes):
+    stage = play(*failures, *everywhere(60, names=PAY), writes=writes, seconds=200)
+    ((at, state, severity),) = alerts(stage, NO_PAGE)
+    assert (at < 95, state, severity) == (True, "failing", "critical")
+    assert stage.messages[-1].at == at
+    (problem,) = stage.problems
+    assert 60 <= problem.since - FIRST_DAY < 76
+    assert stage.servers_at(200, 1) == CARRIERS
+
+
+def test_a_4xx_everywhere_still_waits_two_minutes():
+    stage = play(*everywhere(30, response=404, names=PAY), seconds=200)
+    ((at, _, _),) = alerts(stage, NO_PAGE)
+    assert (at > 150, stage.moved_names) == (True, set())
+
+
+def test_a_server_that_is_repaired_first_gets_all_users_only_if_the_others_stay_broken():
+    ends = {"mobile": 100, "telecom": 106, "unicom": 106}
+    stage = play(*(Failure(carrier, 30, end, names=PAY) for carrier, end in ends.items()), seconds=150)
+    assert stage.moved_names == set()
+    stage = play(Failure("mobile", 30, 100, names=PAY), *ONLY_ON_MOBILE, seconds=150)
+    assert stage.servers_at(125, 1) == ALL_ON_MOBILE
+
+
+def test_a_name_that_flaps_everywhere_causes_few_messages():
+    failures = (failure for at in range(30, 400, 60) for failure in everywhere(at, at + 30, names=PAY))
+    stage = play(*failures, seconds=600)
+    assert ([message.type for message in stage.messages], stage.moved_names) == (["failure", "success"] * 2, set())
+
+
+def test_many_names_that_fail_everywhere_cause_few_writes_and_move_nobody():
+    stage = play(*everywhere(100, 400, names=range(1, 60)), name_count=60, seconds=900)
+    assert [message.type for message in stage.messages] == ["failure", "success"]
+    assert (stage.moved_names, stage.node.stored.revision < 25) == (set(), True)
+
+
+def test_they_delay_no_move_of_another_name():
+    stage = play(*everywhere(20, names=range(2, 12)), Failure("mobile", 400, names=PAY), name_count=40, seconds=500)
+    (_, (moved_at, servers)) = stage.answers["ns1", 1, "A"]
+    (entry,) = stage.node.stored.left_addresses[f"{name_of(1)}/A"].addresses
+    assert (servers, FIRST_DAY + moved_at - entry.failed_at < 20) == (MOVED, True)
+
+
+def test_the_brake_holds_nothing_for_a_name_that_fails_everywhere():
+    stage = play(*everywhere(30, names=PAY), writes={10: [low_brake]}, seconds=80)
+    assert not brake_status(stage.node).held
+    assert problems(stage) == {"failing_server:shared_name_fails": "critical"}
+
+
+def test_a_failure_that_the_brake_keeps_users_on_is_critical_at_once():
+    stage = play(Failure("mobile", 30, names=PAY), writes={10: [low_brake]}, seconds=80)
+    assert (stage.moved_names, len(alerts(stage, NO_PAGE))) == (set(), 1)
+
+
+def test_health_by_line_changes_nothing_about_a_failure_everywhere():
+    agents = on("telecom", "telecom-agent"), on("unicom", "unicom-agent")
+    installation = replace(ONE_NODE, agents=agents, by_line=True)
+    stage = play(*everywhere(30, names=PAY), installation=installation, seconds=80)
+    assert (stage.moved_names, len(alerts(stage, NO_PAGE))) == (set(), 1)
+
+
+def test_beside_an_older_node_a_failure_everywhere_is_not_stored():
+    """That node would answer AAAA with nothing. A name still leaves a single server."""
+    with patch.object(Config, "all_nodes_have", lambda config, feature: feature != FAILING_PAGES):
+        failures = Failure("mobile", 30, names=PAY), *everywhere(70, names=PAY)
+        stage = play(*failures, types=BOTH, installation=TWO_NODES, seconds=240)
+    assert [stage.servers_at(time, 1, "AAAA") for time in (65, 100)] == [MOVED, CARRIERS]
+    assert not any(record.addresses for record in stage.node.stored.left_addresses.values())
+    assert len(alerts(stage, NO_PAGE)) == 1
