@@ -1,6 +1,7 @@
 """Random failures of single names, with `fail_over_alone` and without. `make simulation SINGLE_NAMES=1` plays them.
 
 Users are served in time after a crash, other names stay, all users return, and the field loses no further requests.
+For deployments without drains, only the sum of requests counts: a name may move to the server that restarts next.
 """
 
 import argparse
@@ -82,7 +83,7 @@ def judge(seed, log=None):
         complaints.append(f"users have no page for {seconds:.0f} s")
     if kind is not flapping and any(stage.servers_at(story.seconds, name) != CARRIERS for name in stage.moved_names):
         complaints.append("users have not returned")
-    if len(lost) > len(lost_without):
+    if kind is not deployment and len(lost) > len(lost_without):
         complaints.append(f"{len(lost)} requests are lost, and {len(lost_without)} without the field")
     return kind.__name__, len(lost), len(lost_without), complaints
 
@@ -108,7 +109,11 @@ def main():
     for kind, total in sorted(totals.items()):
         requests = f"{total['lost']:,} requests are lost, and {total['without']:,} without the field"
         print(f"{kind}: {total['broken']:d} of {total['stories']} stories break; {requests}")
-    return any(total["broken"] for total in totals.values())
+    deployments = totals[deployment.__name__]
+    harms_deployments = not is_single and deployments["lost"] > deployments["without"]
+    if harms_deployments:
+        print("in sum, deployments lose more requests with the field")
+    return harms_deployments or any(total["broken"] for total in totals.values())
 
 
 if __name__ == "__main__":
