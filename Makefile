@@ -161,6 +161,8 @@ else ifdef ACTIVE_MEMBERS
 	@$(BIN)/python -m tests.simulation.active_members $(if $(STORIES),--stories $(STORIES)) $(if $(FIRST),--first $(FIRST)) $(if $(filter-out 0,$(SEED)),--seed $(SEED)) $(OPTIONS)
 else ifdef SINGLE_NAMES
 	@$(BIN)/python -m tests.simulation.single_names $(if $(STORIES),--stories $(STORIES)) $(if $(FIRST),--first $(FIRST)) $(if $(filter-out 0,$(SEED)),--seed $(SEED)) $(OPTIONS)
+else ifdef PAIRS
+	@$(BIN)/python -m tests.simulation.fault_pairs $(if $(STORIES),--stories $(STORIES)) $(if $(FIRST),--first $(FIRST)) $(if $(STORY),--story '$(STORY)') $(OPTIONS)
 else ifdef MISTAKES
 	@$(BIN)/python -m tests.simulation.mistakes $(if $(STORIES),--stories $(STORIES)) $(if $(FIRST),--first $(FIRST))
 else

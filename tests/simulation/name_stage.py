@@ -45,6 +45,7 @@ TIMING = TIMINGS[30]
 LOOPS = ("shared_names", "leaving_names", "left_names", "passed_checks", "blind_spots", "active_members")
 ONE_NODE = Installation((on("mobile", "ns1"),))
 TWO_NODES = Installation((on("mobile", "ns1"), on("telecom", "ns2")))
+SITES = dict(zip(CARRIERS, ("beijing", "shanghai", "guangzhou"), strict=True))
 IPV6 = {carrier: f"2001:db8::{number}" for number, carrier in enumerate(CARRIERS, 1)}
 
 
@@ -82,12 +83,15 @@ class NameStory:
     name_count: int = 3
     types: tuple[str, ...] = ("A",)
     nodes_have_ipv6: bool = True
+    has_sites: bool = False
     seconds: float = 240
     seed: int = 0
 
-    def failure_at(self, time, number, carrier):
+    def failure_at(self, time, number, carrier, *, for_users=False):
+        """The first that applies. A firewall stands in front of the application."""
         of_page = (one for one in self.failures if one.carrier == carrier and number in one.names)
-        return next((one for one in of_page if one.begins <= time < one.ends), None)
+        present = [one for one in of_page if one.begins <= time < one.ends and not (for_users and one.only_for_nodes)]
+        return max(present, key=lambda one: one.only_for_nodes, default=None)
 
 
 def going_live(*failures, fields=(), **details):
@@ -96,9 +100,9 @@ def going_live(*failures, fields=(), **details):
     return NameStory(failures, fields=fields, check=advised_check(f"https://{name_of(0)}/"), **details)
 
 
-def play_names(story, log=None):
+def play_names(story, log=None, stage_class=None):
     with TemporaryDirectory(prefix="simulation-", dir=MEMORY_FOLDER) as folder:
-        stage = NameStage(story, Path(folder), log)
+        stage = (stage_class or NameStage)(story, Path(folder), log)
         stage.messages = stage.play().messages
     assert not stage._record.errors, stage._record.errors
     return stage
@@ -140,8 +144,7 @@ class NameStage(Stage):
             for asked in range(phase, int(story.seconds) - TIMING.ttl, TIMING.ttl):
                 servers = self.servers_at(asked, number, record_type)
                 for server, time in product(servers, range(asked, asked + TIMING.ttl)):
-                    failure = story.failure_at(time, number, server)
-                    if failure and not failure.only_for_nodes:
+                    if story.failure_at(time, number, server, for_users=True):
                         lost.append(time)
         return lost
 
@@ -183,7 +186,8 @@ class NameStage(Stage):
         for record_type in self.story.types:
             version = "IPv4" if record_type == "A" else "IPv6"
             members = [f"{carrier} {record_type}" for carrier in CARRIERS]
-            yield from (given.pool(member, [member], type=version) for member in members)
+            for carrier, member in zip(CARRIERS, members, strict=True):
+                yield given.pool(member, [member], type=version, site=SITES[carrier] if self.story.has_sites else None)
             yield given.pool(f"all {record_type}", members, policy="sequence", type=version)
             pools = [{"pool": f"{carrier} {record_type}", "lines": [carrier]} for carrier in CARRIERS]
             pools.append({"pool": f"all {record_type}", "lines": ["default"]})
@@ -197,12 +201,14 @@ class NameStage(Stage):
         if ":" in endpoint and not self.story.nodes_have_ipv6:
             raise CannotProbe(Reason("no_route", address=endpoint))
         carrier = self._carrier_of.get(endpoint)
-        failure = None
-        if monitor.path == "/":
-            self.requests[carrier] += 1
-            number = int(monitor.host.partition(".")[0].removeprefix("app"))
-            failure = self.story.failure_at(self._timeline.now, number, carrier)
-        response = failure.response if failure else 200
+        number = int(monitor.host.partition(".")[0].removeprefix("app"))
+        failure = self.story.failure_at(self._timeline.now, number, carrier) if monitor.path != "/health" else None
+        self.requests[carrier] += monitor.path == "/"
+        response = 200 if monitor.path in ("/", "/health") else 404
+        if server_of(carrier) in self._network.world.off:
+            response = "silence"
+        elif failure:
+            response = failure.response
         await asyncio.sleep(monitor.timeout if response == "silence" else 0.05)
         if server_of(carrier) in self._network.world.stopped:
             return Observation(False, Reason("refused"))

@@ -139,13 +139,16 @@ class Stage:
             try:
                 for world in self._story.worlds:
                     self._change_to(world)
-                    timeline.run(world.ends)
+                    self._run_until(world.ends)
                     self._note_displays()
                 self._record.errors += timeline.errors
             finally:
                 self._is_recording = False
                 timeline.end(self._started)
         return self._record
+
+    def _run_until(self, time):
+        self._timeline.run(time)
 
     def _write(self, documents):
         edits = list(map(edit_of, documents))
