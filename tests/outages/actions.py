@@ -10,7 +10,7 @@ from network import NAME, SERVERS
 from tests.faults.testbed.clock import Clock, library
 from tests.outages.ipv6 import take_address
 from tests.outages.users import REQUESTS
-from tests.outages.world import PATIENCE, SHOP, ZONE, NotReadyError, wait_until
+from tests.outages.world import PATIENCE, ZONE, NotReadyError, wait_until
 
 UPLINK_FLAPS = 6
 
@@ -53,8 +53,14 @@ def answer_404(world, _):
     (world.folder / "server-mobile" / "missing").touch()
 
 
-def break_shop(world, _):
-    (world.folder / "server-mobile" / f"broken-{SHOP}").touch()
+def break_name(name, *carriers):
+    """The servers of these carriers answer 502 for that name."""
+
+    def act(world, _):
+        for carrier in carriers:
+            (world.folder / f"server-{carrier}" / f"broken-{name}").touch()
+
+    return act
 
 
 def lose_ipv6(*machines):

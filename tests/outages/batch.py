@@ -1,5 +1,6 @@
 """Runs rows one after the other in one installation, in a process with its own network."""
 
+import json
 import random
 import shutil
 import signal
@@ -11,9 +12,9 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from tests.outages.incidents import alert_problems, are_all_resolved, incident_problems
+from tests.outages.incidents import alert_problems, are_all_over, are_all_resolved, incident_problems
 from tests.outages.installation import Installation
-from tests.outages.judge import Outcome, judge
+from tests.outages.judge import Outcome, judge, judge_alert
 from tests.outages.messages import blame_problems, count_problems, messages_since
 from tests.outages.peers import PEERS, Peer
 from tests.outages.rows import ROWS, Step
@@ -129,6 +130,8 @@ def _measure(run, world, installation, outcome):
             spared = [visit for user, visit in zip(users, visits, strict=True) if not step.hit(user.habit)]
             outcome.add(judge(step, moves, hit, start, run.within))
             outcome.add(judge(step.for_others or Step(step.act), {}, spared, start, run.within))
+            if step.critical_for:
+                outcome.add(judge_alert(step.critical_for, world.alerts, start))
             if not (failures and moves is None):  # after a hopeless step, users still suffer from that
                 failures.append(defaultdict(list))
             _note_failed_requests(visits, failures[-1])
@@ -146,9 +149,17 @@ def _measure(run, world, installation, outcome):
         return
     running = [node for node, process in processes.items() if process.poll() is None]
     failures = [*filter(None, failures)]
-    incidents = {node: [one for one in installation.incidents(node) if one["detected"] >= began] for node in running}
+    is_promised = all(step.is_promised for step in row.steps)
+
+    def read_incidents():
+        return {node: [one for one in installation.incidents(node) if one["detected"] >= began] for node in running}
+
     with suppress(NotReadyError):
         wait_until(lambda: are_all_resolved(world.alerts), "the alerts about the recovery")
+        if is_promised:  # users who have not moved are served again before the nodes notice the repair
+            wait_until(lambda: are_all_over(read_incidents()), "the end of the incidents", run.within)
+    incidents = read_incidents()
+    (world.folder / "incidents.log").write_text(json.dumps(incidents, indent=1))
     messages = messages_since(world.alerts, began)
     if may_flap:
         installation.detect_flapping(is_on=False)
@@ -159,7 +170,7 @@ def _measure(run, world, installation, outcome):
     outcome.problems += count_problems(messages, causes, len(world.nodes), is_half_dead=is_half_dead)
     if row.only_failed:
         outcome.problems += blame_problems(messages, row.only_failed)
-    if all(step.is_promised for step in row.steps):
+    if is_promised:
         outcome.problems += _incident_problems(incidents, failures, messages, world.names)
     elif not messages:
         outcome.problems.append("there is no alert")

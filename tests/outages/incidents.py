@@ -18,6 +18,9 @@ def incident_problems(failures, incidents):
 
 
 def _problems_of_one(failed_requests, incident):
+    if incident["caches_expired"] is None:
+        yield "the incident lasts after the repair"
+        return
     timelines = {timeline["line"]: timeline for timeline in incident["timelines"]}
     named = set(CARRIERS) if "any" in timelines else timelines.keys() - {"default"}
     if named != failed_requests.keys():
@@ -40,7 +43,9 @@ def alert_problems(messages, names):
     if not of_incidents:
         return ["no alert belongs to the incident"]
     problems = []
-    if not any(re.search(rf"{re.escape(name)}.* users", of_incidents[0]["title"]) for name in names):
+    if not any(
+        re.search(rf"{name}.* users|users of {name}", of_incidents[0]["title"]) for name in map(re.escape, names)
+    ):
         problems.append("the first alert does not say who is affected")
     if not LENGTH.search(of_incidents[-1]["title"] + of_incidents[-1]["message"]):
         problems.append("the last alert does not say for how long")
@@ -51,3 +56,8 @@ def are_all_resolved(messages):
     """Whether each failure of a server that these messages report has been followed by its end."""
     states = {alert["id"]: alert["state"] for message in messages for alert in message["alerts"] if alert["incident"]}
     return "failing" not in states.values()
+
+
+def are_all_over(incidents_by_node):
+    """Whether no node still answers with a failing server."""
+    return all(incident["caches_expired"] for incidents in incidents_by_node.values() for incident in incidents)

@@ -51,7 +51,7 @@ INVITATION = re.compile(r"trunkline join (\S+)")
 class Layout:
     """What an installation consists of. It has twenty names with HTTPS, IPv4 and IPv6. If it `is_plain`, it has one
     name with HTTP and IPv4, which other name servers and older releases can have too. With `sharing_names`, it has that
-    many, which all share one check of a page that no application serves."""
+    many, which all share one check of the first name's `shared_page`. No application serves /health."""
 
     is_plain: bool = False
     node_count: int = 2
@@ -63,6 +63,7 @@ class Layout:
     has_standby_monitor: bool = False
     changes_certificates: bool = False
     sharing_names: int = 0
+    shared_page: str = "/health"
 
     @property
     def needs_trunkline(self):
@@ -268,7 +269,8 @@ class Installation:
             return
         servers += [f"--{carrier}={ipv6_of(address)}" for carrier, address in SERVERS.items()]
         if self._layout.sharing_names:
-            options = [*zone, *servers, "--check", f"https://{NAME}/health", "--within", f"{within}s", "--enable"]
+            checked_url = f"https://{NAME}{self._layout.shared_page}"
+            options = [*zone, *servers, "--check", checked_url, "--within", f"{within}s", "--enable"]
             self.command("ns1", "scenario", "multi-isp", STEERED_NAME, *options)
             self.command("ns1", "scenario", "multi-isp", *self._world.names[1:], "--pools-of", NAME, "--enable")
             return

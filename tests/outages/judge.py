@@ -15,6 +15,9 @@ SETTLING_TIME = 120
 MAX_LATE_SHARE = 0.01
 """The share of their requests that may fail after SETTLING_TIME."""
 
+ALERT_TIME = 60
+"""Seconds within which a step's critical alert must arrive."""
+
 
 @dataclass
 class Outcome:
@@ -24,6 +27,7 @@ class Outcome:
     If the server is half dead, `failed` says for each request of its users whether it failed, and `failed_late` for
     those after SETTLING_TIME. If users may get any server, these are the requests of all users.
     If the step counts moves, `moved` says for each request whether its answer had another carrier's server.
+    If it needs a critical alert, `alerted` has the seconds until that arrived.
     """
 
     seconds: list[float] = field(default_factory=list)
@@ -37,6 +41,7 @@ class Outcome:
     failed: list[bool] = field(default_factory=list)
     failed_late: list[bool] = field(default_factory=list)
     moved: list[bool] = field(default_factory=list)
+    alerted: list[float] = field(default_factory=list)
 
     @property
     def is_too_slow(self):
@@ -60,6 +65,7 @@ class Outcome:
         self.failed += other.failed
         self.failed_late += other.failed_late
         self.moved += other.moved
+        self.alerted += other.alerted
 
 
 def judge(step, moves_before, visits, start, promise):
@@ -74,6 +80,20 @@ def judge(step, moves_before, visits, start, promise):
     return outcome
 
 
+def judge_alert(name, messages, start):
+    """`messages` are those that the webhook has got. One since `start` must be critical, and about that name."""
+    arrivals = [message["arrived"] - start for message in messages if _is_critical_for(name, message)]
+    in_time = [seconds for seconds in arrivals if 0 <= seconds <= ALERT_TIME]
+    if not in_time:
+        return Outcome(problems=[f"no critical alert about {name} within {ALERT_TIME} s"])
+    return Outcome(alerted=[min(in_time)])
+
+
+def _is_critical_for(name, message):
+    is_critical = any(alert["state"] == "failing" and alert["severity"] == "critical" for alert in message["alerts"])
+    return is_critical and name in message["title"]
+
+
 def _judge_user(step, moves_before, carrier, requests, start, promise):
     outcome = Outcome(delay=max(request.delay for request in requests))
     outcome.slowest_lookup = max(request.lookup_seconds for request in requests)
@@ -85,6 +105,13 @@ def _judge_user(step, moves_before, carrier, requests, start, promise):
     if step.is_refused:
         if last.is_served:
             outcome.problems.append(f"{carrier} accepts a bad certificate")
+        return outcome
+    if step.fails_everywhere:
+        if last.is_served:
+            outcome.problems.append(f"{carrier} does not notice the failure")
+        if any(request.servers != (carrier,) for request in requests):
+            outcome.needless = 1
+            outcome.problems.append(f"{carrier} does not keep its own server")
         return outcome
     failures = [request.start - start for request in requests if not request.is_served]
     is_prelude = step.moves is None and not (step.is_promised or step.served_after)

@@ -17,9 +17,10 @@ PACKAGES = {"unbound": "unbound", "powerdns": "pdns-server"}
 
 def progress_line(run, outcome):
     alerts = "".join(f"\n      alert: {title} ({count})" for title, count in Counter(outcome.alerts).items())
-    shares = f", {_share(outcome.failed)} failed, then {_share(outcome.failed_late)}" if outcome.failed else ""
-    shares += f", {_share(outcome.moved)} went to another carrier" if outcome.moved else ""
-    return f"{run.row}, {run.within} s, seed {run.seed}: {_longest(outcome)}{shares}, {_verdict(outcome)}{alerts}"
+    details = f", {_share(outcome.failed)} failed, then {_share(outcome.failed_late)}" if outcome.failed else ""
+    details += f", {_share(outcome.moved)} went to another carrier" if outcome.moved else ""
+    details += f", critical after {max(outcome.alerted):.1f} s" if outcome.alerted else ""
+    return f"{run.row}, {run.within} s, seed {run.seed}: {_longest(outcome)}{details}, {_verdict(outcome)}{alerts}"
 
 
 def print_table(results):
@@ -60,6 +61,8 @@ def _figures(outcome):
         figures["failed_late"] = round(fmean(outcome.failed_late), 4)
     if outcome.moved:
         figures["moved"] = round(fmean(outcome.moved), 4)
+    if outcome.alerted:
+        figures["alerted"] = round(max(outcome.alerted), 1)
     return figures
 
 

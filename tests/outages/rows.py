@@ -18,7 +18,7 @@ from tests.outages.actions import (
     HALF_DEAD_SECONDS,
     answer_404,
     answer_502,
-    break_shop,
+    break_name,
     crash_in_a_loop,
     cut_agent_from_primary,
     cut_from,
@@ -47,6 +47,7 @@ from tests.outages.actions import (
 from tests.outages.cdn import LIFETIME
 from tests.outages.installation import Layout
 from tests.outages.ipv6 import give_address
+from tests.outages.judge import ALERT_TIME
 from tests.outages.users import PERIOD, USERS_PER_CARRIER
 from tests.outages.world import OTHER_DOMAIN, SHOP, wait_until
 
@@ -54,6 +55,9 @@ PLAIN = Layout(is_plain=True)
 """For the rows of other name servers, and for those whose loads and rates are chosen for one name."""
 
 CDN = replace(PLAIN, has_cdn=True)
+
+THREE_NAMES = Layout(sharing_names=3, shared_page="/")
+"""The check asks for the first name's home page, as in docs/going-live.md."""
 
 RESTART_SECONDS = 12
 DEPLOYMENT = {0: "mobile", 15: "telecom", 30: "unicom", 50: "mobile", 65: "telecom", 80: "unicom"}
@@ -88,6 +92,9 @@ class Step:
     Users whose habit the step does not `hit` must notice nothing. `ends_on_ipv6`, unless it is None, says which IP
     version the others must have at its end. If it `ends_at_home`, they must then have only their carrier's server.
     A step `for_others` judges the users who are not hit. If it `is_refused`, they must end without a page.
+
+    If their name `fails_everywhere`, users must keep their server. A critical alert about the name `critical_for` must
+    arrive within ALERT_TIME.
     """
 
     act: Callable
@@ -106,6 +113,8 @@ class Step:
     ends_at_home: bool = False
     for_others: "Step | None" = None
     is_refused: bool = False
+    fails_everywhere: bool = False
+    critical_for: str = ""
 
 
 @dataclass(frozen=True)
@@ -170,6 +179,19 @@ def names_fail(description, names, count, seconds, *, powered_off=()):
 
     step = Step(act, MOBILE_MOVES, seconds=seconds + 5, served_after=seconds, hit=lambda habit: habit.name in names)
     return at_30_seconds(description, step, layout=Layout(sharing_names=count), needs_going_live=True)
+
+
+def of_three_names(description, *steps, **fields):
+    return at_30_seconds(description, *steps, layout=THREE_NAMES, needs_going_live=True, **fields)
+
+
+def for_shop(act, moves, **fields):
+    """A step that hits only the users of one shared name."""
+    return Step(act, moves, seconds=ALERT_TIME + 5, hit=visits_shop, **fields)
+
+
+def visits_shop(habit):
+    return habit.name == SHOP
 
 
 def prefers_ipv6(habit):
@@ -272,6 +294,7 @@ def drain(node, accepted=(0,)):
 
 MOBILE_MOVES = {"mobile": "telecom"}
 TELECOM_MOVES = {"telecom": "mobile"}
+ALL_GET_MOBILE = {"telecom": "mobile", "unicom": "mobile"}
 
 ROWS = {
     "refuses": Row("a server refuses connections", (Step(stop("server-mobile"), MOBILE_MOVES),), PLAIN),
@@ -298,12 +321,27 @@ ROWS = {
     ),
     "502-shop": of_going_live(
         "a server answers 502 for the name with own checks",
-        Step(break_shop, MOBILE_MOVES, hit=lambda habit: habit.name == SHOP),
+        Step(break_name(SHOP, "mobile"), MOBILE_MOVES, hit=visits_shop),
     ),
     "name-of-3": names_fail("one of three shared names fails on a server", [SHOP], 3, 60),
     "name-of-20": names_fail("one of twenty does", [SHOP], 20, 120),
     "names-of-20": names_fail("three of twenty do", [NAME, SHOP, OTHER_DOMAIN], 20, 120),
     "name-no-primary": names_fail("one of twenty does, and the primary is lost", [SHOP], 20, 120, powered_off=["ns1"]),
+    "name-last-server": of_three_names(
+        "the checked page fails on a name's last server",
+        for_shop(break_name(SHOP, "telecom", "unicom"), ALL_GET_MOBILE, served_after=60),
+        for_shop(
+            break_name(NAME, "mobile"),
+            ALL_GET_MOBILE,
+            is_planned=True,
+            critical_for=SHOP,
+            for_others=Step(break_name(NAME, "mobile"), MOBILE_MOVES),
+        ),
+    ),
+    "name-everywhere": of_three_names(
+        "one of three shared names fails on all servers",
+        for_shop(break_name(SHOP, *SERVERS), {}, fails_everywhere=True, critical_for=SHOP),
+    ),
     "502": Row("a server answers 502 for the users' name", (Step(answer_502, MOBILE_MOVES),)),
     "404": of_going_live("a server's site turns to 404", Step(answer_404, MOBILE_MOVES)),
     "403": of_going_live("a server's firewall refuses the checks", refuse_checks("firewall", ["mobile"], MOBILE_MOVES)),

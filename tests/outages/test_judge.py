@@ -4,7 +4,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from tests.outages.judge import judge
+from tests.outages.judge import judge, judge_alert
 from tests.outages.messages import blame_problems, count_problems
 
 SERVERS = {"m": ("mobile",), "t": ("telecom",), "u": ("unicom",), "a": ("mobile", "telecom", "unicom")}
@@ -15,7 +15,7 @@ HALF_DEAD = {**MOVES, "is_half_dead": True, "is_promised": False}
 def outcome_of(letters, *, delay=0.0, **fields):
     """A user on Mobile, with a promise of 3 s. Each letter is the answer in one second; a capital one has failed."""
     usual = {"moves": {}, "is_planned": False, "is_hopeless": False, "is_half_dead": False, "is_promised": True}
-    usual |= {"ends_on_ipv6": None, "ends_at_home": False, "is_refused": False}
+    usual |= {"ends_on_ipv6": None, "ends_at_home": False, "is_refused": False, "fails_everywhere": False}
     step = SimpleNamespace(**usual | {"served_after": 0, "back_after": 0, "counts_moves": False} | fields)
     requests = [
         SimpleNamespace(
@@ -41,6 +41,9 @@ def outcome_of(letters, *, delay=0.0, **fields):
         ("mmmmmm", {}, []),
         ("MMMMMM", {"is_refused": True}, []),
         ("MMMMMm", {"is_refused": True}, ["mobile accepts a bad certificate"]),
+        ("mMMMMM", {"fails_everywhere": True}, []),
+        ("mMTMMM", {"fails_everywhere": True}, ["mobile does not keep its own server"]),
+        ("mmmmmm", {"fails_everywhere": True}, ["mobile does not notice the failure"]),
         ("mMtmmm", {"moves": None, "counts_moves": True, "is_planned": True}, ["requests from mobile fail"]),
         ("mMtmmm", {"moves": None, "counts_moves": True, "served_after": 4}, []),
         ("mmtaaa", {"moves": None, "ends_at_home": True}, ["mobile does not end on its own server"]),
@@ -114,3 +117,21 @@ def test_only_the_death_of_a_half_dead_server_allows_a_fourth_message(further_ti
 def test_requests_that_go_to_another_carrier_are_counted():
     outcome = outcome_of("mtam", moves=None, counts_moves=True)
     assert (outcome.moved, outcome.problems) == ([False, True, True, False], [])
+
+
+@pytest.mark.parametrize(
+    ("name", "severity", "state", "arrived", "alerted"),
+    [
+        ("shop", "critical", "failing", 160, [60]),
+        ("shop", "critical", "failing", 161, []),
+        ("shop", "critical", "failing", 99, []),
+        ("shop", "critical", "resolved", 120, []),
+        ("shop", "warning", "failing", 120, []),
+        ("www", "critical", "failing", 120, []),
+    ],
+)
+def test_a_critical_alert_about_the_name_must_arrive_within_a_minute(name, severity, state, arrived, alerted):
+    message = {"title": f"{name} fails", "arrived": arrived, "alerts": [{"severity": severity, "state": state}]}
+    outcome = judge_alert("shop", [message], start=100)
+    assert outcome.alerted == alerted
+    assert bool(outcome.problems) != bool(alerted)

@@ -214,7 +214,7 @@ class Program:
 class Webhook(BaseHTTPRequestHandler):
     def do_POST(self):
         message = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
-        self.server.messages.append(message)
+        self.server.messages.append(message | {"arrived": time.monotonic()})
         self.send_response(204)
         self.end_headers()
 
