@@ -63,6 +63,11 @@ class Summary:
         """Whether a user was still without service at the end of a run."""
         return any(run["is_unfinished"] for run in self.runs)
 
+    @property
+    def alerted(self) -> float:
+        """The longest time until the critical alert arrived, in seconds."""
+        return max(float(run["alerted"]) for run in self.runs)
+
     def per_cent_range(self, share: str) -> tuple[float, float]:
         """The lowest and the highest value of a share."""
         values = [Summary([run]).per_cent(share) for run in self.runs]
