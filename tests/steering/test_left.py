@@ -7,8 +7,12 @@ from tests.support import given
 from tests.support.sites import KEY, Sites, carrier_domain, percent_on, sites
 from trunkline.documents.node_documents import LeftAddresses
 from trunkline.documents.staged import with_urgent_changes
+from trunkline.health.availability import Availability
 from trunkline.snapshot.advance import advance
 from trunkline.snapshot.step import Inputs
+from trunkline.steering.choose import choose
+
+IPV6 = "gtm.example.com/AAAA"
 
 
 def company(*more, first="a", endpoint="192.0.2.1", **fields):
@@ -106,17 +110,29 @@ def test_with_health_by_line_a_server_is_a_candidate_if_some_line_reaches_it(fai
     assert site(BY_LINE, pay=failing_servers).check("200 200 200", **by_location) == expected
 
 
-def test_ipv6_returns_together_with_ipv4():
-    """The change concerns only the A record's address, and a node that sends no alerts runs no loop for it."""
-    ipv6 = "gtm.example.com/AAAA"
-    config = company(
+def with_ipv6():
+    """Only the server that the name has left has IPv6."""
+    return company(
         given.address("a6", "2001:db8::1"),
         given.pool("all6", ["a6"], type="IPv6"),
         given.domain(pools=["all6"], type="AAAA", all_down="empty", fail_over_alone=True),
         given.left_addresses("192.0.2.1"),
-        given.left_addresses("2001:db8::1", ipv6),
+        given.left_addresses("2001:db8::1", IPV6),
     )
+
+
+def test_the_answers_for_ipv6_can_be_tried_without_the_addresses_for_ipv4():
+    """So weak points are found, for `doctor` and for each drain."""
+    config = with_ipv6()
+    whole = given.availability(config)
+    own = Availability({"a6": whole.addresses["a6"]}, {"all6": whole.pools["all6"]})
+    assert choose(config.access_domains[IPV6], (), config, own).answers == ("NODATA",)
+
+
+def test_ipv6_returns_together_with_ipv4():
+    """The change concerns only the A record's address, and a preview runs no loop for it."""
+    config = with_ipv6()
     before = given.state(config)
     after = advance(before, Inputs(config=config.changed([given.override("b", "drain")], (), 2))).state
-    answers = [[choice.answers for choice in state.compiled.choices[ipv6].values()] for state in (before, after)]
+    answers = [[choice.answers for choice in state.compiled.choices[IPV6].values()] for state in (before, after)]
     assert answers == [[("NODATA",)], [("2001:db8::1",)]]

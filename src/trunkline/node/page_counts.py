@@ -86,6 +86,15 @@ class PageCounts:
             known[domain.key] = candidates(domain, state.config, state.current)
         return visit.task.address in known[domain.key]
 
+    def unasked_endpoints(self, key: str) -> list[str]:
+        """The servers of an access domain that are up and get no requests, as without a web monitor."""
+        statuses = self._published().current.addresses
+        asked = {visit.task.address for visit in self.visits_of_domain.get(key, ())}
+        pools = self.config.pools_of([self.config.access_domains[key]]) if asked else ()
+        unasked = {ref.address for pool in pools if pool.enabled for ref in pool.addresses} - asked
+        up = (name for name in unasked if name in statuses and statuses[name].anywhere.available)
+        return [self.config.addresses[name].endpoint for name in up]
+
     def has_just_failed(self, visit: Visit) -> bool:
         return visit in self.of_visit and self.of_visit[visit].tally.failures > 0
 

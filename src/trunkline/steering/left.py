@@ -13,11 +13,16 @@ from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.documents.node_documents import LeftAddress
 from trunkline.health.availability import Availability, has_non_preemptive_list, pool_status
+from trunkline.health.outlook import Outlook
 from trunkline.health.status import Health, Status
+from trunkline.health.tally import NOT_CHECKED
 from trunkline.reasons.reason import Reason, several
 
 LEFT = Status(Health.EXCEPTIONAL, False, Reason("name_has_left"))
 """The status, for one name, of an address that passes its checks."""
+
+UNKNOWN = Status(Health.OK, True, NOT_CHECKED)
+"""For the addresses of the A record, if a trial of failures has only those of the AAAA record."""
 
 Failures = Mapping[str, Set[str]]
 """By public name: the addresses on which its page fails."""
@@ -43,15 +48,17 @@ def could_move_alone(domain: AccessDomain, config: Config) -> bool:
 def stored_failures(domain: AccessDomain, config: Config) -> Sequence[tuple[str, LeftAddress]]:
     """The stored failures of an access domain, each with the name of its address. An operator who forces an address up,
     or manages it by hand, overrules them."""
+    return [
+        (address, left) for address, left in all_stored_failures(domain, config) if not _is_overruled(address, config)
+    ]
+
+
+def all_stored_failures(domain: AccessDomain, config: Config) -> Iterator[tuple[str, LeftAddress]]:
+    """Like `stored_failures`, with those that an operator overrules."""
     stored = config.left_addresses.get(domain.key) if domain.fail_over_alone else None
-    if not (stored and stored.addresses and may_move_alone(domain, config)):
-        return ()
-    failures = []
-    for address in config.addresses_of([domain]):
-        override = config.overrides.get(address.name)
-        if address.mode == "auto" and not (override and override.state == "up"):
-            failures += [(address.name, left) for left in stored.addresses if left.endpoint == address.endpoint]
-    return failures
+    if stored and stored.addresses and may_move_alone(domain, config):
+        for address in config.addresses_of([domain]):
+            yield from ((address.name, left) for left in stored.addresses if left.endpoint == address.endpoint)
 
 
 def failing_addresses(domain: AccessDomain, config: Config) -> set[str]:
@@ -98,13 +105,22 @@ def own_view(domain: AccessDomain, config: Config, real: Availability) -> OwnVie
     if usable <= worse:
         return unchanged
     addresses = {address.name: real.addresses[address.name] for address in config.addresses_of([domain])}
-    addresses |= {name: _as_left(addresses[name]) for name in worse.intersection(addresses)}
+    addresses |= {name: _as_left(addresses[name]) for name in worse & failing_addresses(domain, config)}
+    up = {name for name in usable if real.addresses.get(name, UNKNOWN).anywhere.available}
+    better = usable - worse
+    if up and up <= worse and _last_resort(domain, config) is not domain:  # IPv6 keeps the servers that IPv4 keeps
+        addresses |= {name: addresses[name].passing(Outlook.ERROR) for name in better.intersection(addresses)}
     pools = {pool.name: pool_status(pool, config, addresses) for pool in config.pools_of([domain])}
     has_pool = any(status.anywhere.available for status in pools.values())
-    has_fallback = any(name not in addresses or not addresses[name].anywhere.available for name in usable - worse)
+    has_fallback = any(name not in addresses or name not in up for name in better)
     if not (has_pool or has_fallback):  # the judgement of each pool needs the failing addresses
         return unchanged
     return OwnView(avoided, replace(real, addresses=addresses, pools=pools))
+
+
+def _is_overruled(address: str, config: Config) -> bool:
+    override = config.overrides.get(address)
+    return config.addresses[address].mode != "auto" or (override is not None and override.state == "up")
 
 
 def _last_resort(domain: AccessDomain, config: Config) -> AccessDomain:
@@ -116,9 +132,10 @@ def _last_resort(domain: AccessDomain, config: Config) -> AccessDomain:
 
 
 def _failures(domain: AccessDomain, config: Config) -> Failures:
+    """With the overruled ones: such an address keeps its users, but is no replacement that is better."""
     failures: dict[str, set[str]] = {}
     for compared in (domain, _last_resort(domain, config)):
-        for address, left in stored_failures(compared, config):
+        for address, left in all_stored_failures(compared, config):
             if left.held_by is None:
                 failures.setdefault(left.name, set()).add(address)
     return failures
@@ -142,7 +159,7 @@ def _candidates(domain: AccessDomain, config: Config, real: Availability, failur
 
 def _statuses(domains: Sequence[AccessDomain], config: Config, real: Availability) -> Iterator[tuple[str, Status]]:
     pools = (pool for pool in config.pools_of(domains) if pool.enabled)
-    return ((ref.address, real.addresses[ref.address]) for pool in pools for ref in pool.addresses)
+    return ((ref.address, real.addresses.get(ref.address, UNKNOWN)) for pool in pools for ref in pool.addresses)
 
 
 def _as_left(status: Status) -> Status:

@@ -142,10 +142,11 @@ def pages_to_store(counts: Mapping[Page, PageCount], stored: Set[Page], usable: 
         if serving or any(count.was_server_up for count in failing.values()):
             return (lasting - serving).union(failing)
         return lasting  # whole servers have failed, and entries would move the name after their repair
-    if usable <= stored:
+    if usable <= stored:  # a failure on all servers ends, and stays only where it is seen to go on
         repaired = [count for page, count in known.items() if page not in lasting]
         others = [count for page, count in known.items() if page in lasting]
         if not any(all(other.is_known_since(first) for other in others) for first in repaired):
             return lasting | usable
+        lasting = {page for page in lasting & usable if page not in known or known[page].tally.failures}
     worse = (page for page, count in failing.items() if any(known[other].has_served_during(count) for other in serving))
     return lasting.union(worse)

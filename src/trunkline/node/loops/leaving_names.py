@@ -134,8 +134,10 @@ class LeavingNames(Loop):
                 known[page] = count
             if counts.is_candidate(visit):
                 usable_by_name.setdefault(page.name, set()).add(page)
+        unasked = [endpoint for key in keys for endpoint in counts.unasked_endpoints(key)]
         wanted = set()
-        for name, usable in usable_by_name.items():
+        for name, asked in usable_by_name.items():
+            usable = asked.union(Page(endpoint, name) for endpoint in unasked)
             pages = pages_to_store(known, {page for page in stored if page.name == name}, usable)
             fails_everywhere = bool(usable) and usable <= pages
             if not fails_everywhere or counts.config.all_nodes_have(FAILING_PAGES):  # the build 5df64785 lacks it
@@ -143,10 +145,12 @@ class LeavingNames(Loop):
         return wanted
 
     def _unknown_pages(self, stored: Records) -> Iterator[tuple[str, Page]]:
+        """If a name fails everywhere, a server would get all its users by becoming unknown. So that failure stays."""
         counts = self._counts
         for key, pages in stored.items():
             visits = counts.visits_of_domain.get(key, ())
-            known = {counts.page_of(visit) for visit in visits if counts.known_of(visit)}
+            has_moved = self._moves_users(key, pages)
+            known = {counts.page_of(visit) for visit in visits if counts.known_of(visit) or not has_moved}
             yield from ((key, page) for page in pages.keys() - known)
 
     def _last_alerts(self, stored: Records) -> dict[str, float]:
