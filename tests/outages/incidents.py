@@ -5,7 +5,7 @@ import re
 from tests.outages.users import PERIOD
 from tests.support.three_carriers import CARRIERS
 
-LENGTH = re.compile(r"(back after|was down for|had no service for(?: up to)?) \d+ (s|min)")
+LENGTH = re.compile(r"(back after|was down for|had no service for|kept away for|It lasted)( up to)? \d+ (s|min)")
 
 
 def incident_problems(failures, incidents):

@@ -51,7 +51,7 @@ class Fault(NamedTuple):
         return f"{self.kind}@{self.where}:{self.begins}-{self.ends}"
 
 
-def story_of(faults, **details):
+def story_of(faults, /, **details):
     story = going_live(**{"installation": AS_INSTALLED, **details})
     failures = []
     machines = list(story.faults)

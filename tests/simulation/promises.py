@@ -192,10 +192,12 @@ def _open_alerts(messages, time):
 
 
 def _pages_somebody(truth):
+    """When checks pass again, a fault that they have hidden is new to the node. The alert must stay open meanwhile."""
     stage = truth.stage
     for look, (users, lost) in product(stage.looks, truth.lost.items()):
-        if look.listed and lost.issuperset(range(look.at - 60, look.at + 1)):
-            if not any(problem.severity == "critical" for problem in look.listed.problems):
+        if lost.issuperset(range(look.at - 60, look.at + 1)):
+            recent = (one for one in stage.looks if one.listed and look.at - NOTICE_SECONDS < one.at <= look.at)
+            if not any(problem.severity == "critical" for one in recent for problem in one.listed.problems):
                 yield f"{look.at} s: {users} have had no page for 60 s, and no problem is critical"
             if not any(alert["severity"] == "critical" for alert in _open_alerts(stage.messages, look.at)):
                 yield f"{look.at} s: {users} have had no page for 60 s, and no critical alert is open"
@@ -240,6 +242,7 @@ def _has_no_false_success(truth):
     messages = truth.stage.messages
     for message in (message for message in messages if message.type == "success"):
         names = {name for alert in message.alerts for name in alert["names"]}
+        names |= {key.partition("/")[0] for alert in message.alerts for key in alert.get("access_domains", ())}
         recent = range(int(message.at) - NOTICE_SECONDS, int(message.at) + 1)
         for (number, carrier), lost in truth.lost.items():
             if lost.issuperset(recent) and (name_of(number) in names or not names):

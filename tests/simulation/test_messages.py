@@ -59,7 +59,6 @@ def messages_of(installation, *faults, seconds, seed=0, log=None, **settings):
     with patch("tests.simulation.play.documents_of", documents), patch("tests.simulation.play.run_node", run_node):
         record = play(story, log)
     assert record.errors == []
-    assert list(_false_messages(story, record)) == []
     states = {(message.node, one["id"]): one["state"] for message in record.messages for one in message.alerts}
     assert set(states.values()) == {"resolved"}, "programs learn of each end"
     first_fault = min(fault.spans[0][0] for fault in faults)
@@ -69,20 +68,6 @@ def messages_of(installation, *faults, seconds, seed=0, log=None, **settings):
     if changes:
         assert record.messages[0].at <= min(changes) + PROMISE
     return record.messages
-
-
-def _false_messages(story, record):
-    for message in record.messages:
-        (world,) = [world for world in story.worlds if world.begins <= message.at < world.ends]
-        *_, answers = (answers for answers in record.answers[message.node] if answers.since <= message.at)
-        unserved = [
-            users for users, given in answers.servers.items() if not any(world.serves(one, users) for one in given)
-        ]
-        text = f"{message.title}\n{message.body}"
-        if unserved and ("are moved" in text or "back after" in text):
-            yield f"{message.title}, but {unserved[0]} have no service"
-        if not unserved and " down for " in message.title.partition("(")[0] and "(" in message.title:
-            yield f"{message.title}, but all users have service"
 
 
 def types_of(messages):

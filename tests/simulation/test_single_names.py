@@ -102,7 +102,7 @@ def test_all_nodes_show_a_move_as_one_failover():
     assert incident.cause == "failure of app0.example.com on mobile-1"
     assert {timeline.line for timeline in incident.timelines} == {"mobile", "default"}
     assert "has left" in statuses(stage.node, "access_domain")["app0.example.com/A"].because
-    assert titles(stage) == ["app0.example.com: users are kept away from mobile-1"]
+    assert titles(stage) == ["app0.example.com: users are kept away from mobile-1 (HTTP 502)"]
 
 
 def test_a_repair_ends_the_alert_and_the_incident():
@@ -115,7 +115,7 @@ def test_a_repair_ends_the_alert_and_the_incident():
         ("failing", incident.id),
         ("resolved", incident.id),
     ]
-    assert stage.messages[1].body.startswith("Users are back after ")
+    assert stage.messages[1].body.startswith("Users were kept away for ")
     assert titles(stage)[1] == "resolved: app0.example.com: users get mobile-1 again"
     assert "Users get other servers" not in stage.messages[1].body
 
@@ -137,6 +137,7 @@ def test_a_replica_moves_a_name_without_the_primary_which_asks_first_when_it_ret
     assert stage.servers_at(100, node="ns2") == MOVED
     assert stage.servers_at(130.5, node="ns1") == MOVED
     assert [len(stage.answers[node, 0, "A"]) for node in ("ns1", "ns2")] == [2, 2]
+    assert len(stage.messages) == 1
 
 
 def test_ipv6_follows_ipv4_if_the_node_has_no_ipv6():
@@ -205,6 +206,6 @@ def test_users_are_back_after_the_time_of_the_last_failure_of_their_name():
     stage = play(CRASH._replace(ends=70), Failure("mobile", 170, 210), installation=JOINS_FAILURES, seconds=700)
     (incident,) = stage.incidents
     assert incident.failures == 2
-    length = re.match(r"Users are back after (?:(\d+) min)? ?(?:(\d+) s)?", stage.messages[-1].body)
+    length = re.match(r"Users were kept away for (?:(\d+) min)? ?(?:(\d+) s)?", stage.messages[-1].body)
     minutes, seconds = map(int, length.groups("0"))
     assert incident.ended.high - 60 * minutes - seconds > incident.began.high + 100

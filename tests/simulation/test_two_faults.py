@@ -63,7 +63,8 @@ def test_all_names_follow_the_checked_page():
 
 
 def test_a_name_keeps_a_server_that_is_down_if_only_that_has_its_page():
-    stage = play(*ONLY_ON_MOBILE, Failure("mobile", 100), seconds=200)
+    stage = play(*ONLY_ON_MOBILE, Failure("mobile", 100), types=BOTH, seconds=200)
+    assert stage.servers_at(200, 1, "AAAA") == ALL_ON_MOBILE
     assert [stage.servers_at(200, number) for number in range(3)] == [MOVED, ALL_ON_MOBILE, MOVED]
     assert len(stage.answers["ns1", 1, "A"]) == 2
     ((at, _, severity),) = alerts(stage, "node/all/only_down_server")
@@ -151,6 +152,40 @@ def test_it_stays_critical_and_its_time_counts_from_the_first_failure(failures, 
     (problem,) = stage.problems
     assert 60 <= problem.since - FIRST_DAY < 76
     assert stage.servers_at(200, 1) == CARRIERS
+
+
+def edited_server(**fields):
+    return lambda config: config.addresses["mobile A"].model_copy(update=fields)
+
+
+@pytest.mark.parametrize(
+    ("failures", "write", "by"),
+    [
+        pytest.param((), given.override("mobile A", "up"), 65, id="one server is forced up"),
+        pytest.param((), edited_server(mode="manual"), 65, id="or managed by hand"),
+        pytest.param((), edited_server(monitors=()), 200, id="or cannot be asked"),
+        pytest.param((Failure("mobile", 80, response=403, names=PAY, only_for_nodes=True),), None, 65, id="or no more"),
+    ],
+)
+def test_no_server_gets_all_users_because_less_is_known_of_it(failures, write, by):
+    stage = play(*failures, *everywhere(30, names=PAY), writes={10: [write]} if write else {}, seconds=300)
+    ((at, state, severity),) = alerts(stage, NO_PAGE)
+    assert (stage.moved_names, at < by, state, severity) == (set(), True, "failing", "critical")
+
+
+def test_the_other_node_sees_the_repair_too():
+    stage = play(*everywhere(30, 130, names=PAY), types=BOTH, installation=TWO_NODES, seconds=180)
+    assert (stage.node.place, stage.problems) == ("ns2", ())
+
+
+def test_a_server_that_was_off_at_the_repair_is_not_avoided():
+    stage = play(*everywhere(30, 130, names=PAY), faults=(stops("server-mobile").at(80, 100),), seconds=220)
+    assert (alerts(stage, "node/all/name_failed_over"), stage.servers_at(190, 1)) == ([], CARRIERS)
+
+
+def test_a_restart_does_not_page_again_for_a_name_that_keeps_a_down_server():
+    stage = play(*ONLY_ON_MOBILE, Failure("mobile", 100), faults=(stops("ns1").at(150, 3),), seconds=220)
+    assert len(alerts(stage, "node/all/only_down_server")) == 1
 
 
 def test_a_4xx_everywhere_still_waits_two_minutes():

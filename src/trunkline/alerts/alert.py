@@ -13,7 +13,7 @@ from trunkline.alerts.servers import (
     ServerPart,
 )
 from trunkline.documents.contact_group import BAD, Event, Severity
-from trunkline.health.events import AlertReasons, StatusChange
+from trunkline.health.events import MAX_LISTED_NAMES, AlertReasons, StatusChange
 from trunkline.reasons.reason import Language, Reason
 from trunkline.results.incidents import LoggedIncident
 from trunkline.runtime.logs import log
@@ -98,6 +98,11 @@ class Alert:
     endpoints: frozenset[str] = frozenset()
     """The endpoint of an address, or those of the failing addresses of a pool. An end that waits for its message has
     those of its failure. They are not logged."""
+    pools: Sequence[str] = ()
+    access_domains: Sequence[str] = ()
+    """The first pools and access domains that it concerns. They are not logged."""
+    result: Reason | None = None
+    """What the failed checks or requests have got, for the title. It is not logged."""
     cause: int = 0
     """Alerts with the same number share their messages; see `grouping`. It is not logged."""
     delay: float = 0.0
@@ -158,6 +163,11 @@ class Alert:
         return self.is_withdrawal or not _WITHOUT_RECOVERY.isdisjoint(codes)
 
     @property
+    def is_unrepaired(self) -> bool:
+        """Whether it ends a problem whose fault is still there, or may be."""
+        return self.reasons is not None and self.reasons.title.code == "fault_closed"
+
+    @property
     def is_warning(self) -> bool:
         """Whether it is bad news: a failure, or the end of a notice that has come true."""
         return self.event in BAD or (self.reasons is not None and self.reasons.title.code == "notice_came_true")
@@ -186,6 +196,9 @@ class Alert:
             "key": self.key,
             "at": self.at,
             **users,
+            "endpoints": sorted(self.endpoints)[:MAX_LISTED_NAMES],
+            "pools": list(self.pools),
+            "access_domains": list(self.access_domains),
         }
 
     def written_in(self, language: Language) -> Self:

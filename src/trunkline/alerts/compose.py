@@ -8,6 +8,7 @@ from functools import cache, partial
 from itertools import count
 
 from trunkline.alerts.alert import AffectedUsers, Alert
+from trunkline.alerts.deaths import Dead, where_dead, with_status
 from trunkline.alerts.ends import withdrawal_message
 from trunkline.alerts.gate import Gate, Withdrawal
 from trunkline.alerts.impacts import Events, Impacts, Situation, changed_addresses, pool_members
@@ -15,6 +16,7 @@ from trunkline.alerts.recipients import recipients
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import BAD, Event, Severity
 from trunkline.health.events import (
+    MAX_LISTED_NAMES,
     AlertReasons,
     StatusChange,
     Users,
@@ -23,7 +25,8 @@ from trunkline.health.events import (
     users_of,
 )
 from trunkline.impact.history.news import UserNews
-from trunkline.impact.problems.checked_pages import foreign_check, only_checked
+from trunkline.impact.problems.proof import foreign_check
+from trunkline.reasons.causes import short_result
 from trunkline.reasons.reason import Reason
 
 temporary_numbers = count(-1, -1)
@@ -39,7 +42,7 @@ def alerts_for(changes: Iterable[StatusChange], situation: Situation, gate: Gate
     ready_changes = gate.ready(
         changes, situation.config, situation.availability, now, situation.incident_of, situation.is_in_doubt
     )
-    ready_changes = [_with_brake(change, situation) if change.stays_down else change for change in ready_changes]
+    ready_changes = [_as_of_now(change, situation) for change in ready_changes]
     impacts = Impacts(ready_changes, situation)
     # The "users" of pools are the access domains that refer to them. Cached, because many addresses of a pool may fail
     # at once.
@@ -61,10 +64,15 @@ def _withdrawal_alert(withdrawal: Withdrawal, config: Config, now: float) -> Ale
     return Alert.of(next(temporary_numbers), now, event, kind, key, message, groups, severity)
 
 
-def _with_brake(death: StatusChange, situation: Situation) -> StatusChange:
-    """The brake may have been released since the last alert about this address."""
-    _, name = death.subject
-    return replace(death, status=replace(death.status, held=name in situation.held))
+def _as_of_now(change: StatusChange, situation: Situation) -> StatusChange:
+    """While a failure has waited, further locations may have found it. And the brake may have been released since the
+    last alert about an address that has died."""
+    kind, name = change.subject
+    if change.stays_down:
+        return replace(change, status=replace(change.status, held=name in situation.held))
+    present = situation.availability.addresses.get(name) if kind == "address" else None
+    is_as_dead = present is not None and where_dead(present) == where_dead(change.status) >= Dead.BUT_RESPONDS
+    return with_status(change, present) if present and is_as_dead and change.event in BAD else change
 
 
 def _alert(change: StatusChange, users: Users, impacts: Impacts, config: Config, gate: Gate) -> Alert:
@@ -80,23 +88,17 @@ def _alert(change: StatusChange, users: Users, impacts: Impacts, config: Config,
     decision = gate.decide(muted_change, severity, flapping_window)
     announces_flapping = decision.is_flapping and not (decision.not_sent or change.stays_down)
     news = impacts.news(change)
-    is_unproven = impacts.is_unproven(news)
-    if is_unproven and event not in BAD:  # the names may never have been away
+    if news and event not in BAD:  # it says which names were away
         impact = replace(impact, without_server=0)
-    message = alert_message(change, config, users, impact, flapping_window if announces_flapping else None)
+    message = alert_message(change, config, impact, flapping_window if announces_flapping else None)
     if impacts.fails_on_other_lines(change):
         message = _as_partial_failure(message, key)
     if doubtful := impacts.doubtful_replacements(change):
         doubt = Reason("replacement_in_doubt", names=doubtful)
         message = replace(message, body=Reason("message", sentences=(doubt, message.body)))
-    is_outage = event in BAD and kind == "address" and impact.without_server
-    if is_outage and not is_unproven and (note := only_checked({key: change.status.reason}, config)):
-        sentences = message.body, Reason("note_on_outage", note=note)
-        message = replace(message, body=Reason("message", sentences=sentences))
-    if news and event in BAD and news.incident.revision:
-        undo = Reason("began_after_revision", revision=news.incident.revision)
-        if is_unproven:
-            undo = foreign_check(changed_addresses(change, config), news.incident.revision, config)
+    if news and event in BAD and (revision := news.incident.revision):
+        foreign = foreign_check(changed_addresses(change, config), revision, config)
+        undo = foreign or Reason("began_after_revision", revision=revision)
         message = replace(message, body=Reason("message", sentences=(message.body, undo)))
     if news and (event in BAD or not (change.is_unchecked or impact.unconfirmed_lines or impact.site_fault)):
         message = _users_first(message, news, change)
@@ -122,6 +124,9 @@ def _alert(change: StatusChange, users: Users, impacts: Impacts, config: Config,
         incident=incident,
         parts=impacts.server_parts(change, users, impact),
         change=change,
+        result=short_result([change.status.reason]) if event in BAD and kind == "address" else None,
+        pools=pools_of(change.subject, config)[:MAX_LISTED_NAMES],
+        access_domains=users.first,
         endpoints=impacts.failing_endpoints(change),
     )
 

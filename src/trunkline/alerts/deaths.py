@@ -1,6 +1,7 @@
-"""Finds the addresses that are dead, while the last message has called them flapping, unsteady or down for some lines.
+"""Finds the addresses that are dead, while the last message has said less: that they are flapping, unsteady, down for
+some lines, or respond with an error.
 
-No event need report that: an unsteady server is unavailable before its death and after it. So the present status is
+No event need report that: such a server is unavailable before its death and after it. So the present status is
 compared with what was told. Times are in seconds since the epoch.
 """
 
@@ -14,6 +15,7 @@ from enum import IntEnum
 from trunkline.alerts.alert import Alert
 from trunkline.documents.contact_group import Event
 from trunkline.health.events import StatusChange, StatusRecord, SubjectKey
+from trunkline.health.outlook import is_response
 from trunkline.health.status import Health, Status
 from trunkline.health.tally import RECOVERING
 
@@ -32,20 +34,25 @@ class Dead(IntEnum):
 
     NOWHERE = 0
     ON_SOME_LINES = 1
-    EVERYWHERE = 2
+    BUT_RESPONDS = 2
+    """Everywhere, but with a response. Its users may still get pages."""
+    EVERYWHERE = 3
 
 
 def where_dead(status: Status | StatusRecord) -> Dead:
     if status.lines:
         return Dead.ON_SOME_LINES if any(where_dead(on_line) for _, on_line in status.lines) else Dead.NOWHERE
-    is_dead = status.health is Health.EXCEPTIONAL and status.reason.codes.isdisjoint(_STILL_ALIVE)
-    return Dead.EVERYWHERE if is_dead else Dead.NOWHERE
+    if status.health is not Health.EXCEPTIONAL or not status.reason.codes.isdisjoint(_STILL_ALIVE):
+        return Dead.NOWHERE
+    return Dead.BUT_RESPONDS if status.responding or is_response(status.reason) else Dead.EVERYWHERE
 
 
 def with_status(change: StatusChange, present: Status) -> StatusChange:
     """A change that has waited, with what the checks show now."""
     status = replace(change.status, health=present.health, available=present.available)
-    return replace(change, status=replace(status, reason=present.reason, lines=present.lines))
+    return replace(
+        change, status=replace(status, reason=present.reason, lines=present.lines, responding=present.responding)
+    )
 
 
 @dataclass(slots=True)
@@ -88,7 +95,7 @@ class Deaths:
         former = self.watched.get(change.subject)
         told = Dead.NOWHERE if is_flapping and not change.stays_down else where_dead(change.status)
         self._watch(change, told, is_flapping)
-        return former is not None and told is Dead.EVERYWHERE
+        return former is not None and told > max(former.told, Dead.ON_SOME_LINES)
 
     def note_flap(self, change: StatusChange) -> None:
         """Takes a change that is not sent because its subject is flapping."""

@@ -26,6 +26,7 @@ from trunkline.alerts.pages import PAGING_SCHEMES, PageChange, Pages
 from trunkline.alerts.text import message_of_all
 from trunkline.documents.contact_group import BAD, Channel, ContactGroup, LanguageCode, Severity
 from trunkline.health.events import Message
+from trunkline.reasons.reason import Reason
 from trunkline.results.logs import DeliveryResult
 from trunkline.runtime.logs import log
 
@@ -60,6 +61,7 @@ class Delivery:
     `gaps` are the seconds between attempts; there must be at least one. `limit` is the timeout of one attempt. Each
     attempt has its own thread, so that no channel can block the event loop. If `report` raises an error, it is only
     logged. `attempted` is called after each attempt, with its error or None. For `key_scopes`, see `Pages`.
+    `remaining_problem` returns the title of what is still wrong with the names of some recoveries.
     """
 
     def __init__(
@@ -73,7 +75,9 @@ class Delivery:
         send: Send = send,
         attempted: Callable[[Channel, str | None], None] = lambda channel, error: None,
         key_scopes: Callable[[], Sequence[str]] = lambda: ("",),
+        remaining_problem: Callable[[Sequence[Alert]], Awaitable[Reason | None]] | None = None,
     ) -> None:
+        self._remaining_problem = remaining_problem
         self._attempted = attempted
         self._report = report
         self._retry_delays = tuple(gaps)
@@ -166,9 +170,10 @@ class Delivery:
         if outbox.url is None:
             return missing_url(outbox.channel), outbox.take_all()
         if outbox.attempt is None:
+            remaining = await self._problem_after(outbox.waiting)
             async with self._start_lock:
                 self._pace.count_message(outbox.url, self._monotonic())
-                outbox.attempt = self._begin(outbox.url, outbox.take_message(), outbox)
+                outbox.attempt = self._begin(outbox.url, outbox.take_message(), outbox, remaining)
                 await asyncio.wait({outbox.attempt.future}, timeout=HEAD_START)
         future, batch, page_change, described = outbox.attempt
         error = await error_within(self._timeout, future)
@@ -196,21 +201,31 @@ class Delivery:
         max_tries = MAX_CRITICAL_TRIES if must_arrive else len(self._retry_delays) + 1
         return isinstance(error, FinalError) or pending.tries >= max_tries
 
-    def _begin(self, url: str, batch: list[PendingAlert], outbox: Outbox) -> Attempt:
+    async def _problem_after(self, alerts: Sequence[Alert]) -> Reason | None:
+        """What is still wrong with the names of these alerts, if they are all ends."""
+        ends = still_true(alerts)
+        if self._remaining_problem is None or any(alert.is_warning for alert in ends):
+            return None
+        return await self._remaining_problem(ends)
+
+    def _begin(self, url: str, batch: list[PendingAlert], outbox: Outbox, remaining: Reason | None) -> Attempt:
         """Starts to send these alerts in one message, in the language of the newest."""
         alerts = [pending.alert for pending in batch]
         change = outbox.pages.change_for(alerts) if outbox.pages else None
         described = outbox.to_describe(batch)
         news = [pending.alert for pending in described]
+        if any(alert.is_warning for alert in still_true(news or alerts)):  # it has arrived meanwhile
+            remaining = None
 
         def write(limit: TextLimit) -> Message:
-            message = message_of_all(alerts, limit, batch[-1].language, news)
+            message = message_of_all(alerts, limit, batch[-1].language, news, remaining)
             if change is None:
                 return message
             opens = change.page.key if change.opens else ""
             return replace(message, opens=opens, closes=change.closed, calls=change.calls)
 
-        future = begin(self._send, url, write, _message_type(still_true(news or alerts)))
+        message_type = "warning" if remaining else _message_type(still_true(news or alerts))
+        future = begin(self._send, url, write, message_type)
         return Attempt(future, batch, change, described)
 
     async def _report_all(self, finished: Sequence[PendingAlert], error: str | None, skipped: str = "") -> None:
@@ -230,7 +245,7 @@ def _message_type(alerts: Sequence[Alert]) -> MessageType:
     """The type of a message, which follows from its worst alert."""
     if any(alert.is_critical for alert in alerts):
         return "failure"
-    if any(alert.is_warning for alert in alerts):
+    if any(alert.is_warning or alert.is_unrepaired for alert in alerts):
         return "warning"
     return "info" if all(alert.problem == REMINDER for alert in alerts) else "success"
 
@@ -313,7 +328,7 @@ class Outbox:
 
     def take_ended(self) -> list[PendingAlert]:
         """Removes and returns the failures that have ended, unless their end waits too: then they are told as past."""
-        waiting = [pending.alert for pending in self._waiting.values()]
+        waiting = self.waiting
         untrue = self._ended.intersection(alert.id for alert in still_true(waiting) if alert.event in BAD)
         return [self._waiting.pop(alert.number) for alert in waiting if alert.id in untrue]
 
@@ -369,6 +384,11 @@ class Outbox:
         dropped = self._dropped
         self._dropped = []
         return dropped
+
+    @property
+    def waiting(self) -> list[Alert]:
+        """The alerts that wait, oldest first."""
+        return [pending.alert for pending in self._waiting.values()]
 
     @property
     def has_critical(self) -> bool:

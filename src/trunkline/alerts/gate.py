@@ -218,7 +218,7 @@ class Gate:
         for kind, name in self._delayed.keys() & self._deaths.watched.keys():
             wait, change = self._delayed[kind, name]
             present = availability.addresses[name]
-            if is_failure(change) and where_dead(change.status) < where_dead(present) == Dead.EVERYWHERE:
+            if is_failure(change) and max(where_dead(change.status), Dead.ON_SOME_LINES) < where_dead(present):
                 self._delayed[kind, name] = Delayed(wait, with_status(change, present))
                 wait.due = min(wait.due, now + MAX_WAIT)
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Mapping, Sequence, Set
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from functools import cache, cached_property, partial
 
 from trunkline.alerts.alert import IncidentTitle
@@ -93,18 +93,6 @@ def changed_addresses(change: StatusChange, config: Config) -> list[str]:
     """The names of the addresses that a change is about: the members of a pool, or the one changed address."""
     kind, key = change.subject
     return pool_members(change, config) if kind == "pool" else [key]
-
-
-def _as_unproven(headline: Reason | None) -> Reason | None:
-    """The headline about the checks, in place of one that says that names are down or back."""
-    if headline is None or headline.code not in ("down_for_users", "users_may_be_affected", "back_after"):
-        return headline
-    parameters = dict(headline.parameters)
-    names = parameters.get("names")
-    if headline.code == "back_after":
-        return Reason("checks_pass_again", name=parameters.get("name"), names=names)
-    further_names = dict(names.parameters)["count"] if names else 0
-    return Reason("names_unproven", count=1 + further_names)
 
 
 class Impacts:
@@ -199,15 +187,8 @@ class Impacts:
             return None
         addresses = changed_addresses(change, self._situation.config)
         if change.event in BAD:
-            found = news.of_failure(addresses, is_in_doubt=self._is_incident_in_doubt)
-        else:
-            found = news.of_recovery(addresses, since=change.before.at if change.before else 0.0)
-        return replace(found, headline=_as_unproven(found.headline)) if found and self.is_unproven(found) else found
-
-    def is_unproven(self, news: UserNews | None) -> bool:
-        """Whether only checks for a foreign name have failed in the incident, so that users may be well."""
-        incident = self._situation.news.find(news.incident.id) if news and self._situation.news else None
-        return bool(incident and incident.is_unproven)
+            return news.of_failure(addresses, is_in_doubt=self._is_incident_in_doubt)
+        return news.of_recovery(addresses, since=change.before.at if change.before else 0.0)
 
     def incident_title(self, change: StatusChange, addresses: Sequence[str], news: UserNews | None) -> IncidentTitle:
         """The incident of an alert about these addresses."""
@@ -230,7 +211,6 @@ class Impacts:
         if not (news and part and incident):
             return IncidentTitle(id)
         headline = news.headline_of(id, is_in_doubt=self._is_incident_in_doubt(id))
-        headline = _as_unproven(headline) if incident.is_unproven else headline
         whole = None if part is incident else self._titles(id, self._parts.readers_of_incident(incident))
         cause = part.cause(self._situation.config).reason
         return IncidentTitle(id, headline, cause, readers, whole, self._site_failure(part, headline))

@@ -12,7 +12,7 @@ from trunkline.alerts.recipients import DNS_NAME, node_recipients
 from trunkline.documents.config import Config, Key
 from trunkline.documents.contact_group import Event, Severity
 from trunkline.health.events import MAX_LISTED_NAMES, UNREPAIRED, AlertReasons, node_message
-from trunkline.reasons.durations import duration
+from trunkline.reasons.durations import rounded_duration
 from trunkline.reasons.reason import Reason
 from trunkline.results.incidents import LoggedIncident
 from trunkline.results.problem_types import LOCATIONS_SILENT, UNREACHABLE, ProblemType
@@ -49,13 +49,11 @@ def with_users(alert: Alert, earlier: Alert | None, incident: LoggedIncident | N
     return replace(alert, users=AffectedUsers.of(incident) if incident else known_users)
 
 
-def with_time_away(alert: Alert, began: float | None) -> Alert:
-    """The alert about a name's return says how long it was away since its failure `began`, because the incident may
-    have earlier failures."""
+def with_length(alert: Alert, code: str, began: float) -> Alert:
+    """The alert about a repair begins with this sentence, which says how long the problem has lasted."""
     if not (alert.users and alert.reasons and alert.event is Event.NODE_RECOVERED) or alert.is_unchecked:
         return alert
-    length = duration(alert.at - (began or alert.users.start))
-    body = Reason("users_back_after", length=length, cause=alert.reasons.body)
+    body = Reason(code, length=rounded_duration(alert.at - began), cause=alert.reasons.body)
     return alert.saying(replace(alert.reasons, body=body))
 
 

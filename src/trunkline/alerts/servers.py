@@ -6,7 +6,7 @@ from collections.abc import Hashable, Iterator, Sequence
 from typing import NamedTuple
 
 from trunkline.documents.servers import Server, Title
-from trunkline.health.events import MAX_LISTED_NAMES, AlertReasons
+from trunkline.health.events import AlertReasons
 from trunkline.impact.load.moved_load import MovedLoad
 from trunkline.impact.name_counts import count_names
 from trunkline.impact.problems.faults import Faults, NameFault
@@ -20,7 +20,6 @@ MAX_EFFECTS = 2
 
 _EFFECTS = ("effect", "effect_unavailable", "effect_none", "effect_unused")
 _LOADS = ("load_moved", "load_stays")
-_DETAILS = ("endpoint_is", "pools_holding", "in_no_pool", "access_domains_using", "unused")
 
 
 class ServerPart(NamedTuple):
@@ -84,17 +83,23 @@ def paragraph(reasons: AlertReasons, parts: Sequence[ServerPart], headline: Reas
         "drain_passes_brake": Reason("drain_passes_brake", address=parts[0].server.name),
         "with_server_again": Reason("with_server_again", count=without_server),
     }
-    replaced = (*_EFFECTS, *_LOADS, *_DETAILS, "replacement_in_doubt")
+    replaced = (*_EFFECTS, *_LOADS, "server_is", "replacement_in_doubt")
     others = [for_all.get(other.code, other) for other in sentences_of(reasons.body) if other.code not in replaced]
     is_one_server = len({part.server.name for part in parts}) == 1  # otherwise no server is left to move users to
     moves = _moves(parts) if is_one_server else []
     sentences = list(dict.fromkeys([*moves, *warnings, *others]))
-    domains = sorted({key for part in parts for key in part.domains})
-    details = [Reason("endpoint_is", endpoint=tuple(sorted({part.endpoint for part in parts})))]
-    if 0 < len(domains) < MAX_LISTED_NAMES:  # a longer list may be incomplete
-        details.append(Reason("access_domains_using", names=tuple(domains)))
-    sentences += details[: max(0, MAX_SENTENCES - len(sentences))]
+    if is_one_server and len(sentences) < MAX_SENTENCES:
+        sentences.append(Reason("server_is", name=parts[0].server.name, endpoint=_endpoints(parts)))
     return AlertReasons(title, Reason("message", sentences=tuple(sentences)))
+
+
+def with_endpoints(parts: Sequence[ServerPart]) -> Reason:
+    """Such as "mobile-1 at 192.0.2.1"."""
+    return Reason("server_at", name=subject_of(parts), endpoint=_endpoints(parts))
+
+
+def _endpoints(parts: Sequence[ServerPart]) -> tuple[str, ...]:
+    return tuple(sorted({part.endpoint for part in parts}, key=lambda endpoint: (":" in endpoint, endpoint)))
 
 
 def _moves(parts: Sequence[ServerPart]) -> list[Reason]:
@@ -112,7 +117,7 @@ def common_sentences(body: Reason, parts: Sequence[ServerPart]) -> list[Reason]:
 
 def example_sentences(body: Reason, parts: Sequence[ServerPart]) -> list[Reason]:
     """The main sentences about one of several servers, and the first warnings that the `parts` of the others add."""
-    sentences = [sentence for sentence in sentences_of(body) if sentence.code not in _DETAILS]
+    sentences = [sentence for sentence in sentences_of(body) if sentence.code != "server_is"]
     warnings = dict.fromkeys(warning for part in parts for warning in part.warnings if warning not in sentences)
     return [*sentences, *list(warnings)[:MAX_EFFECTS]]
 

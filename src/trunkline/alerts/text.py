@@ -33,11 +33,12 @@ from trunkline.alerts.servers import (
     paragraph,
     sentences_of,
     subject_of,
+    with_endpoints,
 )
 from trunkline.documents.contact_group import BAD, Event, LanguageCode, Severity
 from trunkline.health.events import AlertReasons, Message
 from trunkline.impact.problems.lost_sites import site_recovery
-from trunkline.reasons.reason import Language, Reason
+from trunkline.reasons.reason import Language, Reason, text
 
 _RANK = {
     Event.ADDR_POOL_UNAVAILABLE: 0,
@@ -49,7 +50,7 @@ _RANK = {
 }
 """The order of alerts in one message: lower ranks come first."""
 
-_ABOUT_CHECKS = ("names_unproven", "checks_pass_again")
+_ABOUT_CHECKS = ("check_fails_everywhere", "checks_pass_again")
 """The headlines to which a title adds no servers, because these have probably not failed."""
 
 MAX_IN_FULL = 3
@@ -66,16 +67,44 @@ MAX_IN_TITLE = 3
 
 
 def message_of_all(
-    alerts: Sequence[Alert], limit: TextLimit, language_code: LanguageCode = "en", news: Sequence[Alert] | None = None
+    alerts: Sequence[Alert],
+    limit: TextLimit,
+    language_code: LanguageCode = "en",
+    news: Sequence[Alert] | None = None,
+    remaining: Reason | None = None,
 ) -> Message:
     """One message for one or more alerts. Several alerts appear in full if they fit, and otherwise only as titles.
 
     Programs get all alerts but the reminder, which has no end. The text leaves out those that no longer hold, and the
     alert of a pool if it has the alert of an address that caused it. The word trunkline is always included, because
     chat robots may be set to accept only messages with a keyword. With `news`, the text is about these alerts instead.
+    If they are recoveries, and a problem of their names is `remaining`, that leads.
     """
-    message = _text_of_all(alerts if news is None else news, limit, language_code)
+    described = alerts if news is None else news
+    if remaining and described:
+        described = [_partial_recovery(described, remaining)]
+    message = _text_of_all(described, limit, language_code)
     return replace(message, alerts=[alert.as_fields() for alert in alerts if alert.problem != REMINDER])
+
+
+def _partial_recovery(ends: Sequence[Alert], remaining: Reason) -> Alert:
+    """A warning about what is left, with one line for each thing that has ended."""
+    joined = [_as_detail(end, has_body=False) for end in _by_server(_without_consequences(still_true(ends)))]
+    lines = [end.reasons.title if end.reasons else text(end.title) for end in joined[:MAX_SERVER_LINES]]
+    if more := len(joined[MAX_SERVER_LINES:]):
+        lines.append(Reason("alerts_left_out", count=more))
+    reasons = AlertReasons(remaining, Reason("message", sentences=tuple(lines)))
+    newest = max(ends, key=lambda end: end.at)
+    return replace(
+        newest,
+        event=Event.NODE_PROBLEM,
+        severity=Severity.WARNING,
+        reasons=reasons,
+        parts=(),
+        incident=None,
+        users=None,
+        kind="",
+    )
 
 
 def _text_of_all(alerts: Sequence[Alert], limit: TextLimit, language_code: LanguageCode) -> Message:
@@ -87,15 +116,18 @@ def _text_of_all(alerts: Sequence[Alert], limit: TextLimit, language_code: Langu
     language = alert_language(language_code, alerts[0].time_zone)
     servers = _servers_of_first_incident(alerts)
     others = alerts[1:]
-    title = alerts[0].written_in(language).title
+    title = _titled_with_result(alerts[0]).written_in(language).title
+    plain_title = alerts[0].written_in(language).title
     site_title = _title_of_site(servers)
     if site_title or len(servers) > 1:
         common_title = site_title or _title_of_servers(servers)
-        title = language(common_title)
+        title = language(_with_result(common_title, servers))
+        plain_title = language(common_title)
         server_ids = {alert.id for alert in servers}
         others = [alert for alert in alerts if alert.id not in server_ids]
         ordered = _as_details(servers, common_title)
-        is_summed_up = site_title or len(servers) > MAX_SERVER_LINES or common_title.code in _ABOUT_CHECKS
+        are_alike = all(map(_is_plain, servers)) and (servers[0].is_end or _common_cause(servers))
+        is_summed_up = site_title or are_alike or len(servers) > MAX_SERVER_LINES or common_title.code in _ABOUT_CHECKS
         alerts = [_summed_up(ordered, common_title), *others] if is_summed_up else [*ordered, *others]
     if alerts[0].is_end and not alerts[0].is_unchecked and _begins_failure(first_by_id[alerts[0].id]):
         title = language(Reason("failure_came_and_went", title=title))
@@ -111,11 +143,29 @@ def _text_of_all(alerts: Sequence[Alert], limit: TextLimit, language_code: Langu
         lines = [reason, severity_and_time, *details]  # by importance, in case the last lines must be cut
         compose_body = partial(fit_lines, full_text, lines, language)
         return fit_message(title, limit, compose_body, footer)
-    compose_body = partial(_fit_alerts, alerts, title, language)
+    compose_body = partial(_fit_alerts, alerts, plain_title, language)
     if others:
         are_ends = alerts[0].event in BAD and all(alert.is_end for alert in others)
         title = language(Reason("title_with_ends" if are_ends else "title_of_several", title=title, count=len(others)))
     return fit_message(title, limit, compose_body, footer)
+
+
+def _titled_with_result(alert: Alert) -> Alert:
+    reasons = alert.reasons and replace(alert.reasons, title=_with_result(alert.reasons.title, [alert]))
+    return replace(alert, reasons=reasons)
+
+
+def _with_result(title: Reason, alerts: Sequence[Alert]) -> Reason:
+    """Adds what the checks have got, such as "HTTP 502", if that is the same for all these alerts."""
+    result, *others = {alert.result for alert in alerts}
+    if result is None or others or "cause_location" in title.codes:  # that title has the cause already
+        return title
+    parameters = dict(title.parameters)
+    if title.code == "users_first":
+        return Reason(title.code, **parameters | {"title": Reason("located", where=parameters["title"], cause=result)})
+    if title.code == "server_is_down":  # it ends with a remark already
+        return Reason("located", where=title, cause=result)
+    return Reason("fault_with_cause", title=title, cause=result)
 
 
 def _without_body(alert: Alert) -> Alert:
@@ -205,7 +255,9 @@ def _joined(alerts: Sequence[Alert]) -> Alert:
     parts = _parts_of(alerts)
     incident = next((title for title in _incidents_of(alerts) if title.headline), first.incident)
     headline = incident.headline if incident and len(alerts) > 1 else None
-    return replace(first, reasons=paragraph(first.reasons, parts, headline), parts=parts, incident=incident)
+    result = first.result if all(alert.result == first.result for alert in alerts) else None
+    reasons = paragraph(first.reasons, parts, headline)
+    return replace(first, reasons=reasons, parts=parts, incident=incident, result=result)
 
 
 def _servers_of_first_incident(alerts: Sequence[Alert]) -> list[Alert]:
@@ -218,7 +270,7 @@ def _servers_of_first_incident(alerts: Sequence[Alert]) -> list[Alert]:
 
 
 def _title_of_servers(servers: Sequence[Alert]) -> Reason:
-    """Such as "www.example.com is down for all users (failure of a, b, c at the same time)"."""
+    """Such as "www.example.com is down for all users (failure of a, b, c)"."""
     incidents = _incidents_of(servers)
     headline = next((incident.headline for incident in incidents if incident.headline), None)
     if headline and headline.code in _ABOUT_CHECKS:
@@ -276,7 +328,7 @@ def _summed_up(servers: Sequence[Alert], title: Reason) -> Alert:
         details = example_sentences(first.reasons.body, ())
         sentences = [sentence for sentence in details if sentence.code != "is_available"] or [_listed(servers)]
     elif len(servers) <= MAX_IN_TITLE and (cause := _common_cause(servers)):
-        names = tuple(subject_of(alert.parts) for alert in servers)
+        names = tuple(with_endpoints(alert.parts) for alert in servers)
         details = common_sentences(first.reasons.body, _parts_of(servers))
         failure = Reason("addresses_down", addresses=names, cause=dict(cause.parameters)["cause"])
         sentences = [failure, *_names_of_incident(servers), *details]
@@ -389,9 +441,9 @@ def _fit_alerts(alerts: Sequence[Alert], title: str, language: Language, fits: F
     full_text = "\n\n".join(filter(None, [*blocks, "\n".join(short_lines)]))
     if alerts[0].event in BAD:
         full_text = full_text.removeprefix(f"{title}\n")
-    for text in (full_text, "\n".join(lines)):
-        if len(alerts) <= MAX_ALERTS and fits(text):
-            return text
+    for body in (full_text, "\n".join(lines)):
+        if len(alerts) <= MAX_ALERTS and fits(body):
+            return body
     line_count = largest_fitting(min(len(lines) - 1, MAX_ALERTS), lambda line_count: fits(first_lines(line_count)))
     return first_lines(line_count) if line_count else without_middle(alerts[0].title, fits)
 

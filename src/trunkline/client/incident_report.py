@@ -20,12 +20,19 @@ def report_of(incident: LoggedIncident) -> Reason:
     sentences = (
         Reason("report_title", id=incident.id, summary=incident.summary_reason),
         Reason("report_names", names=tuple(names), more=more_names or None),
-        *(Reason("report_users", users=users_of(line), length=incident.length_on(line)) for line in timelines),
+        *(_time_without_service(incident, timeline) for timeline in timelines),
         *causes_of(incident),
         *course_of(incident),
         Reason("report_method"),
     )
     return Reason("message", sentences=sentences)
+
+
+def _time_without_service(incident: LoggedIncident, timeline: Timeline) -> Reason:
+    proven_levels = {period.level for period in timeline.periods if not period.is_unproven}
+    is_proven = all(period.level in proven_levels for period in timeline.periods)
+    code = "report_users" if is_proven else "report_users_unproven"
+    return Reason(code, users=users_of(timeline), length=incident.length_on(timeline))
 
 
 def causes_of(incident: LoggedIncident) -> Iterator[Reason]:

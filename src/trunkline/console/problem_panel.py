@@ -277,7 +277,7 @@ def _heading(t: Translator, problem: ListedProblem) -> Markup:
     title = t.reason(title_reason)
     paragraphs = []
     names_sites = title_reason.code in ("site_is_down", "sites_are_down")
-    if problem.summary_reason.code in ("check_of_foreign_name", "report_unproven"):
+    if problem.is_unproven:
         paragraphs.append(html_tag("p", {"class": "outcome"}, t.without_remedy(problem.summary_reason)))
     elif not (names_sites and problem.kind == "failover"):  # that title says where the users are
         paragraphs.append(html_tag("p", {"class": "outcome"}, grid_title(t, problem.grid)))

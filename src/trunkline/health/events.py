@@ -259,9 +259,7 @@ def in_maintenance(kind: Subject, key: str, config: Config, availability: Availa
     return bool(muted) and pool.judgement.met(len(up), len(counted))
 
 
-def alert_message(
-    change: StatusChange, config: Config, users: Users, impact: Impact, flapping: int | None = None
-) -> AlertReasons:
+def alert_message(change: StatusChange, config: Config, impact: Impact, flapping: int | None = None) -> AlertReasons:
     """The text of an alert. The most important sentences come first, because some channels truncate long messages.
 
     If the subject is flapping, `flapping` is the number of seconds for which no further alert is sent.
@@ -285,9 +283,10 @@ def alert_message(
     elif change.is_stable:
         sentences.append(Reason("stable_again"))
     elif change.stays_down:
-        sentences.append(Reason("stays_down"))
+        has_fallen_silent = change.before and change.before.responding and not change.status.responding
+        sentences.append(Reason("has_fallen_silent" if has_fallen_silent else "stays_down"))
     sentences += map(config.servers.retitled, status_sentences(change))
-    sentences += _related_object_sentences(kind, key, config, users)
+    sentences += _about_servers(kind, key, config)
     return AlertReasons(title, Reason("message", sentences=tuple(sentences)))
 
 
@@ -337,16 +336,13 @@ def status_sentences(change: StatusChange) -> Iterator[Reason]:
         yield Reason("drain_passes_brake", address=key)
 
 
-def _related_object_sentences(kind: Subject, key: str, config: Config, users: Users) -> Iterator[Reason]:
-    """The sentences of an alert about the endpoint, pools, addresses and access domains that are concerned."""
+def _about_servers(kind: Subject, key: str, config: Config) -> Iterator[Reason]:
+    """The sentence with the IP address of a server, or with the members of a pool."""
     if kind == "address" and key in config.addresses:
-        yield Reason("endpoint_is", endpoint=config.addresses[key].endpoint)
-        yield _listed("pools_holding", "in_no_pool", config.pools_of_address.get(key, ()))
+        yield Reason("server_is", name=config.servers.of(key).name, endpoint=(config.addresses[key].endpoint,))
     elif kind == "pool" and key in config.pools:
         members = [ref.address for ref in config.pools[key].addresses]
         yield config.servers.retitled(_listed("addresses_held", "holds_no_address", members))
-    enabled_count = sum(count for settings, count in users.settings.items() if settings.enabled)
-    yield _listed("access_domains_using", "unused", users.first, enabled_count)
 
 
 def node_message(event: Event, node: str, problem_type: ProblemType, problem: Reason) -> AlertReasons:
@@ -451,10 +447,8 @@ def _settings_by_team(
     return by_team
 
 
-def _listed(code: str, code_if_empty: str, names: Sequence[str], total: int = 0) -> Reason:
-    """A sentence with the first names, and how many more there are. If `names` is already shortened, `total` is the
-    number of all names."""
+def _listed(code: str, code_if_empty: str, names: Sequence[str]) -> Reason:
+    """A sentence with the first names, and how many more there are."""
     if not names:
         return Reason(code_if_empty)
-    unlisted = (total or len(names)) - MAX_LISTED_NAMES
-    return Reason(code, names=tuple(names[:MAX_LISTED_NAMES]), more=unlisted if unlisted > 0 else None)
+    return Reason(code, names=tuple(names[:MAX_LISTED_NAMES]), more=len(names[MAX_LISTED_NAMES:]) or None)

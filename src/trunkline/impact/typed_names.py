@@ -7,7 +7,7 @@ that name in `public_names`. Without this field, the node knows it only if the h
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Container, Iterable, Iterator, Set
 from functools import cache
 from heapq import nsmallest
 from typing import NamedTuple
@@ -17,6 +17,7 @@ from trunkline.documents.monitors.host import host_for
 from trunkline.documents.monitors.http import WebMonitor
 from trunkline.documents.values.dns_name import with_parents
 from trunkline.health.demand import Counts
+from trunkline.reasons.reason import Reason
 from trunkline.scenarios.way_in import parent_of, usual_alias
 
 MAX_SHOWN = 20
@@ -40,16 +41,19 @@ class Naming:
         self._queries = cache(lambda: _by_name(queries()))
         self.typed = cache(lambda name: typed_name(name, known))
         """The name that users type."""
+        self._checked_names = cache(lambda name: checked_names(name, known))
         self.shown = cache(self._shown)
         """The busiest of the names in these groups."""
 
     def busiest(self, names: Iterable[str], count: int) -> list[str]:
-        """At most `count` of the names, the busiest first. Names with equally many queries are sorted."""
+        """At most `count` of the names: the leading one, and then the busiest. Equally busy ones are sorted."""
         candidates = list(names)
         if len(candidates) < 2:
             return candidates
         queries = self._queries()
-        return nsmallest(count, candidates, key=lambda name: (-queries.get(name, 0), name))
+        first = nsmallest(count, candidates, key=lambda name: (-queries.get(name, 0), name))
+        leading = leading_name(first[0], self._checked_names(first[0]), candidates)
+        return [leading, *(name for name in first if name != leading)][:count]
 
     def _shown(self, groups: frozenset[frozenset[str]]) -> ShownNames:
         names: frozenset[str] = frozenset().union(*groups)
@@ -92,6 +96,36 @@ def name_behind(typed: str, config: Config) -> str:
                     return name
     keys = config.domains_of_public_name.get(typed)
     return config.access_domains[keys[0]].name if keys else typed
+
+
+def names_for_host(host: str, config: Config) -> frozenset[str]:
+    """The names of the access domains that are shown as the host which a check asks for."""
+    label, _, parent = host.partition(".")
+    names = set()
+    for typed in (host, f"*.{parent}") if label == "any" else (host,):
+        stating = (config.access_domains[key].name for key in config.domains_of_public_name.get(typed, ()))
+        for name in {name_behind(typed, config), *stating}:
+            if config.domains_named(name) and typed in (name, typed_name(name, config)):
+                names.add(name)
+    return frozenset(names)
+
+
+def checked_names(name: str, config: Config) -> frozenset[str]:
+    """The names that the checks of this name's servers ask for."""
+    return frozenset().union(*(names_for_host(host, config) for host in set(_checked_hosts(name, config))))
+
+
+def leading_name(first: str, checked: Set[str], names: Container[str]) -> str:
+    """The name that stands for several. If the `first` shares the check of another, that one does, so that all
+    messages about a failure begin with the same name."""
+    return first if first in checked else min(filter(names.__contains__, checked), default=first)
+
+
+def with_subject(code: str, name: str, count: int, /, **parameters: object) -> Reason:
+    """A sentence about `count` names, of which this is the first."""
+    if count == 1:
+        return Reason(code, name=name, **parameters)
+    return Reason(code, names=Reason("name_and_more", name=name, count=count - 1), **parameters)
 
 
 def _checked_hosts(name: str, config: Config) -> Iterator[str]:

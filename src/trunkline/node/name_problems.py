@@ -17,7 +17,7 @@ from trunkline.health.web.site_survey import failing_everywhere
 from trunkline.health.web.symptoms import Symptom
 from trunkline.health.web.unexpected_status import MAX_NAMED, find_unexpected, named_servers, warning_of
 from trunkline.health.web.visits import Visit
-from trunkline.impact.problems.lost_pages import LostPage, with_other_server
+from trunkline.impact.problems.lost_pages import LostPage, common_cause, with_other_server
 from trunkline.impact.problems.server_problems import first_names
 from trunkline.node.problems import Finding
 from trunkline.reasons.check_results import FLAWS
@@ -81,7 +81,8 @@ def as_critical(warning: Finding, pages: Sequence[LostPage], faults: NameFaults,
     began = min(page.began.high for page in pages)
     failing = {page.address for page in pages}
     problem_type = WITHOUT_PAGE[pages[0].problem_type]
-    return Finding(problem_type, reason, subjects, objects=warning.objects, failing=failing, began=began)
+    result = common_cause(pages) if problem_type.code == SHARED_NAME_FAILS.code else None  # other titles have it
+    return Finding(problem_type, reason, subjects, objects=warning.objects, failing=failing, result=result, began=began)
 
 
 def _way_out(pages: Sequence[LostPage], faults: NameFaults, config: Config) -> Reason:

@@ -147,7 +147,14 @@ class Node:
         )
         self.watches = Watches(*inputs, self.answers, prober, is_restored=is_restored)
         self.alerting = Alerting(
-            *inputs, self.answers, self.watches, send_alert, takes_over=takes_over, is_restored=is_restored
+            *inputs,
+            self.answers,
+            self.watches,
+            send_alert,
+            self.problem_lister,
+            lambda: self.problem_sources,
+            takes_over=takes_over,
+            is_restored=is_restored,
         )
 
         writer = DerivedWriter(self.storage.documents, self.storage.staged, self.storage.writing, self.write)

@@ -13,11 +13,11 @@ from trunkline.documents.config import Config, Key
 from trunkline.health.utilisation import Overload
 from trunkline.impact.analyses import object_problems_of, outages_of, spills_of
 from trunkline.impact.changes.maintenance import outage_while_drained
-from trunkline.impact.history.incident import Incident, newest_with
-from trunkline.impact.problems.checked_pages import foreign_check
+from trunkline.impact.history.incident import Incident, corrected_addresses, newest_with
 from trunkline.impact.problems.effects import MAX_EXAMPLES
 from trunkline.impact.problems.lost_pages import NO_LOST_PAGES, LostPages
 from trunkline.impact.problems.lost_sites import lost_sites
+from trunkline.impact.problems.proof import proofs_of, unproven_keys
 from trunkline.impact.problems.server_problems import (
     OpenIncident,
     first_names,
@@ -128,30 +128,15 @@ def _examine(sources: ProblemSources) -> _ServerProblems:
     recorded = _just_failed(published) | _by_failing_object(sources.open_incidents.values(), published.config)
     recorded |= _of_lost_sites(recorded, published)
     recorded |= _of_same_servers(recorded, published)
-    problems = server_problems(
-        outages, object_problems_of(published), sources.flapping, published.compiled.config, recorded
-    )
-    names_down, title = headline(
-        outages, published.compiled.config, sources.lost_pages.everywhere, object_problems_of(published)
-    )
-    causes = {cause for outage in outages for cause in outage.causes}
-    unproven = {
-        cause for incident in sources.open_incidents.values() if incident.is_unproven for cause in incident.failing
-    }
-    if causes and causes <= unproven and not sources.lost_pages.everywhere:
-        title = Reason("names_unproven", count=names_down)
-        problems = [_as_unproven(problem, sources) for problem in problems]
+    config = published.compiled.config
+    causes = {name for outage in outages for kind, name in outage.causes if kind == "address"}
+    corrected = corrected_addresses(sources.open_incidents.values(), config)
+    proofs = proofs_of({name: published.current.addresses[name] for name in causes}, config, corrected)
+    unproven = set[str]().union(*(unproven_keys(outage, published.compiled, proofs) for outage in outages))
+    problems = server_problems(outages, object_problems_of(published), sources.flapping, config, recorded, unproven)
+    names_down, title = headline(outages, config, sources.lost_pages.everywhere, unproven)
     outage_without = cache(partial(outage_while_drained, published))
     return _ServerProblems(problems, names_down, title, outage_without)
-
-
-def _as_unproven(problem: ListedProblem, sources: ProblemSources) -> ListedProblem:
-    """Claims no outage if only checks for a foreign name fail."""
-    incident = sources.open_incidents.get(problem.incident)
-    if not (incident and incident.is_unproven):
-        return problem
-    reason = foreign_check(problem.addresses, incident.revision, sources.published.config)
-    return replace(problem, summary=str(reason), summary_reason=reason)
 
 
 def _just_failed(published: EngineState) -> dict[Key, OpenIncident]:
@@ -181,7 +166,7 @@ def _by_failing_object(incidents: Iterable[Incident], config: Config) -> dict[Ke
     for incident in incidents:
         shared = incident.cause(config)
         cause = shared.reason if shared.kind in NAMED_CAUSES else None
-        recorded |= dict.fromkeys(incident.failing, OpenIncident(incident.id, cause))
+        recorded |= dict.fromkeys(incident.failing, OpenIncident(incident.id, cause, incident.revision))
     return recorded
 
 

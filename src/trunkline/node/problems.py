@@ -36,6 +36,8 @@ class NodeProblem:
     objects: Objects = field(default_factory=dict, compare=False)
     failing: Collection[str] = field(default=(), compare=False)
     """The addresses whose incident the problem belongs to."""
+    result: Reason | None = field(default=None, compare=False)
+    """What the failed requests have got, for the title of its alert."""
 
     @property
     def code(self) -> str:
@@ -62,6 +64,8 @@ class Finding:
     objects: Objects = field(default_factory=dict, compare=False)
     failing: Collection[str] = field(default=(), compare=False)
     """The addresses whose incident the problem belongs to."""
+    result: Reason | None = field(default=None, compare=False)
+    """What the failed requests have got, for the title of its alert."""
     began: float = field(default=inf, compare=False)
     """The time of its first sign, if that was before it was found."""
 
@@ -151,8 +155,11 @@ class Problems:
                 self.report(finding.type, finding.reason, zone=finding.zone)
             known = self._known[code]
             since = min(known.since, finding.began)
-            if (known.objects, known.failing, known.since) != (finding.objects, finding.failing, since):
-                self._known[code] = replace(known, objects=finding.objects, failing=finding.failing, since=since)
+            details = since, finding.objects, finding.failing, finding.result
+            if (known.since, known.objects, known.failing, known.result) != details:
+                self._known[code] = replace(
+                    known, since=since, objects=finding.objects, failing=finding.failing, result=finding.result
+                )
 
     def _resume(self, finding: Finding, since: float) -> None:
         problem = NodeProblem(finding.type, finding.reason, since, is_resumed=True, zone=finding.zone)

@@ -18,6 +18,7 @@ from trunkline.impact.problems.lost_pages import (
     may_be_lost_still,
     subject_of,
 )
+from trunkline.impact.problems.server_problems import first_names
 from trunkline.node.disk.name_faults_file import SavedFault
 from trunkline.node.name_problems import as_critical, finding_of
 from trunkline.node.problems import Finding, NodeProblem
@@ -39,6 +40,8 @@ class ReportedFaults:
         self._warnings: dict[ProblemType, Finding] = {}
         self._critical: dict[ProblemType, Finding] = {}
         self._last_lost: dict[ProblemType, list[LostPage]] = {}
+        self._hurt_names: dict[ProblemType, set[str]] = {}
+        """All names of each critical problem, so that its end has the same leading name as its beginning."""
         self._hurt_teams: dict[ProblemType, set[str | None]] = {}
         """The teams that own the names or addresses of the last lost pages of each type."""
 
@@ -82,6 +85,8 @@ class ReportedFaults:
         warning = self._warnings[problem_type]
         if pages := [page for page in self.lost.pages if page.problem_type is problem_type]:
             self._last_lost[problem_type] = pages
+            earlier = self._hurt_names[problem_type] if problem_type in self._critical else set()
+            self._hurt_names[problem_type] = earlier.union(page.visit.name for page in pages)
             owned = (config.documents[key] for key in _objects_of(pages))
             self._hurt_teams[problem_type] = set(map(config.team_of, owned))
             return as_critical(warning, pages, self._faults, config)
@@ -90,7 +95,7 @@ class ReportedFaults:
         ending = {subject_of(visit, fault.alert) for visit, fault in of_type}
         if former is None or (ending.isdisjoint(former.subjects) and not is_doubted):
             return None
-        names = dict(former.reason.parameters)["names"]
+        names = first_names(sorted(self._hurt_names[problem_type]))
         return replace(former, reason=Reason("page_being_confirmed", names=names, cause=warning.reason))
 
     def for_team(self, problem: NodeProblem, team: str) -> NodeProblem:

@@ -2,14 +2,47 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
+from typing import NamedTuple
 
+from trunkline.reasons.check_results import FAILURES
 from trunkline.reasons.reason import Reason, reasons_among
 
 DEAD_ENDS = frozenset({"cname_to_missing_name", "cname_to_name_without_address"})
 """The codes of reasons that say that a CNAME record leads to no address."""
 
 _AVOIDED_TROUBLES = frozenset({"ips_left_out", "host_stale", "host_missing", "host_without_address"})
+
+
+class FailedCheck(NamedTuple):
+    """The `result` of a check. `monitor` is empty if the address has only one."""
+
+    monitor: str
+    result: Reason
+
+
+def failed_checks(reason: Reason, monitor: str = "") -> Iterator[FailedCheck]:
+    """The results of failed checks in the reason of a status."""
+    if reason.code in FAILURES:
+        yield FailedCheck(monitor, reason)
+        return
+    parameters = dict(reason.parameters)
+    if reason.code == "monitor_result":
+        monitor = parameters["monitor"]
+    for nested in reasons_among(parameters.values()):
+        yield from failed_checks(nested, monitor)
+
+
+def short_result(reasons: Iterable[Reason]) -> Reason | None:
+    """Such as "HTTP 502", for a title. None unless all failed checks in these reasons have had that result."""
+    results = {_shortened(result) for reason in reasons for _, result in failed_checks(reason)}
+    return results.pop() if len(results) == 1 else None
+
+
+def _shortened(result: Reason) -> Reason:
+    if result.code in ("http_status", "http_status_unlisted"):
+        return Reason("trial_status", status=dict(result.parameters)["status"])
+    return Reason("certificate_refused_short") if result.code == "certificate_untrusted" else result
 
 
 def spares_users(reason: Reason) -> bool:

@@ -73,6 +73,7 @@ def _codes_of(*kinds: Kind) -> frozenset[str]:
 
 
 PASSES = _codes_of(Kind.PAGE_PASSED, Kind.PASSED)
+FAILURES = _codes_of(Kind.PAGE_FAILED, Kind.REFUSED_CERTIFICATE, Kind.CLOSED, Kind.NO_RESPONSE, Kind.TURNED_AWAY)
 RESPONSES = _codes_of(Kind.PAGE_PASSED, Kind.PAGE_FAILED, Kind.TURNED_AWAY)
 REFUSED_CERTIFICATE = _codes_of(Kind.REFUSED_CERTIFICATE)
 CLOSED = _codes_of(Kind.CLOSED)

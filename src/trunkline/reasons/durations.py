@@ -2,11 +2,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
+
 from trunkline.reasons.reason import Reason
 
 MINUTE = 60
 HOUR = 3600
 DAY = 86_400
+
+_UNITS = ("in_seconds", "seconds", 1, MINUTE), ("in_minutes", "minutes", MINUTE, HOUR), ("in_hours", "hours", HOUR, DAY)
 
 
 def duration(seconds: float) -> Reason:
@@ -19,3 +23,11 @@ def duration(seconds: float) -> Reason:
     if whole < DAY:
         return Reason("in_hours", hours=whole // HOUR, minutes=whole % HOUR // MINUTE or None)
     return Reason("in_days", days=whole // DAY, hours=whole % DAY // HOUR or None)
+
+
+def rounded_duration(seconds: float, rounded: Callable[[float], int] = round) -> Reason:
+    """A duration in one unit: 76 s, 12 min, 3 h, 2 d. Each unit is used up to twice the next."""
+    for code, name, unit, limit in _UNITS:
+        if seconds < 2 * limit:
+            return Reason(code, **{name: max(0, rounded(seconds / unit))})
+    return Reason("in_days", days=rounded(seconds / DAY))

@@ -9,7 +9,7 @@ import math
 from dataclasses import dataclass
 from typing import Literal
 
-from trunkline.reasons.durations import duration
+from trunkline.reasons.durations import rounded_duration
 from trunkline.reasons.reason import Reason
 
 Level = Literal["down", "failing", "failover"]
@@ -31,15 +31,15 @@ class Bounds:
 
 
 def length_of(seconds: Bounds) -> Reason:
-    """Such as "3 s to 12 s". The bounds are rounded outwards."""
-    least = duration(math.floor(seconds.low))
-    most = duration(math.ceil(seconds.high))
-    return most if least == most else Reason("between_lengths", least=least, most=most)
+    """Such as "up to 3 min". Texts give only the upper bound, rounded up."""
+    most = rounded_duration(seconds.high, math.ceil)
+    return Reason("length_up_to", most=most) if seconds.high else most
 
 
 def at_least(seconds: float) -> Reason:
     """A length without an upper bound."""
-    return Reason("length_at_least", least=duration(math.floor(seconds))) if seconds >= 1 else Reason("length_unknown")
+    least = rounded_duration(seconds, math.floor)
+    return Reason("length_at_least", least=least) if seconds >= 1 else Reason("length_unknown")
 
 
 @dataclass(frozen=True)
@@ -51,12 +51,14 @@ class Period:
     failover  they got a failing server until the answer had changed, and had expired from caches
 
     `is_partial` says that it concerned only some of the users on the line, or some of the servers in their answers.
+    `is_unproven` says that checks have failed, but with a response that proves nothing about these users.
     """
 
     level: Level
     is_partial: bool
     began: Bounds
     ended: Bounds | None
+    is_unproven: bool = False
 
 
 @dataclass(frozen=True)
@@ -109,7 +111,7 @@ class LoggedIncident:
     `answer_changed`  when users were first given another answer; null if they never were
     `caches_expired`  when the last answer with a failing server expires; null while the node still gives one
     `ended`           when the last cause was repaired; null while one lasts
-    `down_seconds`    how long names had no working server, from the first failed check to the detected recovery
+    `down_seconds`    how long names certainly had no working server, from the first failed check to the recovery
     `gaps`            the periods without reports within the incident
     `typed_names`     what users type for each of `names`
     `lines`           whose users were hurt
@@ -118,11 +120,11 @@ class LoggedIncident:
     `cause`           what the failures share: a server, an IP address, a carrier's view, a site, or a revision
     `revision`        the one that changed a failed object just before
     `failed_percent`  the share of failed checks, if only some have failed
-    `partial_reason`  why upper bounds and lines are estimates: only some checks failed, or those for a foreign name
+    `partial_reason`  why upper bounds and lines are estimates: only some checks failed, or they prove nothing
     `clock_step`      the seconds by which the node's clock was set meanwhile; all times follow the new clock
 
-    `names` has the busiest few of `name_count`, and `causes` the first few of `cause_count`. If their servers have
-    other names or several addresses, `server_causes` has the same with one cause for each server.
+    `names` has the checked and the busiest few of `name_count`, and `causes` the first few of `cause_count`. If their
+    servers have other names or several addresses, `server_causes` has the same with one cause for each server.
     """
 
     id: str

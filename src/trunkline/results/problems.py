@@ -93,6 +93,7 @@ class ListedProblem:
     `fault`           what is down: a site, a server with several names, or only some of its names
     `titles`          the machine of each of the `addresses`
     `revision`        the change just before the failure, if there was one
+    `is_unproven`     for an outage: whether the failed checks prove nothing about users, as with a firewall's 403
     """
 
     id: str
@@ -120,6 +121,7 @@ class ListedProblem:
     fault_reason: Reason | None = None
     titles: tuple[str, ...] = ()
     revision: int | None = None
+    is_unproven: bool = False
 
 
 @dataclass(frozen=True)

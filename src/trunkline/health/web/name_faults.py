@@ -103,6 +103,8 @@ class NameFaults:
         self.visits_of_task: dict[Task, list[Visit]] = {}
         """Without those for shared names."""
         self.results: dict[Visit, Response] = {}
+        self.served_at: dict[Visit, float] = {}
+        """When each shared name last got its page."""
         self.obstacles: dict[Visit, Reason] = {}
         """Why visits have no result."""
         self.faults: dict[FaultKey, NameFault] = {}
@@ -136,6 +138,7 @@ class NameFaults:
                 self.visits_of_task.setdefault(visit.task, []).append(visit)
         self._known_at = {visit: self._known_at.get(visit, now) for visit in server_of}
         self.results = {visit: result for visit, result in self.results.items() if visit in server_of}
+        self.served_at = {visit: at for visit, at in self.served_at.items() if visit in server_of}
         self.obstacles = {visit: cause for visit, cause in self.obstacles.items() if visit in server_of}
         for visit, problem_type in [key for key in self.faults if key[0] not in server_of]:
             self.end(visit, problem_type, now)
@@ -193,6 +196,9 @@ class NameFaults:
         for peer in self.peers(visit) if is_news else [visit]:
             if peer in self.results:
                 is_suspected |= self._judge(peer, absent_at, now)
+        faults = (self.faults.get((visit, problem_type)) for problem_type in _types_of(visit))
+        if visit.domain and not any(fault and fault.costs_page for fault in faults):
+            self.served_at[visit] = now
         return is_suspected
 
     def _judge(self, visit: Visit, absent_at: float, now: float) -> bool:
@@ -238,6 +244,10 @@ class NameFaults:
     def has_fault(self, visit: Visit) -> bool:
         return any((visit, problem_type) in self.faults for problem_type in _types_of(visit))
 
+    def is_serving(self, visit: Visit) -> bool:
+        """Whether the last response for a shared name was its page."""
+        return self.served_at.get(visit, -inf) >= self._known_at[visit]
+
     def worked_at(self, visit: Visit) -> float:
         """The last time at which the visit had no fault that costs the page, as far as is known."""
         faults = (self.faults.get((visit, problem_type)) for problem_type in _types_of(visit))
@@ -249,14 +259,14 @@ class NameFaults:
         return [peer for peer in self.visits_of_name.get(visit.name, ()) if peer.site == site]
 
     def note_stored(self, stored: Mapping[StoredPage, StoredFailure]) -> None:
-        """Sets the stored failures. A server whose users may meet one, or have just returned, is asked at once."""
+        """Sets the stored failures. A page is asked for at once if one begins or ends that users could meet."""
         changed = {page for page, _ in self._stored.items() ^ stored.items()}
         self._stored = stored
         for visit in (
             visit for name in {name for _, _, name in changed} for visit in self.visits_of_name.get(name, ())
         ):
-            is_unknown = visit not in self.results or (self._met_failure(visit) and not self.has_fault(visit))
-            if _page_of(visit) in changed and is_unknown and not self.has_left(visit):
+            is_as_stored = visit in self.results and self.has_fault(visit) == (_page_of(visit) in stored)
+            if _page_of(visit) in changed and not (is_as_stored or self.has_left(visit)):
                 self.to_repeat.add(visit)
 
     def has_left(self, visit: Visit) -> bool:
@@ -285,7 +295,7 @@ class NameFaults:
         for (visit, _), fault in self.ending.items():
             if fault.takes_page and self.has_left(visit) and visit.name not in unserved:
                 peers = list(filter(self.is_in_view, self.peers(visit)))
-                if not any(self.worked_at(peer) >= fault.since and not self.has_fault(peer) for peer in peers):
+                if not any(self.is_serving(peer) and self.served_at[peer] >= fault.since for peer in peers):
                     unserved.add(visit.name)
         return unserved
 
@@ -305,7 +315,7 @@ class NameFaults:
             return None
         if key in covered and self.faults[covered[key]].takes_page:
             return self._found_by_most(*covered[key])
-        is_confirmed = self._met_failure(visit) or self._known_at[visit] >= fault.since + CONFIRM_SECONDS
+        is_confirmed = _page_of(visit) in self._stored or self._known_at[visit] >= fault.since + CONFIRM_SECONDS
         return fault if is_confirmed else None
 
     def _found_by_most(self, visit: Visit, problem_type: ProblemType) -> NameFault | None:

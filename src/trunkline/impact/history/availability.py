@@ -59,15 +59,11 @@ def availability_of(
     service or may have had none. The times in which the name was `disabled` do not count."""
     since, until = period
     interruptions: list[Interruption] = []
-    unproven: list[UnknownTime] = []
     incident_count = 0
     for incident in incidents:
         of_name = (part for part in incident.interruptions if name in part.names and part.began.low <= until)
         recent = [part for part in of_name if not part.ended or part.ended.high > since]
-        if incident.is_unproven:
-            unproven += (UnknownTime(part.audience.line, *possible_spans([part], now)[0]) for part in recent)
-        else:
-            interruptions += recent
+        interruptions += recent
         incident_count += bool(recent)
     unknown = [time for time in unknown if time.since < until and since < (time.until or now)]
     configured = frozenset(lines)
@@ -76,7 +72,6 @@ def availability_of(
     named = sorted({*configured, *watched, *recorded} - {ANY, DEFAULT})
     window = _Window(since, until, now, within(disabled, since, until))
     stopped = total_length(_unknown_on({ANY}, unknown, window))
-    unknown += unproven
     rows = [_of_line(line, configured, interruptions, unknown, window) for line in (*named, DEFAULT if named else ANY)]
     return NameAvailability(name, since, until, stopped, incident_count, tuple(rows), total_length(window.disabled))
 
@@ -88,7 +83,8 @@ def _of_line(
     unknown: Sequence[UnknownTime],
     window: _Window,
 ) -> LineAvailability:
-    """What concerned only some users of the line counts towards the upper bound of the seconds, not the lower one."""
+    """What concerned only some users of the line counts towards the upper bound of the seconds, not the lower one.
+    What no check has proved is unknown time."""
     since, until, now, disabled = window
     wider_lines = {ANY, line, *(set(ancestors(line)) - {DEFAULT})}
     in_region: list[Interruption] = []
@@ -102,8 +98,11 @@ def _of_line(
     of_some = [period for period in interruptions if period.audience.line in overlapping]
     of_all_users = [period for period in on_line if not period.audience.is_partial]
     low = seconds_without_service(of_all_users, since, until, now).low
-    interrupted = within(possible_spans([*on_line, *of_some], now), since, until)
-    unseen = _unknown_on(wider_lines, unknown, window)
+    periods = [*on_line, *of_some]
+    proven = (period for period in periods if not period.audience.is_unproven)
+    unproven = (period for period in periods if period.audience.is_unproven)
+    interrupted = within(possible_spans(proven, now), since, until)
+    unseen = within([*_unknown_on(wider_lines, unknown, window), *possible_spans(unproven, now)], since, until)
     in_doubt = within([*interrupted, *unseen], since, until)
     doubted = total_length(in_doubt) - total_length(common_spans(in_doubt, disabled))
     length = (until - since - total_length(disabled)) or 1.0

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Collection, Hashable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Hashable, Iterable, Iterator, Mapping, Sequence, Set
 from functools import cache
 from typing import NamedTuple
 
@@ -28,8 +28,9 @@ from trunkline.impact.changes.dead_ends import DeadEnds
 from trunkline.impact.name_counts import names_of
 from trunkline.impact.problems.effects import ANY, keys_by_choices, widest_lines
 from trunkline.impact.problems.left_pages import LeftPage, on_down_servers
-from trunkline.impact.problems.lost_pages import NO_LOST_PAGES, LostPages
+from trunkline.impact.problems.lost_pages import LostPages
 from trunkline.impact.problems.outages import Outage, outages_among
+from trunkline.impact.problems.proof import NO_PROOFS, Proofs, is_unproven, unproven_keys
 from trunkline.lines.catalogue import DEFAULT, Category, ancestors, chain
 from trunkline.results.incidents import Level
 from trunkline.snapshot.state import EngineState
@@ -48,13 +49,15 @@ Statuses = Mapping[str, Status]
 class Audience(NamedTuple):
     """The users on a line, and why they have no service; see `results.incidents.Period`.
 
-    For a name with many regions, `excluded` has those within the line whose users are not meant.
+    For a name with many regions, `excluded` has those within the line whose users are not meant. If it
+    `is_unproven`, checks have failed, but the users may have had their page: see `proof`.
     """
 
     level: Level
     line: str
     is_partial: bool = False
     excluded: tuple[str, ...] | None = None
+    is_unproven: bool = False
 
     @property
     def regions(self) -> Covered:
@@ -62,7 +65,9 @@ class Audience(NamedTuple):
         return frozenset() if self.excluded is None else Territory(self.line, self.excluded).covered
 
     def includes(self, other: Audience) -> bool:
-        """Whether the other's line, or each of its regions, is meant here too."""
+        """Whether the other's line, or each of its regions, is meant here too, and with as much certainty."""
+        if self.is_unproven and not other.is_unproven:
+            return False
         if self.regions and other.regions:
             return other.regions <= self.regions
         if self.excluded and self.line != DEFAULT:
@@ -157,19 +162,28 @@ def fails_in(status: Status, part: Part) -> bool:
     return of_part is not None and _is_down(of_part, chain(*lines_in(part.line)))
 
 
-def caught_users(before: EngineState, failed: Statuses, now: EngineState) -> list[Exposure]:
+def caught_users(
+    before: EngineState,
+    failed: Statuses,
+    now: EngineState,
+    proofs: Proofs = NO_PROOFS,
+    unnoticed: Set[str] = frozenset(),
+) -> list[Exposure]:
     """The users who were given one of these addresses until its failure became known.
 
     A sidelined address that passes its checks hurts nobody. But one that was up and is in no answer `now` may have
-    died, although its second monitor has yet to notice.
+    died, although its second monitor has yet to notice. The `unnoticed` ones failed their checks already, but may have
+    served their users.
     """
     pools = {pool for name in failed for pool in before.config.pools_of_address.get(name, ())}
     groups = _without_stranded(keys_by_choices(before.compiled, pools), now)
     known = before.current.tolerating(Rank.PASSING).addresses
+    if unnoticed:
+        known = {name: known[name] for name in failed.keys() - unnoticed if name in known}
     failing = {name: status.tolerating(Rank.PASSING) for name, status in failed.items()}
     sidelined = {name for name in failed if not (_fails(failing[name]) or is_failing(name, before))}
     failing |= {name: failed[name] for name in sidelined - answered_among(sidelined, now)}
-    return _exposures(_given_failing(groups, before, "failover", failing, known), before)
+    return _exposures(_as_proven(_given_failing(groups, before, "failover", failing, known), proofs), before)
 
 
 def _without_stranded(groups: Iterable[list[str]], state: EngineState) -> Iterable[list[str]]:
@@ -177,7 +191,8 @@ def _without_stranded(groups: Iterable[list[str]], state: EngineState) -> Iterab
     stranded = on_down_servers(state)
     if stranded is None:
         return groups
-    return filter(None, ([key for key in keys if key not in stranded.keys] for keys in groups))
+    names = names_of(stranded.addresses_of)
+    return filter(None, ([key for key in keys if key.rpartition("/")[0] not in names] for keys in groups))
 
 
 def users_of_pages(before: EngineState, pages: Iterable[LeftPage]) -> list[Exposure]:
@@ -211,16 +226,43 @@ def has_relapsed(before: Status | None, now: Status) -> bool:
 
 
 def unserved_users(
-    state: EngineState, keys: Iterable[str], answered: Statuses, dead_ends: DeadEnds, lost: LostPages = NO_LOST_PAGES
+    state: EngineState, keys: Iterable[str], answered: Statuses, dead_ends: DeadEnds, lost: LostPages, proofs: Proofs
 ) -> list[Exposure]:
     """The users of these access domains who have no service although the node knows of the failures. `answered` has the
     failing addresses that are still in answers."""
     groups = list(_by_choices(keys, state))
     outages = outages_among(groups, state.compiled, state.availability, dead_ends)
-    without_server = [effect for outage in outages for effect in _without_server(outage, state)]
-    given = _given_failing(groups, state, "failing", answered, known={}) if answered else []
-    without_page = _without_page((key for group in groups for key in group if key in lost.by_domain), lost, state)
-    return _exposures([*without_server, *given, *without_page], state)
+    effects: list[_Effect] = []
+    for outage in outages:
+        unproven = unproven_keys(outage, state.compiled, proofs)
+        effects += (part for effect in _without_server(outage, state) for part in _split(effect, unproven))
+    if answered:
+        effects += _as_proven(_given_failing(groups, state, "failing", answered, known={}), proofs)
+    effects += _without_page((key for group in groups for key in group if key in lost.by_domain), lost, state)
+    for key in (key for group in groups for key in group if key in lost.doubted):
+        causes = frozenset(("address", name) for name in lost.doubted[key].addresses)
+        effects.append(_Effect(Audience("down", ANY, is_unproven=True), [key], causes))
+    return _exposures(effects, state)
+
+
+def _as_proven(effects: Iterable[_Effect], proofs: Proofs) -> list[_Effect]:
+    """The effects of single addresses, divided by what their checks prove."""
+    parts: list[_Effect] = []
+    for effect in effects:
+        addresses = [name for _, name in effect.causes if name in proofs]
+        parts += _split(
+            effect, {key for key in effect.keys if is_unproven(key, addresses, proofs)} if addresses else ()
+        )
+    return parts
+
+
+def _split(effect: _Effect, unproven: Collection[str]) -> Iterator[_Effect]:
+    if not unproven:
+        yield effect
+        return
+    for is_doubted in (False, True):
+        if keys := [key for key in effect.keys if (key in unproven) is is_doubted]:
+            yield _Effect(effect.audience._replace(is_unproven=is_doubted), keys, effect.causes)
 
 
 def _without_page(keys: Iterable[str], lost: LostPages, state: EngineState) -> Iterator[_Effect]:

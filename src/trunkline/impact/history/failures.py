@@ -65,7 +65,8 @@ class Interruption:
         narrower = earlier.audience if self.audience.line == ANY else self.audience
         if common := self.audience.regions & earlier.audience.regions:
             narrower = narrower._replace(excluded=territories(common)[0].excluded)
-        audience = narrower._replace(level=self.audience.level, is_partial=False)
+        is_unproven = self.audience.is_unproven or earlier.audience.is_unproven
+        audience = narrower._replace(level=self.audience.level, is_partial=False, is_unproven=is_unproven)
         began = Bounds(max(self.began.low, earlier.began.low), max(self.began.high, earlier.began.high))
         period = Interruption(audience, names, earlier.ttl, began)
         return period.end(earlier.cleared or began.high, earlier.cleared or began.high)
@@ -89,7 +90,6 @@ class Failure:
                       all `locations`; both are 0 in records of earlier releases
     `clock_step`      the seconds by which the clock was set meanwhile. All times but `logged_at` have moved with it
     `is_continued`    whether the machine had failed already, and an edit has given it this address or brought it back
-    `is_unproven`     whether `revision` has made the check ask for a foreign name, so that users may be well
     """
 
     incident: str
@@ -111,7 +111,6 @@ class Failure:
     failing_locations: int = 0
     locations: int = 0
     is_continued: bool = False
-    is_unproven: bool = False
 
     @property
     def id(self) -> FailureId:
@@ -158,6 +157,13 @@ class Failure:
             return period
 
         return replace(self, interruptions=tuple(map(shortened, self.interruptions)))
+
+    def as_unproven(self) -> Failure:
+        """The failure once it is known that its checks have proved nothing."""
+        periods = (
+            replace(period, audience=period.audience._replace(is_unproven=True)) for period in self.interruptions
+        )
+        return replace(self, interruptions=tuple(periods))
 
     def as_partial(self, onset: Onset) -> Failure:
         """The failure once it is known that only some checks find it. It may have hurt users for longer."""

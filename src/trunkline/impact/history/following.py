@@ -6,7 +6,7 @@ Only what differs from the previous state is examined, so the time does not grow
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Collection, Container, Iterable, Mapping, Sequence, Set
 from dataclasses import dataclass
 from typing import NamedTuple, TypeVar
 
@@ -22,6 +22,7 @@ from trunkline.impact.changes.dead_ends import DeadEnds
 from trunkline.impact.history.exposure import Exposure, is_failing, is_in_use, is_kept, unserved_users
 from trunkline.impact.name_counts import names_of
 from trunkline.impact.problems.lost_pages import NO_LOST_PAGES, LostPages
+from trunkline.impact.problems.proof import proofs_of, proves_more
 from trunkline.snapshot.state import EngineState
 
 V = TypeVar("V")
@@ -29,12 +30,14 @@ V = TypeVar("V")
 
 class Difference(NamedTuple):
     """The `addresses` that fail or have failed until now, with another status. The `names` whose users may have lost or
-    regained their service, and those of their users who are `unserved` now. For `new_suspects`, see DeadEndpoints."""
+    regained their service, and those of their users who are `unserved` now. For `new_suspects`, see DeadEndpoints.
+    The checks of the `worsened` addresses have failed before, and now prove a failure of further names."""
 
     addresses: Collection[str]
     names: frozenset[str]
     unserved: Sequence[Exposure]
     new_suspects: Collection[str]
+    worsened: Set[str]
 
 
 @dataclass(eq=False, slots=True)
@@ -48,6 +51,7 @@ class Follower:
     def __init__(self) -> None:
         self.state: EngineState | None = None
         self.failing: dict[str, Status] = {}
+        self.proofs: dict[str, frozenset[str]] = {}
         self.dead = DeadEndpoints(is_in_use)
         self.lost = NO_LOST_PAGES
         self._kept: dict[str, Status] = {}
@@ -61,15 +65,16 @@ class Follower:
         return [unserved.exposure for unserved in self._of_cause.get(cause, ())]
 
     def take(
-        self, state: EngineState, at: float, lost: LostPages = NO_LOST_PAGES, anew: Iterable[str] = ()
+        self, state: EngineState, at: float, lost: LostPages, corrected: Container[str], anew: Iterable[str]
     ) -> Difference:
-        """Compares the next state with the last one. The addresses `anew` count as changed."""
+        """Compares the next state with the last one. The addresses `anew` count as changed. See also `proofs_of`."""
         before = self.state or EngineState.empty(state.table)
         self.state = state
         config = state.config
         changed = sorted(_changed_addresses(before, state).union(anew))
         new_suspects = self.dead.take(config, state.current.addresses, changed, at)
         addresses = [name for name in changed if self._note_status(name, state)]
+        worsened = self._note_proofs(addresses, config, corrected)
         pools = {pool for name in addresses for pool in config.pools_of_address.get(name, ())}
         keys = _changed(before.compiled.choices, state.compiled.choices)
         keys.update(key for pool in pools for key in config.domains_of_pool.get(pool, ()))
@@ -81,13 +86,21 @@ class Follower:
         lost_before = self.lost
         self.lost = lost.within(state)
         keys.update(page.key for page in {*lost_before.pages} ^ {*self.lost.pages})
+        keys.update(lost_before.doubted.keys() ^ self.lost.doubted.keys())
         names = frozenset(names_of(keys))
         with_all_types = (f"{name}/{type_}" for name in sorted(names) for type_ in ACCESS_DOMAIN_TYPES)
         enabled = list(filter(state.compiled.choices.__contains__, with_all_types))
-        unserved = unserved_users(state, enabled, self._kept, self._dead_ends, self.lost)
+        unserved = unserved_users(state, enabled, self._kept, self._dead_ends, self.lost, self.proofs)
         self._forget(names)
         self._remember(unserved)
-        return Difference(addresses, names, unserved, new_suspects)
+        return Difference(addresses, names, unserved, new_suspects, worsened)
+
+    def _note_proofs(self, changed: Collection[str], config: Config, corrected: Container[str]) -> set[str]:
+        """Returns the addresses that are now known to fail further names."""
+        before = {name: self.proofs.pop(name, None) for name in changed}
+        failing = {name: self.failing[name] for name in changed if name in self.failing}
+        self.proofs |= proofs_of(failing, config, corrected)
+        return {name for name in failing if proves_more(before[name], self.proofs.get(name))}
 
     def _note_status(self, name: str, state: EngineState) -> bool:
         """Returns whether the address fails, or has failed until now."""

@@ -11,7 +11,6 @@ from typing import NamedTuple
 from trunkline.documents.config import Config, Key
 from trunkline.documents.servers import Title
 from trunkline.impact.history.failures import Failure, Interruption
-from trunkline.impact.problems.checked_pages import uncertain_names
 from trunkline.impact.problems.effects import ANY, MAX_IN_SENTENCE, widest_lines
 from trunkline.impact.problems.faults import Faults
 from trunkline.impact.problems.lost_sites import as_sites
@@ -110,8 +109,13 @@ class Incident:
 
     @cached_property
     def is_unproven(self) -> bool:
-        """Whether only checks for a foreign name have failed."""
-        return all(failure.is_unproven for failure in self.failures)
+        """Whether no check has proved that any user was hurt."""
+        return bool(self.interruptions) and not self.proven
+
+    @cached_property
+    def proven(self) -> Sequence[Interruption]:
+        """The interruptions that checks or requests have proved."""
+        return [period for period in self.interruptions if not period.audience.is_unproven]
 
     @cached_property
     def failed_percent(self) -> int | None:
@@ -131,21 +135,6 @@ class Incident:
         refusals = (doubted_refusal(failure.reason) if len(failure.lines) == 1 else None for failure in self.failures)
         location, *others = {str(dict(refusal.parameters)["location"]) if refusal else None for refusal in refusals}
         return None if others else location
-
-    def as_far_as_known(self, sentence: Reason, config: Config) -> Reason:
-        """A sentence about its outage, without what no check has shown. Other sentences stay as they are."""
-        parameters = dict(sentence.parameters)
-        if sentence.code == "may_have_failed" and self.is_unproven:
-            return Reason("effect_unknown", **parameters)
-        if sentence.code not in ("down_for_users", "was_down"):
-            return sentence
-        if (self.doubted_location or self.is_unproven) and sentence.code == "down_for_users":
-            users = parameters.pop("users")
-            return Reason("users_may_be_affected", users=users, **parameters)
-        down = self.down_names or _names_in(period for period in self.interruptions if period.audience.level == "down")
-        causes = {failure.cause[1]: failure.reason for failure in self.failures}
-        names = uncertain_names(down, causes, config) if "names" in parameters else None
-        return Reason(sentence.code, **parameters | {"names": names}) if names else sentence
 
     def under_present_names(self, config: Config) -> Incident:
         """The incident without the former names of its machines, which would read like further servers."""
@@ -216,6 +205,14 @@ def newest_with(addresses: Iterable[str], incidents: Iterable[Incident]) -> Inci
     return max(matching, key=lambda incident: incident.detected, default=None)
 
 
+def corrected_addresses(incidents: Iterable[Incident], config: Config) -> set[str]:
+    """The addresses that still fail since an edit of their check which has proved nothing, and has been replaced."""
+    unproven = (incident for incident in incidents if incident.revision and incident.is_unproven)
+    lasting = (failure for incident in unproven for failure in incident.failures if not failure.ended)
+    checked = (failure for failure in lasting if failure.is_checked and failure.cause in config.documents)
+    return {failure.cause[1] for failure in checked if failure.outlives_revision(config)}
+
+
 def last_end(ends: Sequence[Bounds | None]) -> Bounds | None:
     """When the last of several things ended; None if one of them has not."""
     known = [end for end in ends if end]
@@ -225,9 +222,9 @@ def last_end(ends: Sequence[Bounds | None]) -> Bounds | None:
 
 
 def _interruptions_of(failure: Failure) -> Iterator[Interruption]:
-    """If only some checks have failed, or those for a foreign name, no time is certain to have lacked service."""
+    """If only some checks have failed, or they prove nothing, no time is certain to have lacked service."""
     for period in failure.interruptions:
-        if (failure.failed_percent or failure.is_unproven) and period.ended:
+        if (failure.failed_percent or period.audience.is_unproven) and period.ended:
             yield replace(period, ended=Bounds(min(period.began.high, period.ended.low), period.ended.high))
         else:
             yield period

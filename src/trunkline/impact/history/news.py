@@ -10,17 +10,17 @@ from trunkline.documents.config import Key
 from trunkline.impact.history.exposure import Exposure
 from trunkline.impact.history.failures import Failure, Interruption
 from trunkline.impact.history.incident import Incident
-from trunkline.impact.history.summary import described, last_outage_length, users_in_words, with_subject
+from trunkline.impact.history.summary import described, last_outage_length, outage_in_words, users_in_words
 from trunkline.impact.history.tracker import IncidentTracker
-from trunkline.impact.typed_names import Naming
-from trunkline.reasons.durations import duration
+from trunkline.impact.typed_names import Naming, with_subject
+from trunkline.reasons.durations import rounded_duration
 from trunkline.reasons.reason import Reason
 from trunkline.results.incidents import LEVELS, LoggedIncident
 
 MAX_SMALL_GROUP = 50
 """Larger groups of names are united only once, because thousands of alerts may have them in common."""
 
-_HEADLINES = {"down": "down_for_users", "failing": "users_get_failing_server", "failover": "users_are_moved"}
+_HEADLINES = {"failing": "users_get_failing_server", "failover": "users_are_moved"}
 
 
 @dataclass(frozen=True, slots=True)
@@ -49,7 +49,7 @@ class IncidentNews:
         self._tracker = tracker
         self._naming = naming or Naming()
         self._now = now
-        self._as_known = cache(self._find_as_known)
+        self._certainly_away = cache(self._find_certainly_away)
         self._united = cache(self._unite)
         self._incident = cache(self._find_incident)
         self._last_outage_length = cache(self._find_last_outage_length)
@@ -77,7 +77,7 @@ class IncidentNews:
         lasting = [period for period in periods if not period.ended or period.audience.level == "failover"]
         level = min((period.audience.level for period in lasting), key=LEVELS.index, default=None)
         worst = [period for period in lasting if period.audience.level == level]
-        return self._as_known(id, self._headline(worst, is_in_doubt=is_in_doubt)) if worst else None
+        return self._headline(worst, is_in_doubt=is_in_doubt) if worst else None
 
     def of_failure(self, addresses: Collection[str], is_in_doubt: Callable[[str], bool]) -> UserNews | None:
         """Who is affected by these failing addresses; None if no user is.
@@ -95,17 +95,14 @@ class IncidentNews:
         affected: Sequence[Exposure | Interruption] = down or unserved or moved
         if not (incident and affected):
             return None
-        headline = self._headline(affected, is_in_doubt=is_in_doubt(incident.id))
-        has_all_names = any(len(exposure.names) == incident.name_count for exposure in down)
-        return UserNews(incident, self._as_known(incident.id, headline) if has_all_names else headline)
+        return UserNews(incident, self._headline(affected, is_in_doubt=is_in_doubt(incident.id)))
 
     def of_recovery(self, addresses: Collection[str], since: float) -> UserNews | None:
         """What has ended after `since` with the recovery of these addresses; None if no user was affected."""
         causes = [("address", name) for name in addresses]
         returns = [back for back in map(self._tracker.returns.get, causes) if back and back.at > since]
         if returns and (incident := self._incident(returns[0].incident)):
-            length = self._last_outage_length(incident.id)
-            return UserNews(incident, self._about("back_after", [back.names for back in returns], length=length))
+            return UserNews(incident, self._return_headline(incident.id, [back.names for back in returns]))
         failures = [
             failure for failure in self._last_failures(causes) if not failure.ended or failure.ended.high > since
         ]
@@ -118,7 +115,7 @@ class IncidentNews:
             lengths = [incident.ended.high - incident.began.high]
         elif is_one_failure and failures[0].is_continued:
             lengths[0] += failures[0].began.high - incident.began.high
-        return UserNews(incident, lasted=duration(lengths[0]) if is_one_failure else None)
+        return UserNews(incident, lasted=rounded_duration(lengths[0]) if is_one_failure else None)
 
     def were_out_together(self, addresses: Collection[str]) -> bool:
         """Whether the last failures of all these addresses have overlapped, and are over."""
@@ -128,22 +125,35 @@ class IncidentNews:
 
     def _headline(self, affected: Sequence[Exposure | Interruption], *, is_in_doubt: bool) -> Reason:
         level = affected[0].audience.level
+        if level == "down":
+            known = [group for group in affected if not group.audience.is_unproven] or affected
+            subject = self._subject([group.names for group in known])
+            return outage_in_words(*subject, {group.audience for group in known})
         code = "users_lost_server" if level == "failover" and is_in_doubt else _HEADLINES[level]
         users = users_in_words(group.audience for group in affected)
-        if level != "down" and users.code in ("users_in", "some_users_in"):  # the regions would fill the title
+        if users.code in ("users_in", "some_users_in"):  # the regions would fill the title
             users = Reason("some_users")
-        return self._about(code, [group.names for group in affected], users=users)
+        return with_subject(code, *self._subject([group.names for group in affected]), users=users)
 
-    def _find_as_known(self, id: str, headline: Reason) -> Reason:
+    def _return_headline(self, id: str, groups: Sequence[frozenset[str]]) -> Reason:
+        """Only the names that were certainly away are back."""
+        if away := list(filter(None, (self._certainly_away(id, group) for group in groups))):
+            return with_subject("back_after", *self._subject(away), length=self._last_outage_length(id))
+        return with_subject("checks_pass_again", *self._subject(groups))
+
+    def _find_certainly_away(self, id: str, names: frozenset[str]) -> frozenset[str]:
         incident = self.find(id)
-        return incident.as_far_as_known(headline, self._naming.config) if incident else headline
+        if incident is None or len(incident.proven) == len(incident.interruptions):
+            return names
+        groups = {period.names for period in incident.proven if period.audience.level == "down"}
+        return frozenset().union(*(names & group for group in groups))
 
-    def _about(self, code: str, groups: Sequence[frozenset[str]], **parameters: object) -> Reason:
-        """A sentence whose subject are the names in these groups."""
+    def _subject(self, groups: Sequence[frozenset[str]]) -> tuple[str, int]:
+        """What users type for the leading name in these groups, and the number of all names."""
         many, first = self._united(frozenset(group for group in groups if len(group) > MAX_SMALL_GROUP))
         few = {name for group in groups if len(group) <= MAX_SMALL_GROUP for name in group if name not in many}
         (busiest,) = self._naming.busiest([*first, *few], 1)
-        return with_subject(code, self._naming.typed(busiest), len(many) + len(few), **parameters)
+        return self._naming.typed(busiest), len(many) + len(few)
 
     def _last_failures(self, causes: Iterable[Key]) -> list[Failure]:
         return [failure for failure in map(self._tracker.incidents.last_failure, causes) if failure]
@@ -168,9 +178,9 @@ class IncidentNews:
 
     def _find_last_outage_length(self, id: str) -> Reason | None:
         incident = self.find(id)
-        if incident and (incident.worst_partial_failure or incident.is_unproven):
+        if incident and incident.worst_partial_failure:
             return None
-        return last_outage_length(incident.interruptions if incident else (), self._now)
+        return last_outage_length(incident.proven if incident else (), self._now)
 
     def _unite(self, groups: Iterable[frozenset[str]]) -> tuple[frozenset[str], list[str]]:
         """All names in these groups, and a list with the busiest one."""

@@ -5,7 +5,7 @@ from __future__ import annotations
 import math
 from bisect import bisect_right
 from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import lru_cache
 from heapq import nsmallest
@@ -22,9 +22,8 @@ from trunkline.impact.history.incident import Incident, last_end
 from trunkline.impact.problems.effects import ANY
 from trunkline.impact.problems.faults import Faults
 from trunkline.impact.problems.server_problems import first_names
-from trunkline.impact.typed_names import Naming
+from trunkline.impact.typed_names import Naming, with_subject
 from trunkline.lines.catalogue import DEFAULT, LARGE_CARRIERS, Category
-from trunkline.reasons.durations import duration
 from trunkline.reasons.reason import Reason
 from trunkline.results.incidents import (
     LEVELS,
@@ -49,6 +48,8 @@ MAX_NAMED_LINES = 5
 
 TOTAL_OUTAGE = Audience("down", ANY)
 
+ALL_USERS = Reason("all_users")
+
 Span = tuple[float, float]
 
 
@@ -64,8 +65,7 @@ def described(incident: Incident, gaps: Iterable[ReportGap], now: float, naming:
     shown = naming.shown(frozenset(period.names for period in interruptions))
     timelines = _timelines(interruptions, now)
     partial = incident.worst_partial_failure
-    summary = _summary(interruptions, timelines, now, naming, has_upper_bound=not (partial or incident.is_unproven))
-    summary = incident.as_far_as_known(summary, naming.config)
+    summary = _summary(interruptions, now, naming, has_upper_bound=not partial)
     if partial and incident.failed_percent:
         summary = _about_checks("with_failed_checks", partial, summary=summary)
     elif repeats > 1:
@@ -91,7 +91,7 @@ def described(incident: Incident, gaps: Iterable[ReportGap], now: float, naming:
         answer_changed=min((time for failure in failures for time in _moves(failure)), default=None),
         caches_expired=expiry.high if expiry else None,
         ended=incident.ended,
-        down_seconds=total_length(outage_spans(interruptions, now)),
+        down_seconds=total_length(outage_spans(incident.proven, now)),
         timelines=timelines,
         gaps=tuple(overlapping[-MAX_LISTED:]),
         typed_names=shown.typed,
@@ -123,7 +123,8 @@ def outage_spans(interruptions: Iterable[Interruption], now: float) -> list[Span
 
 def seconds_without_service(interruptions: Sequence[Interruption], since: float, until: float, now: float) -> Bounds:
     """How long these interruptions lasted between two times. Time in which several overlap counts once."""
-    certain = ((period.began.high, period.ended.low if period.ended else now) for period in interruptions)
+    proven = (period for period in interruptions if not period.audience.is_unproven)
+    certain = ((period.began.high, period.ended.low if period.ended else now) for period in proven)
     possible = possible_spans(interruptions, now)
     return Bounds(total_length(within(certain, since, until)), total_length(within(possible, since, until)))
 
@@ -155,13 +156,6 @@ def last_outage_length(interruptions: Sequence[Interruption], now: float) -> Rea
     return length_of(seconds_without_service(last, 0.0, math.inf, now))
 
 
-def with_subject(code: str, name: str, count: int, **parameters: object) -> Reason:
-    """A sentence about `count` names, of which this is the first."""
-    if count == 1:
-        return Reason(code, name=name, **parameters)
-    return Reason(code, names=Reason("name_and_more", name=name, count=count - 1), **parameters)
-
-
 def users_in_words(audiences: Iterable[Audience]) -> Reason:
     """Who these users are, such as "users on China Mobile and some others"."""
     distinct = frozenset(audiences)
@@ -169,7 +163,7 @@ def users_in_words(audiences: Iterable[Audience]) -> Reason:
     whole_lines = {audience.line for audience in distinct if not audience.is_partial}
     named = sorted(lines - {ANY, DEFAULT})
     if ANY in whole_lines:
-        return Reason("all_users")
+        return ALL_USERS
     if any(audience.regions for audience in distinct):
         return _users_in_regions(distinct)
     if not named:
@@ -218,47 +212,58 @@ def _moves(failure: Failure) -> Iterator[float]:
             yield period.cleared
 
 
-def _summary(
-    interruptions: Sequence[Interruption],
-    timelines: Sequence[Timeline],
-    now: float,
-    naming: Naming,
-    *,
-    has_upper_bound: bool,
-) -> Reason:
-    """One sentence about the worst that has happened. What still lasts comes before what is over.
+def outage_in_words(name: str, count: int, audiences: Collection[Audience]) -> Reason:
+    """That users of `count` names have no working server, or only that their checks fail."""
+    users = users_in_words(audiences)
+    if not all(audience.is_unproven for audience in audiences):
+        return with_subject("down_for_users", name, count, users=users)
+    if users == ALL_USERS:
+        return with_subject("check_fails_everywhere", name, count)
+    return with_subject("users_may_be_affected", name, count, users=users)
 
-    Every length in it is the time without service, with the bounds that hold. Checks can miss a partial failure for
-    any time and on any line, so it has no upper bound.
+
+def _summary(interruptions: Sequence[Interruption], now: float, naming: Naming, *, has_upper_bound: bool) -> Reason:
+    """One sentence about the worst that has happened. What still lasts comes first, and then what is proven.
+
+    A length in it is the longest time without service. Checks can miss a partial failure for any time and on any line,
+    so that has no upper bound.
     """
 
-    def rank(period: Interruption) -> tuple[bool, int]:
-        return bool(period.ended), LEVELS.index(period.audience.level)
+    def rank(period: Interruption) -> tuple[bool, bool, int]:
+        return bool(period.ended), period.audience.is_unproven, LEVELS.index(period.audience.level)
+
+    def subject(periods: Sequence[Interruption]) -> tuple[str, int]:
+        shown = naming.shown(frozenset(period.names for period in periods))
+        return shown.typed[0], shown.total
 
     def about(code: str, periods: Sequence[Interruption], **parameters: object) -> Reason:
-        shown = naming.shown(frozenset(period.names for period in periods))
-        users = users_in_words(period.audience for period in periods)
-        return with_subject(code, shown.typed[0], shown.total, users=users, **parameters)
+        return with_subject(
+            code, *subject(periods), users=users_in_words(part.audience for part in periods), **parameters
+        )
 
     worst_rank = min(map(rank, interruptions))
     worst = [period for period in interruptions if rank(period) == worst_rank]
     is_down = worst[0].audience.level == "down"
+    if not worst[0].ended and is_down:
+        return outage_in_words(*subject(worst), {period.audience for period in worst})
     if not worst[0].ended:
-        return about("down_for_users" if is_down else "users_get_failing_server", worst)
-    longest = max((timeline.seconds for timeline in timelines), key=lambda seconds: seconds.high)
-    if not has_upper_bound:
-        certain = [period for period in worst if seconds_without_service([period], 0.0, math.inf, now).low >= 1]
-        if not certain:
-            shown = naming.shown(frozenset(period.names for period in interruptions))
-            return with_subject("may_have_failed", shown.typed[0], shown.total)
-        least = min(timeline.seconds.low for timeline in _timelines(certain, now))
-        summary = about("was_down" if is_down else "had_no_service_for", certain, length=at_least(least))
-        return Reason("others_may_have_failed", summary=summary)
-    if is_down:
-        return about("was_down", worst, length=length_of(seconds_without_service(worst, 0.0, math.inf, now)))
-    if longest.low < 1:
-        return about("had_no_service", interruptions, length=duration(math.ceil(longest.high)))
-    return about("had_no_service_for", interruptions, length=length_of(longest))
+        return about("users_get_failing_server", worst)
+    proven = [period for period in interruptions if not period.audience.is_unproven]
+    if not proven:
+        return with_subject("effect_unknown", *subject(interruptions))
+    if has_upper_bound:
+        longest = max((timeline.seconds for timeline in _timelines(proven, now)), key=lambda seconds: seconds.high)
+        periods = worst if is_down else proven
+        summary = about("was_down" if is_down else "had_no_service_for", periods, length=length_of(longest))
+        has_all_names = subject(proven)[1] == subject(interruptions)[1]
+        is_complete = has_all_names and (is_down or all(period.audience.level != "down" for period in interruptions))
+        return summary if is_complete else Reason("others_may_have_failed", summary=summary)
+    certain = [period for period in worst if seconds_without_service([period], 0.0, math.inf, now).low >= 1]
+    if not certain:
+        return with_subject("may_have_failed", *subject(interruptions))
+    least = min(timeline.seconds.low for timeline in _timelines(certain, now))
+    summary = about("was_down" if is_down else "had_no_service_for", certain, length=at_least(least))
+    return Reason("others_may_have_failed", summary=summary)
 
 
 def _timelines(interruptions: Sequence[Interruption], now: float) -> tuple[Timeline, ...]:
@@ -307,8 +312,8 @@ def _with_widened_outages(interruptions: Sequence[Interruption]) -> list[Interru
 
     Locations notice its beginning and its end one after the other. That says nothing about the users on their lines.
     """
-    outages = [period for period in interruptions if period.audience == TOTAL_OUTAGE]
-    others = [period for period in interruptions if period.audience != TOTAL_OUTAGE]
+    outages = [period for period in interruptions if _is_total_outage(period)]
+    others = [period for period in interruptions if not _is_total_outage(period)]
     outages.sort(key=lambda outage: outage.began.low)
     beginnings = [outage.began.low for outage in outages]
     widened = list(outages)
@@ -317,6 +322,10 @@ def _with_widened_outages(interruptions: Sequence[Interruption]) -> list[Interru
         if index >= 0 and _ends_with(period, outages[index]):
             widened[index] = _widened(widened[index], period)
     return [*widened, *others]
+
+
+def _is_total_outage(period: Interruption) -> bool:
+    return period.audience._replace(is_unproven=False) == TOTAL_OUTAGE
 
 
 def _ends_with(period: Interruption, outage: Interruption) -> bool:
@@ -338,18 +347,19 @@ def _widened(outage: Interruption, period: Interruption) -> Interruption:
 def _periods(interruptions: Iterable[Interruption]) -> tuple[Period, ...]:
     """The last periods of one line. Those of the same level that certainly overlap are joined."""
     periods: list[Period] = []
-    last_index: dict[tuple[str, bool], int] = {}
+    last_index: dict[tuple[str, bool, bool], int] = {}
     for period in sorted(interruptions, key=lambda period: period.began.high):
         level = period.audience.level
         is_partial = period.audience.is_partial
-        index = last_index.get((level, is_partial))
+        is_unproven = period.audience.is_unproven
+        index = last_index.get((level, is_partial, is_unproven))
         last = periods[index] if index is not None else None
         if index is not None and last and (last.ended is None or period.began.high <= last.ended.low):
             began = Bounds(min(last.began.low, period.began.low), last.began.high)
-            periods[index] = Period(level, is_partial, began, last_end([last.ended, period.ended]))
+            periods[index] = Period(level, is_partial, began, last_end([last.ended, period.ended]), is_unproven)
         else:
-            last_index[level, is_partial] = len(periods)
-            periods.append(Period(level, is_partial, period.began, period.ended))
+            last_index[level, is_partial, is_unproven] = len(periods)
+            periods.append(Period(level, is_partial, period.began, period.ended, is_unproven))
     return tuple(periods[-MAX_PERIODS:])
 
 
@@ -360,8 +370,15 @@ def _causes(failures: Sequence[Failure]) -> tuple[Cause, ...]:
     causes = []
     for failure in listed:
         beside = tuple(name for name in failure.beside if name not in names)
-        causes.append(Cause(*failure.cause, str(failure.reason), failure.reason, beside))
+        reason = _without_count(failure.reason)
+        causes.append(Cause(*failure.cause, str(reason), reason, beside))
     return tuple(causes)
+
+
+def _without_count(reason: Reason) -> Reason:
+    """A failure is recorded when most locations have found it. Their number then would suggest a routing fault."""
+    cause: Reason = dict(reason.parameters)["cause"] if reason.code == "at_locations" else reason
+    return cause
 
 
 def _server_causes(incident: Incident, config: Config) -> tuple[Cause, ...]:

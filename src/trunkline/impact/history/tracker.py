@@ -42,7 +42,7 @@ from trunkline.impact.history.failures import (
 )
 from trunkline.impact.history.following import Difference, Follower
 from trunkline.impact.history.grouping import Incidents
-from trunkline.impact.problems.checked_pages import asks_for_other_site, has_only_foreign_checks
+from trunkline.impact.history.incident import corrected_addresses
 from trunkline.impact.problems.effects import ANY, MAX_IN_SENTENCE
 from trunkline.impact.problems.lost_pages import NO_LOST_PAGES, LostPages
 from trunkline.results.incidents import Bounds, LoggedIncident
@@ -88,7 +88,7 @@ class _Step:
         self.began = began
         self.known = known
         self.lost_before = lost_before
-        self.addresses, self.names, self.unserved, _ = difference
+        self.addresses, self.names, self.unserved, *_ = difference
         self.returned: defaultdict[tuple[Key, str], set[frozenset[str]]] = defaultdict(set)
         """For a server that has recovered and an incident: the names whose outage has ended."""
         self.reviewed: dict[FailureId, None] = {}
@@ -129,7 +129,7 @@ class IncidentTracker:
         self.last_described: dict[Hashable, LoggedIncident | None] = {}
         """Kept for `IncidentNews`, which lasts only for a moment."""
         self.corrected: Mapping[str, float] = {}
-        """When the check was corrected, for each address that still fails since it was asked for a foreign name."""
+        """When the check was corrected, for each of the `corrected_addresses`."""
         self._follower = Follower()
         self.unserved_by = self._follower.unserved_by
         self._suffering: dict[str, set[FailureId]] = {}
@@ -156,13 +156,16 @@ class IncidentTracker:
     ) -> None:
         """Records what has changed since the last state. `onset_of` tells when the failure of an address began.
 
-        The `proven` addresses have failed their `corrected` check too. That is a new failure, and a real one.
+        The `proven` addresses have failed their `corrected` check too. That is a new failure.
         """
         for failure in [failure for name in proven for failure in self.incidents.lasting_of(("address", name))]:
             self.incidents.store(replace(failure.cut_off(at, at), ended=Bounds(at, at)))
         before = self._follower.state
         lost_before = self._follower.lost
-        difference = self._follower.take(state, at, lost, proven)
+        if self.corrected or before is None or before.config.revision != state.config.revision:
+            corrected = corrected_addresses(self.incidents.open.values(), state.config).difference(proven)
+            self.corrected = {name: self.corrected.get(name, at) for name in sorted(corrected)}
+        difference = self._follower.take(state, at, lost, self.corrected, proven)
         known = before.current.addresses if before else {}
         failing = self._follower.failing
         changed = {name: failing[name] for name in difference.addresses if name in failing}
@@ -195,8 +198,12 @@ class IncidentTracker:
             if has_relapsed(known.get(name), changed[name]) and self.incidents.lasting_of(("address", name)):
                 worse[name] = changed[name]
                 step.began["address", name] = relapse_onset(name, state.config, at)
+        unnoticed = difference.worsened - worse.keys()
+        for name in sorted(unnoticed):
+            worse[name] = changed[name]
+            self._note_worsening(name, step)
         if before and worse:
-            self._add_failovers(caught_users(before, worse, state), step)
+            self._add_failovers(caught_users(before, worse, state, self._follower.proofs, unnoticed), step)
         if before and just_left:
             self._add_failovers(users_of_pages(before, just_left), step)
         self._begin_interruptions(self._end_interruptions(step), step)
@@ -206,8 +213,6 @@ class IncidentTracker:
         addresses = [*step.addresses, *self._follow_awaited(state), *lost_before.failing_at]
         causes = [*(("address", name) for name in addresses), *(cause for cause, _ in step.reviewed)]
         self._end_failures(dict.fromkeys(causes), state.config, at, known)
-        if self.corrected or before is None or before.config.revision != state.config.revision:
-            self._note_corrections(state.config, at)
         self.incidents.publish()
         if len(self.incidents) - self.incidents.lasting_count > MAX_FAILURES:
             self.forget(before=0.0, now=at)
@@ -254,6 +259,11 @@ class IncidentTracker:
                 incidents.store(incidents[failure.id].shifted(clock_step))
         for failure in incidents.lasting():
             incidents.store(failure.cut_off(stopped, started))
+        incidents.publish()
+        if state := self._follower.state:
+            corrected = corrected_addresses(incidents.open.values(), state.config)
+            self.corrected = dict.fromkeys(sorted(corrected), started)
+        unlogged = [failure.as_unproven() if failure.cause[1] in self.corrected else failure for failure in unlogged]
         _add_unlogged(incidents, unlogged, started)
         incidents.publish()
         self.incidents = incidents
@@ -262,9 +272,8 @@ class IncidentTracker:
         for failure in incidents.lasting():
             for period in failure.interruptions:
                 self._note_suffering(() if period.ended else period.names, failure)
-        if state := self._follower.state:
+        if state:
             self._end_failures({failure.cause for failure in incidents.lasting()}, state.config, started, {})
-            self._note_corrections(state.config, started)
             incidents.publish()
 
     def forget(self, before: float, now: float) -> None:
@@ -296,11 +305,11 @@ class IncidentTracker:
             return onset
         return onset._replace(began=Bounds(suspicion.since, max(suspicion.since, onset.began.high)))
 
-    def _note_corrections(self, config: Config, at: float) -> None:
-        unproven = (failure.cause for failure in self.incidents.lasting() if failure.is_unproven)
-        failing = (name for _, name in unproven if name in self._follower.failing)
-        corrected = (name for name in failing if not has_only_foreign_checks(name, config))
-        self.corrected = {name: self.corrected.get(name, at) for name in corrected}
+    def _note_worsening(self, address: str, step: _Step) -> None:
+        """A server that has refused only its checks has died, for example. Its failure goes on with that cause."""
+        step.began["address", address] = relapse_onset(address, step.state.config, step.at)
+        for failure in self.incidents.lasting_of(("address", address)):
+            self.incidents.store(replace(failure, reason=self._follower.failing[address].reason))
 
     def _note_moves(self, config: Config) -> None:
         for name in self._follower.dead.moved:
@@ -417,12 +426,19 @@ class IncidentTracker:
             if new_names and causes:
                 failure = self._failure_behind(new_names, causes, suffered(), step)
                 onset = step.began.get(failure.cause)
-                began = onset.began if onset else Bounds(unexplained, unexplained)
+                earliest = min([unexplained, *self._doubts_of(new_names)])
+                began = onset.began if onset else Bounds(earliest, unexplained)
                 others = nsmallest(MAX_IN_SENTENCE, (name for _, name in causes - {failure.cause}))
                 failure = replace(failure, beside=tuple(others) or failure.beside)
                 self._add(failure, Interruption(audience, self._shared(new_names), ttl, began))
                 self._note_suffering(new_names, failure)
                 suffered().update(dict.fromkeys(new_names, failure.id))
+
+    def _doubts_of(self, names: Iterable[str]) -> list[float]:
+        """For the names that depend on a server which is down: when they were last seen to work there."""
+        doubted = self._follower.lost.doubted
+        keys = (f"{name}/{type_}" for name in names for type_ in ACCESS_DOMAIN_TYPES) if doubted else ()
+        return [doubted[key].began for key in keys if key in doubted]
 
     def _note_suffering(self, names: Iterable[str], failure: Failure) -> None:
         id = failure.id
@@ -449,10 +465,13 @@ class IncidentTracker:
         Otherwise an operator has changed something.
         """
         changed = step.changed_servers_of(names)
-        if just_failed := [cause for cause in causes | changed if cause in step.began]:
-            return self.incidents.lasting_of(max(just_failed))[-1]
+        just_failed = (cause for cause in causes | changed if cause in step.began)
+        if recorded := [cause for cause in just_failed if self.incidents.lasting_of(cause)]:
+            return self.incidents.lasting_of(max(recorded))[-1]
         if present := {suffered[name] for name in names if name in suffered}:
             return max(map(self.incidents.__getitem__, present), key=lambda failure: (failure.detected, failure.cause))
+        if self._doubts_of(names) and (lasting := self.incidents.lasting_of(max(causes))):
+            return lasting[-1]
         return self._note_failure(max(causes & changed or causes), Onset(Bounds(step.at, step.at)), step)
 
     def _end_failures(self, causes: Iterable[Key], config: Config, at: float, known: Statuses) -> None:
@@ -523,7 +542,6 @@ class IncidentTracker:
             failing_locations=onset.failing_locations,
             locations=onset.locations,
             is_continued=is_continued,
-            is_unproven=bool(revision and is_checked) and asks_for_other_site(name, reason, revision, config),
         )
         return self.incidents.add(failure, config)
 

@@ -31,10 +31,11 @@ from trunkline.health.by_line import (
     stand_ins,
 )
 from trunkline.health.status import Health
+from trunkline.impact.name_counts import names_of
 from trunkline.impact.problems.effects import ANY, EffectFinder, widest_lines
 from trunkline.impact.problems.faults import Faults
 from trunkline.impact.problems.server_problems import first_names
-from trunkline.impact.typed_names import typed_name
+from trunkline.impact.typed_names import checked_names, leading_name, typed_name
 from trunkline.lines.catalogue import DEFAULT, Category, ancestors, chain
 from trunkline.reasons.causes import spares_users
 from trunkline.reasons.line_effect import line_effect
@@ -166,7 +167,7 @@ class GridMaker:
     def _leading_domain(
         self, problem: ListedProblem, listed: Sequence[str], is_cause: Callable[[str], bool]
     ) -> str | None:
-        """The busiest of the access domains on which the problem has its worst effect."""
+        """The checked or the busiest of the access domains on which the problem has its worst effect."""
         config = self._config
         choices = self._state.compiled.choices
         pools = (pool for name in listed for pool in config.pools_of_address.get(name, ()))
@@ -178,7 +179,14 @@ class GridMaker:
             effects = (self._effect_of_causes(choice, is_cause) for choice in choices[key].values())
             return min(map(EFFECTS.index, effects)), -self._rates.get(key, 0.0)
 
-        return min([*examples, *busy_users, *islice(users, 1)], key=rank, default=None)
+        first = min([*examples, *busy_users, *islice(users, 1)], key=rank, default=None)
+        if first is None:
+            return None
+        name, _, record_type = first.rpartition("/")
+        checked = checked_names(name, config)
+        keys = (key for key in (f"{other}/{record_type}" for other in checked) if choices.get(key))
+        as_hard_hit = names_of(key for key in keys if rank(key)[0] == rank(first)[0])
+        return f"{leading_name(name, checked, as_hard_hit)}/{record_type}"
 
     @staticmethod
     def _effect_of_causes(choice: Choice, is_cause: Callable[[str], bool]) -> str:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence, Set
+from collections.abc import Mapping, Sequence, Set
 from dataclasses import dataclass
 from typing import NamedTuple
 
@@ -57,33 +57,37 @@ def left_pages_of(state: EngineState) -> tuple[LeftPage, ...]:
 
 
 class Stranded(NamedTuple):
-    """The access domains with these `keys` fail on all servers that are up, so users get `servers` that are down."""
+    """Access domains that fail on all servers that are up. `addresses_of` has what their users get, by key."""
 
-    keys: Set[str]
-    servers: Sequence[str]
+    addresses_of: Mapping[str, Set[str]]
     reason: Reason
+
+    @property
+    def addresses(self) -> set[str]:
+        return set[str]().union(*self.addresses_of.values())
 
 
 @once_per_state
 def on_down_servers(state: EngineState) -> Stranded | None:
     """The names that have only a server that is down; None if there are none."""
-    servers = state.config.servers
-    pages = []
-    answered: set[str] = set()
-    for page in left_pages_of(state):
-        kept = [
-            choice for choice in distinct_choices(state.compiled.choices[page.key]) if NO_PAGE_AMONG_UP in choice.steps
-        ]
-        if kept:
-            pages.append(page)
-            answered.update(address.name for choice in kept for pool in choice.pools for address in pool.addresses)
-    if not pages:
+    pages = left_pages_of(state)
+    addresses_of: dict[str, set[str]] = {}
+    for key in {page.key for page in pages}:
+        choices = distinct_choices(state.compiled.choices[key])
+        pools = [pool for choice in choices if NO_PAGE_AMONG_UP in choice.steps for pool in choice.pools]
+        if pools:
+            addresses_of[key] = {address.name for pool in pools for address in pool.addresses}
+    if not addresses_of:
         return None
-    down = servers.names(sorted(answered))
-    names = first_names(sorted({page.name for page in pages}))
-    failing = first_names(servers.names(sorted({page.address for page in pages})))
-    reason = Reason("only_down_server", names=names, servers=first_names(down), failing=failing)
-    return Stranded({page.key for page in pages}, down, reason)
+    servers = state.config.servers
+    failing = [page for page in pages if page.key in addresses_of]
+    reason = Reason(
+        "only_down_server",
+        names=first_names(sorted({page.name for page in failing})),
+        servers=first_names(servers.names(sorted(set[str]().union(*addresses_of.values())))),
+        failing=first_names(servers.names(sorted({page.address for page in failing}))),
+    )
+    return Stranded(addresses_of, reason)
 
 
 def in_words(pages: Sequence[LeftPage], config: Config) -> Reason:

@@ -18,7 +18,7 @@ from trunkline.health.web.name_faults import NameFault, NameFaults
 from trunkline.health.web.response import as_reason
 from trunkline.health.web.visits import Visit
 from trunkline.impact.analyses import dead_ends_of, domain_statuses_of
-from trunkline.impact.problems.left_pages import LeftPage, left_pages_of
+from trunkline.impact.problems.left_pages import LeftPage, left_pages_of, on_down_servers
 from trunkline.reasons.reason import Reason
 from trunkline.results.incidents import Bounds
 from trunkline.results.problem_types import ProblemType
@@ -46,14 +46,24 @@ class LostPage:
         return Reason("page_fails", name=self.visit.name, server=self.server, cause=self.cause)
 
 
+@dataclass(frozen=True, slots=True)
+class Doubt:
+    """Users get only these `addresses`, which are down. They have served the name until `began` at least."""
+
+    addresses: frozenset[str]
+    began: float = field(compare=False)
+
+
 @dataclass(frozen=True)
 class LostPages:
     """`everywhere` has the keys of the access domains that give no user a page. `left` has the failures that users
-    no longer meet, because their name has failed over alone."""
+    no longer meet, because their name has failed over alone. The access domains in `doubted` have only a server that is
+    down, and its last response to this node was not their page."""
 
     pages: Sequence[LostPage] = ()
     everywhere: Set[str] = frozenset()
     left: Sequence[LeftPage] = ()
+    doubted: Mapping[str, Doubt] = field(default_factory=dict)
 
     @cached_property
     def left_by_domain(self) -> Mapping[str, Sequence[LeftPage]]:
@@ -82,9 +92,11 @@ class LostPages:
     def within(self, state: EngineState) -> LostPages:
         """Without the pages that no user gets in a state which may be newer or older."""
         answered = {key: _answered_addresses(key, state) for key in self.by_domain}
-        met = LostPages([page for page in self.pages if page.address in answered[page.key]])
+        met = LostPages([page for page in self.pages if _is_met(page.visit, answered[page.key], state)])
         everywhere = {key for key in met.by_domain if answered[key] <= met.useless_addresses(key, state.config)}
-        return LostPages(met.pages, everywhere, left_pages_of(state))
+        stranded = on_down_servers(state)
+        doubted = {key: doubt for key, doubt in self.doubted.items() if stranded and key in stranded.addresses_of}
+        return LostPages(met.pages, everywhere, left_pages_of(state), doubted)
 
     def useless_addresses(self, key: str, config: Config) -> set[str]:
         """The addresses that serve none of the names of an access domain."""
@@ -143,7 +155,7 @@ def find_lost_pages(faults: NameFaults, state: EngineState, now: float, wall: fl
         if not visit.domain and address in asked(visit.name):  # the request for the home page knows better
             continue
         of_name = [visit.domain] if visit.domain else keys_of_check(visit.name, address)
-        keys = [key for key in of_name if address in answered(key)]
+        keys = [key for key in of_name if _is_met(visit, answered(key), state)]
         if not keys:
             fault.unused_at = now
         elif fault.alert and (proof := faults.proof_of((visit, problem_type), covered())):
@@ -154,7 +166,22 @@ def find_lost_pages(faults: NameFaults, state: EngineState, now: float, wall: fl
             pages += [
                 LostPage(key, visit, problem_type, as_reason(fault.cause), subject, began, server) for key in keys
             ]
-    return LostPages(pages).within(state)
+    return LostPages(pages, doubted=_doubts(faults, state, wall - now)).within(state)
+
+
+def _doubts(faults: NameFaults, state: EngineState, offset: float) -> dict[str, Doubt]:
+    """`offset` turns the record's times into seconds since the epoch."""
+    stranded = on_down_servers(state)
+    doubts = {}
+    for key, addresses in stranded.addresses_of.items() if stranded else ():
+        domain = state.config.access_domains[key]
+        visits = (
+            visit for name in domain.public_names or (domain.name,) for visit in faults.visits_of_name.get(name, ())
+        )
+        given = (visit for visit in visits if visit.domain == key and visit.task.address in addresses)
+        if unserved := [faults.served_at.get(visit, -inf) for visit in given if not faults.is_serving(visit)]:
+            doubts[key] = Doubt(frozenset(addresses), offset + min(unserved))
+    return doubts
 
 
 def _asked_for_home_page(name: str, faults: NameFaults) -> set[str]:
@@ -170,6 +197,12 @@ def may_be_lost_still(pages: Iterable[LostPage], faults: NameFaults, state: Engi
             if is_in_doubt and visit.task.address in _answered_addresses(visit.domain, state):
                 return True
     return False
+
+
+def common_cause(pages: Iterable[LostPage | LeftPage]) -> Reason | None:
+    """What all these pages have got, such as "HTTP 502"; None if that differs."""
+    cause, *others = {page.cause for page in pages}
+    return None if others else cause
 
 
 def subject_of(visit: Visit, alert: str) -> str:
@@ -193,10 +226,20 @@ def with_other_server(pages: Iterable[LostPage], faults: NameFaults, config: Con
 
 
 def _answered_addresses(key: str, state: EngineState) -> set[str]:
-    """Without those that are down, whose failure is a problem of its own."""
+    """Without those that are silent, whose failure is a problem of its own."""
     choices = state.compiled.choices.get(key, {}).values()
     names = {address.name for choice in choices for pool in choice.pools for address in pool.addresses}
-    return {name for name in names if state.current.addresses[name].anywhere.health is not Health.EXCEPTIONAL}
+    return {name for name in names if state.current.addresses[name].responding or not _is_down(name, state)}
+
+
+def _is_met(visit: Visit, answered: Set[str], state: EngineState) -> bool:
+    """Whether users meet a fault. A check that fails says more than its former fault, but nothing of shared names."""
+    address = visit.task.address
+    return address in answered and (bool(visit.domain) or not _is_down(address, state))
+
+
+def _is_down(address: str, state: EngineState) -> bool:
+    return state.current.addresses[address].anywhere.health is Health.EXCEPTIONAL
 
 
 def _keys_with_name(name: str, address: str, config: Config) -> Collection[str]:

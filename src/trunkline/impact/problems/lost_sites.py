@@ -34,17 +34,21 @@ def lost_sites(addresses: Iterable[str], statuses: Mapping[str, Status], config:
 def as_sites(addresses: Collection[str], config: Config) -> Reason | None:
     """Such as "Frankfurt and sg-1", or "130 servers in Frankfurt"; None if no site would be named."""
     sites = []
+    whole_count = 0
     others: list[Title] = []
     for site, failed in _by_site(addresses, config).items():
         count = _whole_servers(failed, config) if site else 0
         if site and count and set(failed).issuperset(addresses_at(site, config)):
             sites.append(_name_of(site))
+            whole_count += 1
         elif site and count > 1:
             sites.append(Reason("servers_at_site", count=count, name=_name_of(site)))
         else:
             others += config.servers.titles(failed)
     if sites and others and len(config.servers.grouped(addresses)) == len(sites) + len(others):
         return _listed(config.servers.titles(sorted(addresses)))  # as short, and no mix of sites and servers
+    if len(sites) > MAX_IN_SENTENCE and not others and whole_count == len(config.sites.servers):
+        return Reason("all_sites", count=len(sites))
     return _listed([*sorted(sites, key=str), *others]) if sites else None
 
 
@@ -67,7 +71,7 @@ def site_recovery(addresses: Collection[str], config: Config) -> Reason | None:
 
 
 def _sentence(singular: str, plural: str, subject: Reason, servers: Reason | None = None) -> Reason:
-    is_single = len(dict(subject.parameters)["names"]) == 1 and subject.codes.isdisjoint(_PLURALS)
+    is_single = len(dict(subject.parameters).get("names", ())) == 1 and subject.codes.isdisjoint(_PLURALS)
     return Reason(singular if is_single else plural, name=subject, servers=servers)
 
 

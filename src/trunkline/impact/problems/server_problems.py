@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, Mapping, Sequence, Set
 from dataclasses import replace
 from functools import cached_property, lru_cache
 from heapq import nsmallest
@@ -14,13 +14,13 @@ from trunkline.documents.config import Config, Key
 from trunkline.documents.servers import Title
 from trunkline.health.by_line import main_lines
 from trunkline.impact.name_counts import is_ipv6, names_of
-from trunkline.impact.problems.checked_pages import only_checked, uncertain_names
 from trunkline.impact.problems.effects import MAX_EXAMPLES, MAX_IN_SENTENCE
 from trunkline.impact.problems.faults import Faults
 from trunkline.impact.problems.lost_sites import as_sites, site_failure
 from trunkline.impact.problems.object_problems import ObjectProblem
 from trunkline.impact.problems.outages import Outage, only_version
-from trunkline.impact.typed_names import typed_name
+from trunkline.impact.problems.proof import foreign_check
+from trunkline.impact.typed_names import checked_names, leading_name, typed_name, with_subject
 from trunkline.reasons.causes import DEAD_ENDS, causes_in, doubted_refusal, spares_users
 from trunkline.reasons.flapping import Flaps
 from trunkline.reasons.reason import Reason, several
@@ -38,10 +38,12 @@ _STATES_BEFORE_SITE = ("site_is_down", "sites_are_down", "server_flaps")
 
 
 class OpenIncident(NamedTuple):
-    """The recorded incident of a failure. `cause` says what its failures share, if that is more than their time."""
+    """The recorded incident of a failure. `cause` says what its failures share, if that is more than their time.
+    `revision` has changed a failed object just before."""
 
     id: str
     cause: Reason | None = None
+    revision: int | None = None
 
 
 NO_OPEN_INCIDENTS: Mapping[Key, OpenIncident] = {}
@@ -68,12 +70,13 @@ def server_problems(
     flapping: Mapping[str, Flaps],
     config: Config,
     recorded: Mapping[Key, OpenIncident] = NO_OPEN_INCIDENTS,
+    unproven: Set[str] = frozenset(),
 ) -> list[ListedProblem]:
     """The problems of servers, pools and access domains. `flapping` has the flapping addresses by name.
 
     Each problem and each flapping address appears only in the row of its worst effect. What is `recorded` as one
     incident has one row, unless an operator has drained or silenced a part of it. The failure of a leftover is no
-    problem: see `Servers.is_leftover`.
+    problem: see `Servers.is_leftover`. The users of the `unproven` access domains may be well despite their outage.
     """
     problems = [problem for problem in problems if not _is_failed_leftover(problem, config)]
     flapping = {name: flaps for name, flaps in flapping.items() if not config.servers.is_leftover(name)}
@@ -82,7 +85,7 @@ def server_problems(
     parts = []
     for outage in _joined_outages(outages, recorded):
         causes = [unlisted.pop(cause) for cause in sorted(outage.causes) if cause in unlisted]
-        parts.append(_Part(rows.of_outage(outage, causes), causes))
+        parts.append(_Part(rows.of_outage(outage, causes, unproven), causes))
     for related in _grouped(unlisted.values(), rows.cause_of):
         parts.append(_Part(rows.of_problems(related), related))
     listed = [rows.joined(related) for related in _grouped(parts, lambda part: part.row.incident or id(part))]
@@ -99,30 +102,38 @@ def _is_failed_leftover(problem: ObjectProblem, config: Config) -> bool:
 
 
 def headline(
-    outages: Sequence[Outage],
-    config: Config,
-    without_page: Collection[str] = (),
-    problems: Iterable[ObjectProblem] = (),
+    outages: Sequence[Outage], config: Config, without_page: Collection[str] = (), unproven: Set[str] = frozenset()
 ) -> tuple[int, Reason | None]:
     """The number of names that are down for all or some clients, and the sentence that says so. `without_page` has the
-    access domains that are down although their checks pass."""
-    keys = [key for outage in outages for key in outage.keys]
+    access domains that are down although their checks pass. The `unproven` ones count only if there are no others."""
+    keys = [key for outage in outages for key in outage.keys if key not in unproven]
     keys += [key for key in without_page if key in config.access_domains]
+    partial_keys = [key for outage in outages for key in outage.partial_keys if key not in unproven]
     down = names_of(keys)
-    partly_down = names_of(key for outage in outages for key in outage.partial_keys) - down
+    partly_down = names_of(partial_keys) - down
     names = down | partly_down
     if not names:
-        return 0, None
+        return len(names_of(unproven)), _doubt(unproven, outages, config) if unproven else None
     lines = None if down else _first_lines(line for outage in outages for line in outage.lines)
-    version = only_version([*keys, *(key for outage in outages for key in outage.partial_keys)], config)
+    version = only_version([*keys, *partial_keys], config)
     if len(names) == 1:
         return 1, Reason("name_is_down", name=typed_name(min(names), config), version=version, lines=lines)
     partly = len(partly_down) if down else 0
-    causes = {cause for outage in outages for cause in outage.causes}
-    failures = {problem.name: problem.reason for problem in problems if (problem.kind, problem.name) in causes}
-    if not (partly or without_page) and (uncertain := uncertain_names(names, failures, config)):
-        return len(names), Reason("names_may_be_down", names=uncertain, version=version, lines=lines)
     return len(names), Reason("names_are_down", count=len(names), version=version, lines=lines, partly=partly or None)
+
+
+def _doubt(keys: Set[str], outages: Sequence[Outage], config: Config) -> Reason:
+    """What is known of access domains whose outage is unproven."""
+    names = names_of(keys)
+    name = _leading_name(min(names), names, config)
+    if any(not keys.isdisjoint(outage.keys) for outage in outages):
+        return with_subject("check_fails_everywhere", name, len(names))
+    users = Reason("users_on", lines=_first_lines(line for outage in outages for line in outage.lines))
+    return with_subject("users_may_be_affected", name, len(names), users=users)
+
+
+def _leading_name(first: str, names: Set[str], config: Config) -> str:
+    return typed_name(leading_name(first, checked_names(first, config), names), config)
 
 
 def critical_addresses(outages: Sequence[Outage], problems: Sequence[ObjectProblem]) -> set[str]:
@@ -153,27 +164,37 @@ class _Rows:
         addresses = self._config.addresses
         return Faults(self._config, lambda name: name not in self._troubled and bool(addresses[name].monitors))
 
-    def of_outage(self, outage: Outage, problems: Sequence[ObjectProblem]) -> ListedProblem:
-        """The row that says which names are down, and because of which problems."""
-        keys = {*outage.keys, *outage.partial_keys}
-        examples = nsmallest(MAX_EXAMPLES, outage.keys or keys)
-        extent = _Extent(len(keys), len(names_of(keys)), examples)
+    def of_outage(self, outage: Outage, problems: Sequence[ObjectProblem], unproven: Set[str]) -> ListedProblem:
+        """The row that says which names are down, and because of which problems. It counts the proven ones, if any."""
+        all_keys = {*outage.keys, *outage.partial_keys}
+        proven = all_keys - unproven
+        keys = proven or all_keys
+        examples = nsmallest(MAX_EXAMPLES, keys.intersection(outage.keys) or keys)
+        names = names_of(keys)
+        extent = _Extent(len(keys), len(names), examples)
         (first_name,) = names_of(examples[:1])
-        summary = Reason(
-            "no_working_server",
-            name=typed_name(first_name, self._config),
-            more=extent.name_count - 1 or None,
-            version=only_version(keys, self._config),
-            lines=None if outage.keys else _first_lines(outage.lines),
-            causes=(*self._states(problems), *self._flaps(_addresses(problems))) or None,
-        )
-        failures = {problem.name: problem.reason for problem in problems if problem.kind == "address"}
-        if note := only_checked(failures, self._config):
-            summary = several([summary, note])
+        causes = *self._states(problems), *self._flaps(_addresses(problems))
+        if proven:
+            summary = Reason(
+                "no_working_server",
+                name=_leading_name(first_name, names, self._config),
+                more=extent.name_count - 1 or None,
+                version=only_version(keys, self._config),
+                lines=None if keys.intersection(outage.keys) else _first_lines(outage.lines),
+                causes=causes or None,
+            )
+            if doubted := names_of(all_keys) - names:
+                summary = several([summary, Reason("others_may_be_down", count=len(doubted))])
+        else:
+            summary = several([_doubt(keys, [outage], self._config), *causes])
+            recorded = newest_incident(outage.causes, self._recorded)
+            if recorded and recorded.revision:
+                summary = foreign_check(_addresses(problems), recorded.revision, self._config) or summary
         if idle := self._config.servers.names(_addresses([*filter(self._works_while_drained, problems)])):
             summary = several([summary, Reason("drained_would_help", servers=first_names(idle), name=idle[0])])
         subject = problems[0].name if problems else examples[0]
-        return self._row(kinds.OUTAGE, subject, summary, problems, extent)
+        row = self._row(kinds.OUTAGE, subject, summary, problems, extent, names_sites=proven == all_keys)
+        return replace(row, is_unproven=not proven)
 
     def _works_while_drained(self, problem: ObjectProblem) -> bool:
         reason = problem.reason
@@ -202,7 +223,8 @@ class _Rows:
         subject = worst.id.partition(":")[2]
         kind = kinds.BY_NAME[worst.kind]
         extent = _Extent(worst.access_domains, worst.name_count, worst.examples)
-        return self._row(kind, subject, several(effects), problems, extent)
+        row = self._row(kind, subject, several(effects), problems, extent, names_sites=not worst.is_unproven)
+        return replace(row, is_unproven=worst.is_unproven)
 
     def cause_of(self, problem: ObjectProblem) -> Hashable:
         """A value that is equal for problems that probably have one cause.
@@ -327,7 +349,14 @@ class _Rows:
         return site_failure(_addresses(dead), effects, self._config)
 
     def _row(
-        self, kind: Kind, subject: str, summary: Reason, problems: Sequence[ObjectProblem], extent: _Extent
+        self,
+        kind: Kind,
+        subject: str,
+        summary: Reason,
+        problems: Sequence[ObjectProblem],
+        extent: _Extent,
+        *,
+        names_sites: bool = True,
     ) -> ListedProblem:
         addresses = _addresses(problems)
         details = tuple(_details(problem, self._config) for problem in problems[:MAX_DETAILED])
@@ -338,7 +367,7 @@ class _Rows:
         if causes and recorded and recorded.cause:
             causes = recorded.cause, *_result_of_check(problems[0])
         cause = several(causes) if causes else None
-        site = self._site_failure(kind, problems) if "only_page_checked" not in summary.codes else None
+        site = self._site_failure(kind, problems) if names_sites else None
         if site and kind is kinds.FAILOVER and _are_down(problems):
             summary = Reason("with_name_count", title=site, count=extent.name_count)
         elif site and summary.codes.isdisjoint(_STATES_BEFORE_SITE):

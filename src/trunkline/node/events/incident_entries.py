@@ -43,7 +43,6 @@ OPTIONAL_FIELDS = (
     "failing_locations",
     "locations",
     "is_continued",
-    "is_unproven",
 )
 """Fields of a failure that are logged as they are. Entries of earlier releases lack them."""
 
@@ -115,13 +114,14 @@ def failure_of(entry: LogEntry, names: Mapping[str, frozenset[str]]) -> Failure 
     if not all(part["names"] in names for part in body["interruptions"]):
         return None
     kind, name = body["cause"]
+    of_all = {"is_unproven": body.get("is_unproven", False)}  # earlier releases log it for the whole failure, or never
     return Failure(
         incident=body["incident"],
         cause=(kind, name),
         reason=read_reason(body["reason"], body["because"]),
         began=Bounds(*body["began"]),
         detected=body["detected"],
-        interruptions=tuple(_interruption_of(part, names[part["names"]]) for part in body["interruptions"]),
+        interruptions=tuple(_interruption_of(of_all | part, names[part["names"]]) for part in body["interruptions"]),
         beside=tuple(body["beside"]),
         ended=_bounds_of(body["ended"]),
         parts=frozenset(Part(*part) for part in body.get("parts", ())),
@@ -147,7 +147,7 @@ def _interruption_json(interruption: Interruption, names_key: str) -> dict[str, 
 
 def _interruption_of(body: Mapping[str, Any], names: frozenset[str]) -> Interruption:
     excluded = tuple(body["excluded"]) if "excluded" in body else None
-    audience = Audience(body["level"], body["line"], body["is_partial"], excluded)
+    audience = Audience(body["level"], body["line"], body["is_partial"], excluded, body["is_unproven"])
     began = Bounds(*body["began"])
     return Interruption(audience, names, body["ttl"], began, body["cleared"], _bounds_of(body["ended"]))
 

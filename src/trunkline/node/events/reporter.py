@@ -8,6 +8,7 @@ from collections import deque
 from collections.abc import Callable, Mapping, Sequence, Set
 from dataclasses import replace
 from functools import partial
+from heapq import nsmallest
 from typing import NamedTuple, cast
 
 from trunkline.alerts.alert import Alert
@@ -17,11 +18,12 @@ from trunkline.alerts.ends import with_site_fault
 from trunkline.alerts.gate import Gate
 from trunkline.alerts.impacts import Situation, site_fault_of
 from trunkline.alerts.kept import Addressed
-from trunkline.alerts.node_alerts import TeamNews, node_alert, reminder_alert, team_alert, with_time_away, with_users
+from trunkline.alerts.node_alerts import TeamNews, node_alert, reminder_alert, team_alert, with_length, with_users
+from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import BAD, Event, Severity
 from trunkline.documents.pool import Address
-from trunkline.health.events import AlertReasons, StatusChange, Subject
+from trunkline.health.events import MAX_LISTED_NAMES, AlertReasons, StatusChange, Subject
 from trunkline.impact.history.incident import newest_with
 from trunkline.impact.history.news import IncidentNews
 from trunkline.impact.history.summary import described
@@ -332,13 +334,18 @@ class Reporter:
         alert = node_alert(
             event, self._shown_node(), key, newest.type, newest.reason, config, now, was_critical=was_critical
         )
+        domains = nsmallest(MAX_LISTED_NAMES, newest.objects.get(AccessDomain.kind, ()))
+        alert = replace(alert, access_domains=domains)
         if newest.failing:
             alert = with_users(alert, reported, self._incident_of(newest, now))
-        if newest.type is NAME_FAILED_OVER:
+        if newest.type is NAME_FAILED_OVER:  # the problem may have outlasted the failure that began it
             failures = (self._incidents.tracker.incidents.last_failure(("address", name)) for name in newest.failing)
-            began = min((failure.began.high for failure in failures if failure), default=None)
-            alert = with_time_away(alert, began)
+            began = min((failure.began.high for failure in failures if failure), default=newest.since)
+            alert = with_length(alert, "users_back_after", began)
+        else:
+            alert = with_length(alert, "problem_lasted", newest.since)
         if event is Event.NODE_PROBLEM:
+            alert = replace(alert, result=newest.result)
             self._reported[problem.code] = alert
         self._send(PendingEvents(now, alerts=[replace(alert, delay=delay)]))
 

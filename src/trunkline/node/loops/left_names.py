@@ -3,22 +3,29 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
+from dataclasses import replace
+from math import inf
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.health.web.leaving import observation_of
 from trunkline.health.web.name_faults import NameFaults, StoredFailure, StoredPage
 from trunkline.impact.analyses import once_per_state
 from trunkline.impact.problems.left_pages import LeftPage, in_words, left_pages_of, on_down_servers
+from trunkline.impact.problems.lost_pages import common_cause
 from trunkline.node.events.reporter import PROBLEM_DELAY
 from trunkline.node.loops.loop import Loop, Now, Outcome, Trigger
 from trunkline.node.problems import Finding
+from trunkline.reasons.reason import Reason
 from trunkline.results.problem_types import NAME_FAILED_OVER, ONLY_DOWN_SERVER
 from trunkline.runtime.threads import off_loop
 from trunkline.snapshot.state import EngineState
-from trunkline.steering.left import stored_failures
+from trunkline.steering.left import all_stored_failures, stored_failures
 
 STEP_SECONDS = 1.0
 """Seconds between two steps while it is unknown whether a move has helped."""
+
+MAX_DOUBT_SECONDS = 30.0
+"""Enough for three failed requests and their alert."""
 
 
 class LeftNameWatch(Loop):
@@ -32,6 +39,8 @@ class LeftNameWatch(Loop):
         self._faults = faults
         self._published = published
         self._pages: Sequence[LeftPage] | None = None
+        self._stranded: Finding | None = None
+        self._stranded_ended = inf
 
     async def step(self, now: Now) -> Outcome:
         """Reads the stored failures. Those that are older than this process have had their alert.
@@ -47,15 +56,12 @@ class LeftNameWatch(Loop):
         self._faults.settle(now.monotonic)
         unserved = self._faults.without_known_replacement()
         pages = [page for page in left_pages_of(state) if page.name not in unserved]
-        due_in = STEP_SECONDS if unserved else None
         former = self._pages
         self._pages = pages
         if former and not pages:
             self._faults.was_repaired[NAME_FAILED_OVER.code] = all(map(self._works, former))
-        findings = []
-        if stranded := on_down_servers(state):
-            objects = {AccessDomain.kind: stranded.keys}
-            findings.append(Finding(ONLY_DOWN_SERVER, stranded.reason, stranded.servers, objects=objects))
+        findings = self._stranded_names(state, now, is_first=former is None)
+        due_in = STEP_SECONDS if unserved or (findings and not on_down_servers(state)) else None
         self._faults.was_repaired[ONLY_DOWN_SERVER.code] = all(failure.is_avoided for failure in stored.values())
         if not pages:
             return Outcome(findings=findings, due_in=due_in)
@@ -68,9 +74,32 @@ class LeftNameWatch(Loop):
             resumed_since=min(alert_times) if is_resumed else None,
             objects={AccessDomain.kind: {page.key for page in pages}},
             failing={page.address for page in pages},
+            result=common_cause(pages),
             began=min(page.began.high for page in pages),
         )
         return Outcome(findings=[finding, *findings], due_in=due_in)
+
+    def _stranded_names(self, state: EngineState, now: Now, *, is_first: bool) -> list[Finding]:
+        """The problem of names that have only a server which is down. When that passes its checks again, it may still
+        fail them. So the problem stays until they have been served, or have had the time to get their own."""
+        if stranded := on_down_servers(state):
+            objects = {AccessDomain.kind: stranded.addresses_of.keys()}
+            down = stranded.addresses
+            self._stranded = Finding(ONLY_DOWN_SERVER, stranded.reason, down, objects=objects, failing=down)
+            self._stranded_ended = inf
+            return [replace(self._stranded, resumed_since=now.wall if is_first else None)]
+        if self._stranded is None:
+            return []
+        self._stranded_ended = min(self._stranded_ended, now.monotonic)
+        faults = self._faults
+        lately = (visit for visit, at in faults.served_at.items() if at >= self._stranded_ended)
+        served = {visit.domain for visit in lately if faults.is_in_view(visit)}
+        is_served = served.issuperset(self._stranded.objects[AccessDomain.kind])
+        if is_served or now.monotonic >= self._stranded_ended + MAX_DOUBT_SECONDS:
+            self._stranded = None
+            return []
+        names = dict(self._stranded.reason.parameters)["names"]
+        return [replace(self._stranded, reason=Reason("page_not_yet_seen", names=names))]
 
     def _works(self, page: LeftPage) -> bool:
         """Whether the server's last responses for the name were good. A name also returns if no server is better."""
@@ -86,11 +115,15 @@ class LeftNameWatch(Loop):
 
 @once_per_state
 def _stored_failures(state: EngineState) -> Mapping[StoredPage, StoredFailure]:
+    """What an operator overrules counts only as a part of a failure on all servers."""
     config = state.config
     avoided = {(page.key, page.address, page.name) for page in left_pages_of(state)}
+    moved = {key for key, _, _ in avoided}
     failures = {}
     for key in filter(state.compiled.choices.__contains__, config.left_addresses):
-        for address, left in stored_failures(config.access_domains[key], config):
+        domain = config.access_domains[key]
+        fails_everywhere = key not in moved and stored_failures(domain, config)
+        for address, left in (all_stored_failures if fails_everywhere else stored_failures)(domain, config):
             page = key, address, left.name
             failures[page] = StoredFailure(str(left.alerted_at), page in avoided)
     return failures

@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+import asyncio
 import platform
 import time
+from collections.abc import Callable, Sequence
 
+from trunkline.alerts.alert import Alert
 from trunkline.alerts.attempt import Send
 from trunkline.alerts.delivery import Delivery
 from trunkline.alerts.node_alerts import TeamNews
@@ -21,9 +24,11 @@ from trunkline.node.parts.monitoring import Monitoring
 from trunkline.node.parts.storage import Storage
 from trunkline.node.parts.traffic import Traffic
 from trunkline.node.parts.watches import Watches
+from trunkline.node.problem_list import ProblemLister, ProblemSources
 from trunkline.node.problems import NodeProblem
+from trunkline.node.remaining_problem import remaining_problem
 from trunkline.node.traffic.series_recorder import SERIES
-from trunkline.reasons.reason import UNNAMED
+from trunkline.reasons.reason import UNNAMED, Reason
 from trunkline.results.logs import DeliveryResult
 
 
@@ -39,11 +44,16 @@ class Alerting:
         answers: Answers,
         watches: Watches,
         send_alert: Send,
+        problem_lister: ProblemLister,
+        problem_sources: Callable[[], ProblemSources],
         *,
         takes_over: bool,
         is_restored: bool,
     ) -> None:
         self._watches = watches
+        self._observers = common.observers
+        self._problem_lister = problem_lister
+        self._problem_sources = problem_sources
         self.send_alert = send_alert
         """Sends one alert to one contact."""
         self.delivery = Delivery(
@@ -51,6 +61,7 @@ class Alerting:
             send=send_alert,
             attempted=watches.alert_watch.note,
             key_scopes=lambda: key_scopes(storage.config()),
+            remaining_problem=self._remaining_problem,
         )
         """Sends alerts, and repeats failed attempts."""
         saved_files = common.snapshot_file, common.state_folder / STATE, common.state_folder / SERIES
@@ -91,6 +102,11 @@ class Alerting:
         """Tells a team about a problem, or about its end."""
         has_ended = news.event is Event.NODE_RECOVERED
         self.reporter.alert_team(self._watches.name_record.reported.as_ended(problem) if has_ended else problem, news)
+
+    async def _remaining_problem(self, ends: Sequence[Alert]) -> Reason | None:
+        with self._observers.guard("alert_updates"):
+            return await asyncio.to_thread(remaining_problem, ends, self._problem_lister, self._problem_sources())
+        return None
 
     async def _note_delivered(self, result: DeliveryResult) -> None:
         self.reporter.log.delivered(result, time.time())

@@ -79,6 +79,8 @@ TEXTS = {
     ),
     "stable_again": Text("It is no longer flapping", "状态已不再抖动"),
     "stays_down": Text("It had also failed shortly before, and now stays down", "不久前也曾异常，现已持续不可用"),
+    "has_fallen_silent": Text("Until now, it still responded to the checks", "此前它对健康检查仍有响应"),
+    "certificate_refused_short": Text("certificate refused", "证书被拒绝"),
     "and_stable": Text("{title}, and no longer flapping", "{title}，状态已不再抖动"),
     "in_drill": Text("failover drill: {title}", "故障切换演练：{title}"),
     "degraded_answered": Text(
@@ -129,6 +131,8 @@ TEXTS = {
     ),
     "still_available": Text("It is still available: {cause}", "仍然可用：{cause}"),
     "is_down": Text("It is not available: {cause}", "不可用：{cause}"),
+    "server_is": Text("Server: {name} ({endpoint:, })", "服务器：{name}（{endpoint:、}）"),
+    "server_at": Text("{name} at {endpoint: and }", "{name}（{endpoint:、}）"),
     "endpoint_is": Text("Endpoint: {endpoint}", "地址：{endpoint}"),
     "pools_holding": Text(
         "Pools that contain it: {names:, }[ and {more} more]",

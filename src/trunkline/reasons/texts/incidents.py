@@ -54,6 +54,7 @@ TEXTS = {
         "[{name}][{names}]: it is unknown whether users were affected", "[{name}][{names}]：无法确定用户是否受到影响"
     ),
     "others_may_have_failed": Text("{summary}; other requests may have failed too", "{summary}；其他请求也可能曾失败"),
+    "length_up_to": Text("up to {most}", "最长 {most}"),
     "length_at_least": Text("at least {least}", "{least}以上"),
     "length_unknown": Text("unknown", "未知"),
     "cause_checks_from": Text(
@@ -71,8 +72,8 @@ TEXTS = {
         "{lines:、}无法连接 {servers:、}[ 及另外 {more:,} 个地址]",
     ),
     "cause_site": Text(
-        "failure of {servers:, }[ and {more:,} more] at the same time",
-        "{servers:、}[ 及另外 {more:,} 个地址] 同时故障",
+        "failure of {servers:, }[ and {more:,} more]",
+        "{servers:、}[ 及另外 {more:,} 个地址] 故障",
     ),
     "cause_out_of_service": Text(
         "{servers:, }[ and {more:,} more] out of service", "{servers:、}[ 及另外 {more:,} 个] 不可用"
@@ -83,8 +84,8 @@ TEXTS = {
         "故障紧随配置版本 {revision} 之后发生。如果该变更有误，请运行 `trunkline undo {revision}`。",
     ),
     "report_unproven": Text(
-        "Whether users were affected is unknown, because the failing check asked for none of these names",
-        "失败的检查请求的不是这些域名，因此无法确定用户是否受到影响",
+        "Whether users were affected is unknown, because the servers may have refused only the checks",
+        "服务器的响应可能只针对健康检查，因此无法确定用户是否受到影响",
     ),
     "with_failed_checks": Text(
         "{summary}, with {percent} % failed checks[ at {failing} of {count:location|locations}]",
@@ -140,6 +141,7 @@ TEXTS = {
     "report_ended": Text("Ended: {time}", "结束：{time}"),
     "report_not_ended": Text("Not ended: a cause still lasts", "尚未结束：故障原因仍然存在"),
     "report_users": Text("Without service, {users}: {length}", "服务中断，{users}：{length}"),
+    "report_users_unproven": Text("Perhaps without service, {users}: {length}", "服务可能中断，{users}：{length}"),
     "report_gap": Text(
         "No reports from {location} from {first}[ until {last}]",
         "未收到 {location} 的检查结果：{first} 起[，至 {last}]",

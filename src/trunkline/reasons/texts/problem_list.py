@@ -10,6 +10,12 @@ TEXTS = {
         "{count:,} names are down[ over {version}][ for {lines:, }][, {partly:,} of them only for some lines]",
         "{count:,} 个域名[通过 {version} 访问时][对{lines:、}]不可用[，其中 {partly:,} 个仅影响部分线路]",
     ),
+    "check_fails_everywhere": Text(
+        "[{name}][{names}]: the check fails on all servers, but users may be unaffected",
+        "[{name}][{names}]：检查在所有服务器上都未通过，但用户可能未受影响",
+    ),
+    "others_may_be_down": Text("{count:more name|more names} may be affected", "另有 {count} 个域名可能受到影响"),
+    "all_sites": Text("all {count} sites", "全部 {count} 个站点"),
     "names_unproven": Text(
         "a changed check fails on all servers of {count:name|names}; users may be unaffected",
         "修改后的检查在 {count} 个域名的所有服务器上都未通过；用户可能未受影响",

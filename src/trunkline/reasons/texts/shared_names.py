@@ -4,7 +4,7 @@ from trunkline.reasons.texts import Text
 
 TEXTS = {
     "fault_shared_name_fails": Text(
-        "a name fails on a server that stays in answers", "域名在仍参与解析的服务器上出现故障"
+        "a name has failed on a server whose checks passed", "域名在通过检查的服务器上出现故障"
     ),
     "no_page_by_unexpected_status": Text(
         "users[ of {names}] get no page: a server answers 4xx", "用户无法打开[ {names} 的]页面：服务器返回 4xx"
@@ -48,12 +48,16 @@ TEXTS = {
         "{causes:；}[；另有 {more} 项][。在 {servers} 恢复提供 {names} 之前，用户会解析到其他服务器]",
     ),
     "fault_only_down_server": Text(
-        "only a server that is down is left[ for {names}]", "[{names} ]只剩下检查失败的服务器可用"
+        "[{names}: ]only a server that is down is left", "[{names}：]只剩下检查失败的服务器"
     ),
     "only_down_server": Text(
         "users of {names} get {servers}, which is down but still responds, because the page fails on {failing}. "
         "Repair either server",
         "{names} 的页面在 {failing} 上访问失败，因此用户解析到检查失败但仍有响应的 {servers}。请修复其中任意一台",
+    ),
+    "page_not_yet_seen": Text(
+        "{names} had only a server that was down, and has not been seen to work since",
+        "{names} 此前只剩下检查失败的服务器，此后尚未确认其页面正常",
     ),
     "name_has_returned": Text("{names}: users get {servers} again", "{names}：用户已切回 {servers}"),
     "names_failed_on": Text("{names} failed on {servers}: {cause}", "{names} 在 {servers} 上访问失败：{cause}"),
@@ -61,7 +65,8 @@ TEXTS = {
         "it has left {server}, where its page failed: {cause}", "已切离 {server}，其上的页面访问失败：{cause}"
     ),
     "name_has_left": Text("the page of this name has failed on it", "此域名的页面在其上访问失败"),
-    "users_back_after": Text("Users are back after {length}. {cause}", "用户已在 {length}后切回。{cause}"),
+    "users_back_after": Text("Users were kept away for {length}. {cause}", "用户被切走了 {length}。{cause}"),
+    "problem_lasted": Text("It lasted {length}. {cause}", "该问题持续了 {length}。{cause}"),
     "brake_holds_names": Text(
         "moving {name}[ and {more:more name|more names}] from a server on which the page fails would exceed the limit "
         "of {per_cent} %",

@@ -1,0 +1,115 @@
+"""What nodes say about users is true, also with two faults. `make simulation PAIRS=1` plays all stories."""
+
+from dataclasses import replace
+
+import pytest
+
+from tests.simulation.fault_pairs import Fault, catalogue, judge, story_of
+from tests.simulation.name_stage import play_names
+from tests.simulation.promises import WatchedStage, broken_promises
+
+pytestmark = pytest.mark.slow
+
+SINGLE_FAULTS = [name for name, faults in catalogue().items() if len(faults) == 1]
+PAIRS = [
+    "403@all:30-165 silence@mobile:70-245",
+    "403@mobile:30-165 shop-502@all:70-245",
+    "shop-502@all:30-165 www-503@all:70-245",
+    "www-503@all:30-165 shop-502@all:70-245",
+    "drain@mobile:30-165 shop-502@all:70-245",
+    "shop-502@mobile:30-245 shop-502@all:70-165",
+    "mistyped-path@all:30-245 502@mobile:70-165",
+    "www-502@mobile:30-245 silence@mobile:70-165",
+    "silence@mobile:30-165 silence@telecom:70-245",
+]
+
+
+def play(*faults, **details):
+    return play_names(story_of(faults, **details), stage_class=WatchedStage)
+
+
+def test_the_catalogue_has_each_fault_and_each_ordered_pair():
+    assert (len(SINGLE_FAULTS), len(catalogue())) == (10, 262)
+
+
+@pytest.mark.parametrize("name", [*PAIRS, 1, 2])
+def test_a_story_keeps_all_promises(name):
+    assert judge(name) == []
+
+
+@pytest.mark.parametrize("name", SINGLE_FAULTS)
+def test_a_single_fault_is_one_message_and_one_recovery(name):
+    (fault,) = catalogue()[name]
+    stage = play(fault)
+    assert broken_promises(stage) == []
+    first_type = "failure" if fault.where == "all" else "warning"
+    assert [message.type for message in stage.messages] == ([] if fault.kind == "drain" else [first_type, "success"])
+
+
+def test_a_firewall_that_refuses_the_checks_proves_nothing():
+    stage = play(Fault("403", "all", 30, 165))
+    begin, _ = stage.messages
+    assert begin.title.endswith("the check fails on all servers, but users may be unaffected (HTTP 403)")
+    for line in stage.availabilities[0].lines:
+        assert (line.seconds.high, line.unknown_seconds > 135) == (0, True)
+
+
+def test_an_error_of_the_checked_page_is_charged_only_to_its_name():
+    stage = play(Fault("www-503", "all", 30, 165))
+    checked, shared = (stage.availabilities[number].lines[0] for number in range(2))
+    assert (checked.seconds.low > 100, shared.seconds.high) == (True, 0)
+
+
+def test_a_server_without_power_keeps_its_figure():
+    stage = play(Fault("silence", "mobile", 30, 165))
+    (incident,) = stage.looks[-1].incidents
+    assert incident.summary.endswith("and 2 more names: users on mobile and other lines had no service for up to 31 s")
+    assert all(availability.lines[0].unknown_seconds == 0 for availability in stage.availabilities.values())
+
+
+def test_a_partial_recovery_is_a_warning_with_the_title_that_status_has():
+    stage = play(Fault("silence", "mobile", 30, 165), Fault("silence", "telecom", 70, 245))
+    *_, partial, end = stage.messages
+    look = next(look for look in stage.looks if look.at > partial.at)
+    assert (partial.type, partial.title) == ("warning", look.listed.problems[0].summary)
+    assert partial.body.startswith("mobile-1 is up again")
+    assert end.type == "success"
+
+
+def without_messages(stage):
+    stage.messages = stage.said = []
+
+
+def with_only_successes(stage):
+    stage.messages = [message._replace(type="success") for message in stage.messages]
+
+
+def without_ends(stage):
+    stage.messages = stage.messages[:1]
+    stage.said = stage.said[:1]
+
+
+def without_failures(stage):
+    stage.story = replace(stage.story, failures=(), faults=(), writes={165: []})
+    stage._story = replace(stage._story, faults=())
+
+
+def without_moves(stage):
+    for history in stage.answers.values():
+        del history[1:]
+
+
+@pytest.mark.parametrize(
+    ("falsify", "expected"),
+    [
+        (without_messages, {"P1", "P4"}),
+        (without_failures, {"P2", "P5"}),
+        (with_only_successes, {"P3"}),
+        (without_moves, {"P5", "P6"}),
+        (without_ends, {"P7"}),
+    ],
+)
+def test_the_judge_finds_each_broken_promise(falsify, expected):
+    stage = play(Fault("silence", "mobile", 30, 165), Fault("shop-502", "all", 70, 245))
+    falsify(stage)
+    assert {promise for promise, _ in broken_promises(stage)} >= expected
