@@ -128,9 +128,9 @@ class NameStage(Stage):
     # What users get
 
     def servers_at(self, time, number=0, record_type="A", node=None):
-        """The answers of that node, or else of the first that runs and has answered."""
+        """The answers of that node, or else of the first that runs. Without any, caches keep the last ones."""
         running = (name for name in self._stores if self._story.world_at(time).runs(name))
-        history = self.answers[node or next(running), number, record_type]
+        history = self.answers[node or next(running, "ns1"), number, record_type]
         return history[max(0, bisect_right(history, time, key=lambda answer: answer[0]) - 1)][1]
 
     def lost_requests(self):

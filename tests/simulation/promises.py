@@ -11,7 +11,7 @@ P7  60 s after the last repair, no problem, alert or incident is open.
 
 from contextlib import contextmanager
 from functools import cached_property, partial
-from itertools import groupby, product
+from itertools import groupby, islice, product
 from math import inf
 from typing import NamedTuple
 from unittest.mock import patch
@@ -171,11 +171,7 @@ def broken_promises(stage):
     truth = Truth(stage)
     judges = _pages_somebody, _claims_no_false_outage, _has_no_false_success, _names_silent_servers
     judges += _has_true_ranges, _moves_users, _ends
-    return [Broken(f"P{number}", what) for number, judge in enumerate(judges, 1) for what in _first(judge(truth))]
-
-
-def _first(complaints):
-    return [complaint for complaint, _ in zip(complaints, range(1), strict=False)]
+    return [Broken(f"P{number}", what) for number, judge in enumerate(judges, 1) for what in islice(judge(truth), 1)]
 
 
 def _runs(seconds, length):
@@ -249,9 +245,9 @@ def _has_no_false_success(truth):
                 yield f"{message.at:.0f} s: '{message.title}', but {number, carrier} have no page"
         incidents = {alert["incident"] for alert in message.alerts} - {None}
         for alert in _open_alerts(messages, message.at):
-            server = f"{alert['key'].split()[0]}-1"
-            is_left_out = alert["kind"] == "address" and server not in message.title + message.body
-            if is_left_out and alert["incident"] in incidents:
+            server, *_ = alert["key"].split()
+            is_down = alert["kind"] == "address" and not truth.gives_page(message.at, 0, server, for_users=False)
+            if is_down and alert["incident"] in incidents and f"{server}-1" not in message.title + message.body:
                 yield f"{message.at:.0f} s: '{message.title}', but {server} is still down"
 
 

@@ -291,13 +291,14 @@ class NameFaults:
 
     def without_known_replacement(self) -> set[str]:
         """The names whose users have met a fault, and now get a server that has not served them since."""
-        unserved = set()
-        for (visit, _), fault in self.ending.items():
-            if fault.takes_page and self.has_left(visit) and visit.name not in unserved:
-                peers = list(filter(self.is_in_view, self.peers(visit)))
-                if not any(self.is_serving(peer) and self.served_at[peer] >= fault.since for peer in peers):
-                    unserved.add(visit.name)
-        return unserved
+        moved = (
+            (visit, fault) for (visit, _), fault in self.ending.items() if fault.takes_page and self.has_left(visit)
+        )
+        return {visit.name for visit, fault in moved if not self._is_served_elsewhere(visit, fault.since)}
+
+    def _is_served_elsewhere(self, visit: Visit, since: float) -> bool:
+        others = (peer for peer in self.peers(visit) if peer in self.served_at and not self.has_left(peer))
+        return any(self.is_serving(peer) and self.served_at[peer] >= since for peer in others)
 
     def proof_of(self, key: FaultKey, covered: Mapping[FaultKey, FaultKey]) -> NameFault | None:
         """The finding that makes a fault certain enough to page somebody, if there is one.
@@ -391,15 +392,14 @@ class NameFaults:
     def settle(self, now: float) -> None:
         """Reports the stored failures that users meet. Drops suspicions of servers that are out, the faults that a
         failover has replaced, and the ending faults of names whose state is known again."""
-        unsettled = {
-            (visit.name, type_): fault.alert
-            for (visit, type_), fault in self.ending.items()
-            if _page_of(visit) in self._stored
-        }
+        of_stored = (
+            (key, fault) for key, fault in (self.ending | self.faults).items() if _page_of(key[0]) in self._stored
+        )
+        alerts = {(visit.name, type_): fault.alert for (visit, type_), fault in of_stored if fault.alert}
         for key, fault in list(self.faults.items()):
             visit, problem_type = key
             if fault.costs_page and not fault.alert and (stored := self._met_failure(visit)):
-                fault.alert = unsettled.get((visit.name, problem_type), stored.alert)
+                fault.alert = alerts.get((visit.name, problem_type), stored.alert)
                 fault.alerted_at = now
             is_replaced = fault.costs_page and self.has_left(visit)
             if is_replaced or not (fault.alert or self.is_in_service(visit.task.address)):
@@ -414,13 +414,16 @@ class NameFaults:
         by_name: dict[tuple[str, ProblemType], list[FaultKey]] = {}
         for visit, problem_type in self.ending:
             by_name.setdefault((visit.name, problem_type), []).append((visit, problem_type))
+        unserved = self.without_known_replacement()
         repaired: dict[str, bool] = {}
         for (name, problem_type), keys in by_name.items():
             ended_at = max(self.ending[key].ended_at for key in keys)
             if (name, problem_type) not in continued:
                 may_continue = name in suspected or problem_type in suspected_types
                 may_relapse = any(visit in self.relapsed and self._met_failure(visit) for visit, _ in keys)
-                is_awaited = may_continue or may_relapse or any(self._not_seen_since(ended_at, name))
+                is_awaited = (
+                    may_continue or may_relapse or name in unserved or any(self._not_seen_since(ended_at, name))
+                )
                 if is_awaited and problem_type is not UNEXPECTED_STATUS and now < ended_at + MAX_ENDING_SECONDS:
                     continue
                 code = problem_type.code

@@ -143,6 +143,8 @@ class IncidentTracker:
         self._awaited: set[str] = set()
         """The addresses on dead machines that count as up only because a check has had no result yet."""
         self._changes: deque[_Change] = deque(maxlen=MAX_REVISIONS)
+        self._last_move = -math.inf
+        """When a server last failed or recovered. Users may have got a failing page only by that."""
         self._stop = Bounds(0.0, 0.0)
         """The last time in which the node did not run."""
 
@@ -205,7 +207,9 @@ class IncidentTracker:
         if before and worse:
             self._add_failovers(caught_users(before, worse, state, self._follower.proofs, unnoticed), step)
         if before and just_left:
-            self._add_failovers(users_of_pages(before, just_left), step)
+            self._add_failovers(users_of_pages(before, just_left), step, certain_since=self._last_move)
+        if step.addresses:
+            self._last_move = at
         self._begin_interruptions(self._end_interruptions(step), step)
         self._note_returns(step)
         self._note_lines_up_again(step)
@@ -322,7 +326,7 @@ class IncidentTracker:
         self._awaited = {name for name in self._follower.dead.suspects if state.current.addresses[name].awaits_result}
         return sorted(before - self._awaited)
 
-    def _add_failovers(self, caught: Iterable[Exposure], step: _Step) -> None:
+    def _add_failovers(self, caught: Iterable[Exposure], step: _Step, certain_since: float = -math.inf) -> None:
         """Records the users who have got another answer. Those who still have no service are recorded as that."""
         unserved = _names_by_audience(step.unserved)
         for audience, names, (cause,), ttl, lost_keys in caught:
@@ -334,6 +338,7 @@ class IncidentTracker:
             if failure and moved:
                 _, address = cause
                 began = _onset_after(step.began[cause], self._up_since.get(address, {}).get(audience.line, 0.0))
+                began = Bounds(began.low, max(began.high, min(certain_since, step.at)))
                 users = audience._replace(is_partial=True) if failure.failed_percent else audience
                 interruption = Interruption(users, self._shared(moved), ttl, began)
                 has_begun_unseen = began.high <= self._stop.high  # other nodes may have moved the users at once

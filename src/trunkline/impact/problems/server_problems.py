@@ -126,6 +126,8 @@ def _doubt(keys: Set[str], outages: Sequence[Outage], config: Config) -> Reason:
     """What is known of access domains whose outage is unproven."""
     names = names_of(keys)
     name = _leading_name(min(names), names, config)
+    if only_version(keys, config):
+        return with_subject("users_may_be_affected", name, len(names), users=Reason("some_users"))
     if any(not keys.isdisjoint(outage.keys) for outage in outages):
         return with_subject("check_fails_everywhere", name, len(names))
     users = Reason("users_on", lines=_first_lines(line for outage in outages for line in outage.lines))

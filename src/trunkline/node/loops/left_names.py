@@ -10,7 +10,7 @@ from trunkline.documents.access_domain import AccessDomain
 from trunkline.health.web.leaving import observation_of
 from trunkline.health.web.name_faults import NameFaults, StoredFailure, StoredPage
 from trunkline.impact.analyses import once_per_state
-from trunkline.impact.problems.left_pages import LeftPage, in_words, left_pages_of, on_down_servers
+from trunkline.impact.problems.left_pages import LeftPage, Stranded, in_words, left_pages_of, on_down_servers
 from trunkline.impact.problems.lost_pages import common_cause
 from trunkline.node.events.reporter import PROBLEM_DELAY
 from trunkline.node.loops.loop import Loop, Now, Outcome, Trigger
@@ -60,8 +60,9 @@ class LeftNameWatch(Loop):
         self._pages = pages
         if former and not pages:
             self._faults.was_repaired[NAME_FAILED_OVER.code] = all(map(self._works, former))
-        findings = self._stranded_names(state, now, is_first=former is None)
-        due_in = STEP_SECONDS if unserved or (findings and not on_down_servers(state)) else None
+        stranded = on_down_servers(state) if pages else None
+        findings = self._stranded_names(stranded, now, is_first=former is None)
+        due_in = STEP_SECONDS if unserved or (findings and not stranded) else None
         self._faults.was_repaired[ONLY_DOWN_SERVER.code] = all(failure.is_avoided for failure in stored.values())
         if not pages:
             return Outcome(findings=findings, due_in=due_in)
@@ -79,10 +80,10 @@ class LeftNameWatch(Loop):
         )
         return Outcome(findings=[finding, *findings], due_in=due_in)
 
-    def _stranded_names(self, state: EngineState, now: Now, *, is_first: bool) -> list[Finding]:
+    def _stranded_names(self, stranded: Stranded | None, now: Now, *, is_first: bool) -> list[Finding]:
         """The problem of names that have only a server which is down. When that passes its checks again, it may still
         fail them. So the problem stays until they have been served, or have had the time to get their own."""
-        if stranded := on_down_servers(state):
+        if stranded:
             objects = {AccessDomain.kind: stranded.addresses_of.keys()}
             down = stranded.addresses
             self._stranded = Finding(ONLY_DOWN_SERVER, stranded.reason, down, objects=objects, failing=down)
