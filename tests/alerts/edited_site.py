@@ -94,6 +94,9 @@ class EditedSite:
         with patch("time.time", lambda: self.now):
             return list(filter(None, map(self._record.describe, self._record.tracker.incidents.all())))
 
+    def failures(self):
+        return [failure for incident in self._record.tracker.incidents.all() for failure in incident.failures]
+
     def problems(self, flapping=None):
         sources = ProblemSources(
             self._state, self.config, None, (), (), flapping or {}, open_incidents=self._record.open

@@ -14,10 +14,10 @@ from trunkline.lines.embedded import embedded
 SITES = ("Frankfurt", "Virginia", "Singapore")
 
 
-def documents(servers, versions):
+def documents(servers, versions, sites=SITES):
     yield monitor("web", 80)
     for pool_type, record_type, pattern in [("IPv4", "A", "192.0.2.{}"), ("IPv6", "AAAA", "2001:db8::{}")][:versions]:
-        for position, site in enumerate(SITES, 1):
+        for position, site in enumerate(sites, 1):
             addresses = []
             for number in range(servers):
                 server = f"{site[:3].lower()}-{number}"
@@ -25,7 +25,7 @@ def documents(servers, versions):
                 addresses.append(given.address(f"{server} {pool_type}", endpoint, monitors=["web"], server=server))
             yield from addresses
             yield given.pool(f"{site} {pool_type}", [address.name for address in addresses], site=site, type=pool_type)
-        pools = [f"{site} {pool_type}" for site in SITES]
+        pools = [f"{site} {pool_type}" for site in sites]
         for number in range(20):
             yield given.domain(f"w{number}.example.com", pools, policy="proximity", type=record_type)
 
@@ -101,6 +101,39 @@ def test_the_title_names_the_sites(servers, language, title) -> None:
     stop(site, *servers)
     assert titles(site) == [title]
     assert all(server in site.messages[0].body for server in servers)
+
+
+@pytest.mark.slow_cases
+@pytest.mark.parametrize(
+    ("spared", "failure", "recovery"),
+    [
+        ((), "are down for all users (failure of all 4 sites)", "(all 4 sites are up again)"),
+        (("Tokyo",), "and 1 more are down: their users get Tokyo", "and 1 more are up again"),
+    ],
+)
+def test_four_sites_are_counted_if_no_other_is_left(spared, failure, recovery) -> None:
+    site = EditedSite(list(documents(1, 1, (*SITES, "Oregon", *spared))), table=embedded())
+    stop(site, "fra-0", "vir-0", "sin-0", "ore-0")
+    site.dead = set()
+    site.run(60)
+    first, second = titles(site)
+    assert first.endswith(failure)
+    assert second.endswith(recovery)
+
+
+@pytest.mark.parametrize("ports", [[80], [80, 443]])
+def test_an_alert_counts_the_locations_that_fail_when_it_is_sent(ports) -> None:
+    monitors = [monitor(f"port {port}", port) for port in ports]
+    addresses = given.addresses("a", "b", monitors=[check.name for check in monitors])
+    site = EditedSite([*monitors, *addresses, given.pool("all", ["a", "b"]), given.domain(pools=["all"])])
+    site.dead = {addresses[0].endpoint}
+    site.run(30)
+    (message,) = site.messages
+    (incident,) = site.incidents()
+    (failure,) = site.failures()
+    assert "2 of 3 locations" in str(failure.reason)
+    assert "3 of 3 locations" in message.body
+    assert "2 of 3" not in f"{message.body} {report_of(incident)}"
 
 
 def test_a_site_that_has_lost_only_ipv6_is_not_called_down() -> None:

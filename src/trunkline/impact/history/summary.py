@@ -24,7 +24,7 @@ from trunkline.impact.problems.faults import Faults
 from trunkline.impact.problems.server_problems import first_names
 from trunkline.impact.typed_names import Naming, with_subject
 from trunkline.lines.catalogue import DEFAULT, LARGE_CARRIERS, Category
-from trunkline.reasons.reason import Reason
+from trunkline.reasons.reason import Reason, several
 from trunkline.results.incidents import (
     LEVELS,
     Bounds,
@@ -377,8 +377,15 @@ def _causes(failures: Sequence[Failure]) -> tuple[Cause, ...]:
 
 def _without_count(reason: Reason) -> Reason:
     """A failure is recorded when most locations have found it. Their number then would suggest a routing fault."""
-    cause: Reason = dict(reason.parameters)["cause"] if reason.code == "at_locations" else reason
-    return cause
+    parameters = dict(reason.parameters)
+    if reason.code == "several":
+        return several([_without_count(part) for part in parameters["reasons"]])
+    cause = parameters.get("cause")
+    if not isinstance(cause, Reason):
+        return reason
+    if reason.code in ("at_locations", "failing_at"):
+        return cause
+    return Reason(reason.code, **parameters | {"cause": _without_count(cause)})
 
 
 def _server_causes(incident: Incident, config: Config) -> tuple[Cause, ...]:
