@@ -42,8 +42,8 @@ def site_with_typo():
 def test_the_alert_of_a_mistyped_check_has_the_headline_of_the_list_and_begins_with_the_reason() -> None:
     site = site_with_typo()
     (message,) = site.messages
-    assert message.title == f"trunkline: {site.problems().headline}"
-    assert message.title.endswith("of 2 names; users may be unaffected")
+    assert message.title == f"trunkline: {site.problems().headline} (HTTP 502)"
+    assert "and 1 more name: the check fails on all servers, but users may be unaffected" in message.title
     assert message.body.startswith(FOREIGN)
     assert site.problems().problems[0].summary.startswith(FOREIGN)
 
@@ -54,7 +54,7 @@ def test_names_are_not_called_back_after_a_mistyped_check() -> None:
     assert "asks for www.example.com" not in str(site.problems())
     fail_only(site, seconds=60)
     _, end = site.messages
-    assert end.title == "trunkline: api.example.com and 1 more name: the checks pass again"
+    assert end.title == "trunkline: www.example.com and 1 more name: the checks pass again"
     assert "had none" not in end.body
 
 
@@ -64,7 +64,7 @@ def test_recoveries_that_share_the_message_of_a_failure_get_one_line_each() -> N
     fail_only(site, seconds=15)
     fail_only(site, "fra-2", seconds=20)
     _, message = site.messages
-    assert message.title == "trunkline: fra-2 is down: its users get fra-1; 3 earlier alerts have ended"
+    assert message.title == "trunkline: fra-2 is down (HTTP 502): its users get fra-1; 3 earlier alerts have ended"
     assert message.body.startswith("Cause: ")
     assert "fra-2 is down" not in message.body
     assert "It is available" not in message.body

@@ -163,6 +163,8 @@ def _with_result(title: Reason, alerts: Sequence[Alert]) -> Reason:
     parameters = dict(title.parameters)
     if title.code == "users_first":
         return Reason(title.code, **parameters | {"title": Reason("located", where=parameters["title"], cause=result)})
+    if title.code in ("site_is_down", "sites_are_down"):  # at the end, it would seem to be that of the replacement
+        return Reason(title.code, **parameters, cause=result)
     if title.code == "server_is_down":  # it ends with a remark already
         return Reason("located", where=title, cause=result)
     return Reason("fault_with_cause", title=title, cause=result)

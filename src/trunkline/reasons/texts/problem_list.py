@@ -71,8 +71,12 @@ TEXTS = {
     "version_of_server": Text("{version} of {name}", "{name} 的 {version}"),
     "part_of_server": Text("part of {name}", "{name} 的部分地址"),
     "server_is_down": Text("{name} is down ({count:name|names})", "{name} 异常（{count} 个域名）"),
-    "site_is_down": Text("{name} is down[: its users get {servers}]", "{name}异常[：其用户已切换到{servers}]"),
-    "sites_are_down": Text("{name} are down[: their users get {servers}]", "{name}异常[：其用户已切换到{servers}]"),
+    "site_is_down": Text(
+        "{name} is down[ ({cause})][: its users get {servers}]", "{name}异常[（{cause}）][：其用户已切换到{servers}]"
+    ),
+    "sites_are_down": Text(
+        "{name} are down[ ({cause})][: their users get {servers}]", "{name}异常[（{cause}）][：其用户已切换到{servers}]"
+    ),
     "site_is_up": Text("{name} is up again", "{name}已恢复"),
     "sites_are_up": Text("{name} are up again", "{name}已恢复"),
     "servers_at_site": Text("{count:,} servers in {name}", "{name}的 {count:,} 台服务器"),
