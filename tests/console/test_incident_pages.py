@@ -17,12 +17,12 @@ from tests.support.waiting import eventually
 
 TEXTS = {
     "laptop": (
-        r"gtm\.example\.com was down for \d+ s to \d+ s, for all users",
+        r"gtm\.example\.com was down for up to \d+ s, for all users",
         "All users",
         "Report as text",
         "Other lines",
     ),
-    "phone": (r"gtm\.example\.com 曾对所有用户不可用，历时 \d+ 秒至 \d+ 秒", "所有用户", "文字报告", "其他线路"),
+    "phone": (r"gtm\.example\.com 曾对所有用户不可用，历时 \d+ 秒以内", "所有用户", "文字报告", "其他线路"),
 }
 
 

@@ -54,7 +54,7 @@ TEXTS = {
         "[{name}][{names}]: it is unknown whether users were affected", "[{name}][{names}]：无法确定用户是否受到影响"
     ),
     "others_may_have_failed": Text("{summary}; other requests may have failed too", "{summary}；其他请求也可能曾失败"),
-    "length_up_to": Text("up to {most}", "最长 {most}"),
+    "length_up_to": Text("up to {most}", "{most}以内"),
     "length_at_least": Text("at least {least}", "{least}以上"),
     "length_unknown": Text("unknown", "未知"),
     "cause_checks_from": Text(
