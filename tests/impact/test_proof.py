@@ -1,58 +1,194 @@
-"""An outage of names that share a check says what was checked."""
+"""What the failed checks of an address prove about the names that use it."""
+
+from dataclasses import replace
 
 import pytest
 
 from tests.support import given
-from trunkline.alerts.compose import alerts_for
-from trunkline.alerts.gate import MAX_WAIT, Gate
-from trunkline.alerts.impacts import Situation
-from trunkline.alerts.limits import TextLimit
-from trunkline.alerts.text import message_of_all
-from trunkline.documents.contact_group import Event
-from trunkline.health.events import StatusChange, StatusRecord
 from trunkline.health.verdict import Verdict
-from trunkline.impact.problems.object_problems import find_effects
+from trunkline.impact.history.exposure import Audience
+from trunkline.impact.history.failures import Failure, Interruption
+from trunkline.impact.problems.effects import ANY
+from trunkline.impact.problems.proof import foreign_check, is_unproven, proofs_of, proves_more
+from trunkline.node.events.incident_entries import failure_entry, failure_of
 from trunkline.node.problem_list import ProblemLister, ProblemSources
-from trunkline.reasons.reason import Reason
+from trunkline.reasons.reason import Reason, text
 from trunkline.results.checks import TaskState
+from trunkline.results.incidents import Bounds
 from trunkline.snapshot.advance import advance
 from trunkline.snapshot.step import Inputs
 
-BAD_GATEWAY = Reason("http_status", status=502, threshold=500)
-NOTE = "the checks ask only for www.example.com/health, so other names are not known to be down"
+WWW = "www.example.com"
+PAY = "pay.example.com"
+WILDCARD = "*.shops.example.com"
+FOREIGN = "www.example.net"
+ALL = {WWW, PAY, WILDCARD}
+
+FORBIDDEN = Reason("http_status", status=403, threshold=400)
+BAD_GATEWAY = Reason("http_status", status=502, threshold=400)
+SILENCE = Reason("no_answer", seconds=2)
+EXPIRED = Reason("certificate_expired")
+
+
+def config_with(*hosts):
+    """Three names share two servers, which have a monitor for each of these hosts."""
+    monitors = [given.monitor(f"check {number}", protocol="https", host=host) for number, host in enumerate(hosts)]
+    return given.config(
+        given.zone("gtm.example.com"),
+        monitors,
+        given.addresses("left", "right", monitors=[monitor.name for monitor in monitors], judgement="all_ok"),
+        given.pool("all", ["left", "right"]),
+        [given.domain(domain_of(name), ["all"], public_names=[name]) for name in sorted(ALL)],
+    )
+
+
+def domain_of(name):
+    return name.removeprefix("*.").replace(".example.com", ".gtm.example.com")
+
+
+def state_with(results):
+    """`results` has what the check of each host gets from both servers; None if it passes."""
+    config = config_with(*results)
+    verdicts = dict(given.verdicts(config))
+    for task in verdicts:
+        if result := results[config.monitors[task.monitor].host]:
+            verdicts[task] = Verdict(TaskState.ALERT, Reason("at_locations", failing=3, count=3, cause=result))
+    return advance(given.state(given.config()), Inputs(config=config, verdicts=verdicts)).state
+
+
+def proven_names(results, corrected=()):
+    state = state_with(results)
+    status = state.current.addresses["left"]
+    assert not status.available
+    proofs = proofs_of({"left": status}, state.config, corrected)
+    return {name for name in ALL if not is_unproven(f"{domain_of(name)}/A", ["left"], proofs)}
+
+
+RESULTS = {
+    "403": (FORBIDDEN, set()),
+    "404": (Reason("http_status_unlisted", status=404, codes=(200,)), set()),
+    "a rate limit": (Reason("http_rate_limited"), set()),
+    "a challenge": (Reason("http_challenged", status=503), set()),
+    "502": (BAD_GATEWAY, {WWW}),
+    "a page without its text": (Reason("http_without_text", status=200, wanted="'ok'"), {WWW}),
+    "a reset": (Reason("connection_reset"), {WWW}),
+    "silence": (SILENCE, ALL),
+    "a closed port": (Reason("refused"), ALL),
+    "a result of another release": (text("no luck"), ALL),
+    "a port without TLS": (Reason("port_without_tls"), ALL),
+    "a refused host name": (Reason("tls_name_refused"), {WWW}),
+    "silence after the handshake": (Reason("no_answer", seconds=2, handshake="TLS"), {WWW}),
+    "an expired certificate": (Reason("certificate_untrusted", error=EXPIRED), {WWW}),
+    "a page behind a refused certificate": (Reason("certificate_untrusted", error=EXPIRED, passes_with=200), set()),
+    "a certificate that others accept": (Reason("certificate_untrusted", error=EXPIRED, location="mobile"), set()),
+    "a server that passes again": (Reason("recovering", good=1, count=3), set()),
+}
+
+
+@pytest.mark.parametrize(("result", "names"), RESULTS.values(), ids=RESULTS)
+def test_a_response_proves_at_most_the_failure_of_the_asked_name(result, names) -> None:
+    assert proven_names({WWW: result}) == names
 
 
 @pytest.mark.parametrize(
-    ("labels", "down", "cause", "is_noted"),
+    ("host", "result", "names"),
     [
-        (["www", "pay"], ["left", "right"], BAD_GATEWAY, True),
-        (["www", "pay"], ["left", "right"], Reason("refused"), False),
-        (["www", "pay"], ["left"], BAD_GATEWAY, False),
-        (["www"], ["left", "right"], BAD_GATEWAY, False),
+        (None, BAD_GATEWAY, ALL),
+        (None, SILENCE, ALL),
+        (None, FORBIDDEN, set()),
+        (f"{WWW}:8443", BAD_GATEWAY, {WWW}),
+        (FOREIGN, BAD_GATEWAY, set()),
+        (FOREIGN, SILENCE, ALL),
+        ("any.shops.example.com", BAD_GATEWAY, {WILDCARD}),
+        ("shoes.shops.example.com", BAD_GATEWAY, set()),
     ],
 )
-def test_the_problem_and_the_alert_name_a_shared_page_that_fails_everywhere(
-    labels: list[str], down: list[str], cause: Reason, is_noted: bool
-) -> None:
-    config = given.config(
-        given.zone(),
-        given.monitor(protocol="https", host="www.example.com", path="/health?key=secret"),
-        given.addresses("left", "right", monitors=["web"], server="web-1"),
-        given.pool("all", ["left", "right"]),
-        [given.domain(f"{label}.example.com", ["all"], public_names=[f"{label}.example.com"]) for label in labels],
-    )
-    verdicts = given.verdicts(config)
-    failing = {task: Verdict(TaskState.ALERT, cause) for task in verdicts if task.address in down}
-    state = advance(given.state(given.config()), Inputs(config=config, verdicts={**verdicts, **failing})).state
-    (problem,) = ProblemLister().list(ProblemSources(state, config, None, (), (), {})).problems
-    assert (NOTE in problem.summary) == is_noted
+def test_the_host_of_a_check_says_which_names_were_asked_for(host, result, names) -> None:
+    assert proven_names({host: result}) == names
 
-    availability = state.availability
-    status = availability.addresses["left"]
-    record = StatusRecord(status.health, status.available, True, status.reason, at=1)
-    changes = [StatusChange(Event.ADDR_ALERT, ("address", name), record) for name in down]
-    situation = Situation(config, availability, effects=lambda names: find_effects(state.compiled, availability, names))
-    gate = Gate()
-    alerts = alerts_for(changes, situation, gate, 1) or alerts_for((), situation, gate, 1 + MAX_WAIT)
-    message = message_of_all(alerts, TextLimit(250, 32768))
-    assert message.body.count(NOTE) == is_noted
+
+@pytest.mark.parametrize(
+    ("results", "names"),
+    [
+        ({WWW: BAD_GATEWAY, PAY: BAD_GATEWAY}, {WWW, PAY}),
+        ({WWW: None, PAY: BAD_GATEWAY}, {PAY}),
+        ({WWW: FORBIDDEN, PAY: BAD_GATEWAY}, {PAY}),
+        ({WWW: FORBIDDEN, PAY: FORBIDDEN}, set()),
+        ({WWW: FORBIDDEN, PAY: SILENCE}, ALL),
+        ({WWW: BAD_GATEWAY, None: BAD_GATEWAY}, ALL),
+    ],
+)
+def test_the_proofs_of_several_monitors_add_up(results, names) -> None:
+    assert proven_names(results) == names
+
+
+def test_the_result_from_before_the_correction_of_a_check_proves_nothing() -> None:
+    assert proven_names({WWW: BAD_GATEWAY}, corrected={"left"}) == set()
+
+
+def test_a_name_is_unproven_if_one_of_its_failing_servers_may_serve_it() -> None:
+    assert is_unproven(f"{WWW}/A", ["silent", "refusing"], {"refusing": frozenset()})
+
+
+@pytest.mark.parametrize(
+    ("before", "now", "is_more"),
+    [
+        (set(), {WWW}, True),
+        ({PAY}, {WWW}, True),
+        ({WWW}, None, True),
+        ({WWW}, {WWW}, False),
+        ({WWW}, set(), False),
+        (None, {WWW}, False),
+        (None, None, False),
+    ],
+)
+def test_only_a_further_name_makes_a_failure_worse(before, now, is_more) -> None:
+    assert proves_more(before, now) == is_more
+
+
+@pytest.mark.parametrize(
+    ("hosts", "is_foreign"), [([FOREIGN], True), ([WWW], False), ([FOREIGN, WWW], False), ([FOREIGN, None], False)]
+)
+def test_checks_are_foreign_if_none_asks_for_a_name_of_the_installation(hosts, is_foreign) -> None:
+    hint = Reason("check_of_foreign_name", revision=7, host=FOREIGN)
+    assert foreign_check(["left"], 7, config_with(*hosts)) == (hint if is_foreign else None)
+
+
+@pytest.mark.parametrize(
+    ("result", "headline", "name_count"),
+    [
+        (SILENCE, "3 names are down", 3),
+        (BAD_GATEWAY, f"{WWW} is down", 1),
+        (FORBIDDEN, f"{WWW} and 2 more names: the check fails on all servers, but users may be unaffected", 3),
+    ],
+)
+def test_the_list_of_problems_calls_only_proven_names_down(result, headline, name_count) -> None:
+    state = state_with({WWW: result})
+    listed = ProblemLister().list(ProblemSources(state, state.config, None, (), (), {}))
+    (problem,) = listed.problems
+    assert listed.headline == headline
+    assert (problem.name_count, problem.is_unproven) == (name_count, result is FORBIDDEN)
+    assert ("2 more names may be affected" in problem.summary) == (result is BAD_GATEWAY)
+
+
+def failure_with(*unproven):
+    began = Bounds(10, 20)
+    audiences = (Audience("down", ANY, is_unproven=flag) for flag in unproven)
+    periods = tuple(Interruption(audience, frozenset({WWW}), 30, began) for audience in audiences)
+    return Failure("1", ("address", "left"), FORBIDDEN, began, 25, interruptions=periods)
+
+
+def test_the_log_keeps_the_proof_of_each_interruption() -> None:
+    failure = failure_with(True, False)
+    assert failure_of(failure_entry(30, failure, lambda names: "key"), {"key": frozenset({WWW})}) == failure
+
+
+@pytest.mark.parametrize(
+    ("of_failure", "flag"), [({"is_unproven": True}, True), ({"is_unproven": False}, False), ({}, False)]
+)
+def test_the_flag_of_an_earlier_release_holds_for_all_interruptions_of_its_failure(of_failure, flag) -> None:
+    entry = failure_entry(30, failure_with(False, False), lambda names: "key")
+    for period in entry.body["interruptions"]:
+        del period["is_unproven"]
+    earlier = replace(entry, body={**entry.body, **of_failure})
+    assert failure_of(earlier, {"key": frozenset({WWW})}) == failure_with(flag, flag)
