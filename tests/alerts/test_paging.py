@@ -8,6 +8,7 @@ from contextlib import asynccontextmanager
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
+from unittest.mock import AsyncMock, Mock
 from urllib.parse import unquote
 
 import pytest
@@ -20,7 +21,7 @@ from tests.support import given
 from tests.support.in_process_node import DOWN, UP, NodeHarness, web
 from tests.support.waiting import wait_until
 from trunkline.alerts.alert import AffectedUsers, Alert
-from trunkline.alerts.attempt import send_test
+from trunkline.alerts.attempt import send, send_test
 from trunkline.alerts.delivery import Delivery
 from trunkline.alerts.pages import Pages
 from trunkline.documents.contact_group import Event, Severity
@@ -194,6 +195,26 @@ async def test_a_critical_alert_is_p1_unless_the_url_has_a_priority(
         await deliver("!b1", URLS[scheme])
         await deliver("!c1", URLS[scheme] + "?priority=3")
     assert service.priorities == ["P3", "P1", "P3"]
+
+
+@pytest.mark.parametrize("url", URLS.values(), ids=URLS)
+@pytest.mark.parametrize("is_repaired", [True, False], ids=["another failure lasts", "without a repair"])
+async def test_an_end_closes_its_alert_although_its_message_is_a_warning(
+    url: str, is_repaired: bool, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("trunkline.alerts.pace.Pace.pause", lambda *arguments, **options: 0.0)
+    remaining = AsyncMock(return_value=text("b is down") if is_repaired else None)
+    closure = AlertReasons(Reason("fault_closed", title=text("a fails")), text("why"))
+    end = replace(alert_of("+a1", 2), reasons=None if is_repaired else closure)
+    results = Results()
+    sender = Mock(wraps=send)
+    delivery = Delivery(results, send=sender, remaining_problem=remaining)
+    async with serving(monkeypatch) as (service, _), running(delivery):
+        for news in (alert_of("!a1", 1), end):
+            delivery.take(news, [group(url.format(key=KEY))])
+            await results.next()
+    assert [call.args[2] for call in sender.call_args_list] == ["failure", "warning"]
+    assert service.events == ["open 1", "close 1"]
 
 
 @pytest.mark.parametrize("url", URLS.values(), ids=URLS)
