@@ -91,7 +91,8 @@ def test_many_servers_of_an_incident_have_one_title_and_an_example(language: Lan
     alerts = []
     for number in range(100):
         fault = Reason("address_fails", address=f"a{number}")
-        reasons = AlertReasons(Reason("users_first", headline=headline, title=fault), Reason("unused"))
+        server = Reason("server_is", name=f"a{number}", endpoint=(f"192.0.2.{number}",))
+        reasons = AlertReasons(Reason("users_first", headline=headline, title=fault), server)
         alerts.append(replace(alert(number), reasons=reasons, incident=IncidentTitle("1", headline)))
     message = message_of_all(alerts, ROOMY, language)
     assert message.title == f"trunkline: {title}"
@@ -107,16 +108,16 @@ def test_of_many_servers_those_of_the_busiest_name_have_details() -> None:
     for number, name in enumerate(["shop", "shop", "www", "www"]):
         fault = Reason("address_fails", address=f"a{number}")
         title = Reason("users_first", headline=headline(name), title=fault)
-        reasons = AlertReasons(title, Reason("endpoint_is", endpoint=f"{name}-{number}"))
+        reasons = AlertReasons(title, Reason("server_is", name=name, endpoint=(f"::{number}",)))
         alerts.append(replace(alert(number), reasons=reasons, incident=IncidentTitle("1", headline("www"))))
     lines = message_of_all(alerts, ROOMY).body.splitlines()
-    assert [line for line in lines if line.startswith("Endpoint")] == ["Endpoint: www-2", "Endpoint: www-3"]
+    assert [line for line in lines if line.startswith("Server")] == ["Server: www (::2)", "Server: www (::3)"]
 
 
 def test_an_sms_has_the_event_its_reason_and_the_number_of_omitted_lines() -> None:
     title = "web-1 is down"
     why = "It is not available: 2 of 2 locations see it down"
-    message = message_of_all([alert(1, title=title, body=f"{why}\nPools that contain it: {'Mobile, ' * 30}")], SMS)
+    message = message_of_all([alert(1, title=title, body=f"{why}\nIts addresses: {'mobile, ' * 30}")], SMS)
     assert message.title == f"trunkline: {title}"
     assert message.body == f"{why}\nWarning, 2026-01-02 03:04:06 UTC\n(1 more line)"
     assert sms_size(f"{message.title}\r\n{message.body}") <= 160

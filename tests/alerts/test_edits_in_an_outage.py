@@ -16,7 +16,7 @@ STANDBY = "192.0.2.2"
 SPARE = "192.0.2.3"
 SILENT = "192.0.2.4"
 SEEDS = int(os.environ.get("OUTAGE_EDIT_SEEDS", "6"))
-UNTRUE = re.compile("up again|available again|server works again|is back|flapping|revision|at the same time")
+UNTRUE = re.compile(r"up again|available again|server works again|is back|flapping|revision|failure of [^,:()\n]+, ")
 
 
 @dataclass(frozen=True)

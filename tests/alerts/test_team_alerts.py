@@ -137,6 +137,6 @@ def test_a_team_reads_only_of_its_own_outage_although_another_began_with_it() ->
     assert len(site.incidents()) == 1
     assert "www.shop.example.com and 1 more name are down for all users" in begin["platform"].title
     for team, other in (teams, teams[::-1]):
-        assert f"www.{team}.example.com is down for all users (failure of {team}-1, {team}-2 at" in begin[team].title
+        assert f"www.{team}.example.com is down for all users (failure of {team}-1, {team}-2)" in begin[team].title
         assert f"www.{team}.example.com is back after" in end[team].title
         assert other not in repr([begin[team], end[team]])

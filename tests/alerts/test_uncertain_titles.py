@@ -19,18 +19,20 @@ def site_with_shared_name(failure, *, by_line=False):
 
 
 @pytest.mark.parametrize(
-    ("failure", "names", "headline"),
+    ("failure", "outage", "result", "headline"),
     [
-        (REFUSAL, "www.example.com and perhaps 1 more name", "www.example.com and perhaps 1 more name are down"),
-        (Reason("refused"), "api.example.com and 1 more name", "2 names are down"),
+        (REFUSAL, "www.example.com is", "certificate refused", "www.example.com is down"),
+        (Reason("refused"), "www.example.com and 1 more name are", "refused", "2 names are down"),
     ],
 )
-def test_a_name_that_no_check_asks_for_is_only_perhaps_down_while_its_servers_respond(failure, names, headline) -> None:
+def test_a_name_that_no_check_asks_for_is_down_only_if_its_servers_are_silent(
+    failure, outage, result, headline
+) -> None:
     site = site_with_shared_name(failure)
     site.dead = {address.endpoint for address in site.config.addresses.values()}
     site.run(30)
-    assert site.messages[0].title.startswith(f"trunkline: {names} are down for all users")
-    assert site.incidents()[0].summary == f"{names} are down for all users"
+    assert site.messages[0].title == f"trunkline: {outage} down for all users (failure of a, b: {result})"
+    assert site.incidents()[0].summary == f"{outage} down for all users"
     assert site.problems().headline == headline
 
 

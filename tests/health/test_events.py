@@ -49,7 +49,7 @@ def groups_for(event: Event, kind: Subject, key: str, config: Config) -> tuple[s
 
 
 def message_for(change: StatusChange, config: Config) -> AlertReasons:
-    return alert_message(change, config, users_of(pools_of(change.subject, config), config), Impact())
+    return alert_message(change, config, Impact())
 
 
 def status(
@@ -166,19 +166,14 @@ def test_by_default_nobody_gets_alerts() -> None:
     assert groups_for(Event.ADDR_ALERT, "address", "a", config(address("a"))) == ()
 
 
-def test_a_message_has_the_event_its_reason_and_the_affected_documents() -> None:
+def test_a_message_has_the_event_its_reason_and_the_server() -> None:
     configuration = config(addresses("a"), pool("P", ["a"]), pool("Q", ["a"]), domain(pools=["P"]))
     message = message_for(
         StatusChange(Event.ADDR_ALERT, ("address", "a"), status(BAD, available=False, because="web: refused")),
         configuration,
     )
     assert str(message.title) == "a is down"
-    assert str(message.body).splitlines() == [
-        "It is not available: web: refused",
-        "Endpoint: 192.0.2.1",
-        "Pools that contain it: P, Q",
-        "Access domains that use it: gtm.example.com/A",
-    ]
+    assert str(message.body).splitlines() == ["It is not available: web: refused", "Server: a (192.0.2.1)"]
 
 
 def test_a_message_mentions_that_an_address_is_set_available_by_hand() -> None:
@@ -186,7 +181,7 @@ def test_a_message_mentions_that_an_address_is_set_available_by_hand() -> None:
         StatusChange(Event.ADDR_ALERT, ("address", "a"), status(BAD, because="set available manually")),
         config(),
     )
-    assert str(message.body).startswith("It is still available: set available manually\n")
+    assert str(message.body) == "It is still available: set available manually"
 
 
 def test_a_recovery_explains_why_it_quotes_a_failure() -> None:
@@ -196,20 +191,20 @@ def test_a_recovery_explains_why_it_quotes_a_failure() -> None:
     assert body.startswith("It is available, although not every location has found it up yet: refused (fails at 1 of 5")
 
 
-def test_a_message_about_a_pool_names_its_addresses_but_no_disabled_access_domain() -> None:
-    configuration = config(addresses("a", "b"), pool("P", ["a", "b"]), domain(pools=["P"], enabled=False))
+def test_a_message_about_a_pool_names_its_addresses() -> None:
+    configuration = config(addresses("a", "b"), pool("P", ["a", "b"]), domain(pools=["P"]))
     message = message_for(
         StatusChange(Event.ADDR_POOL_AVAILABLE, ("pool", "P"), status(because="1 of 2")), configuration
     )
     assert str(message.title) == "pool P is available again"
-    assert str(message.body).splitlines()[1:] == ["Its addresses: a, b", "Access domains that use it: none"]
+    assert str(message.body).splitlines()[1:] == ["Its addresses: a, b"]
 
 
 def test_a_message_names_ten_documents_and_counts_the_others() -> None:
-    configuration = config(addresses("a"), pool("P", ["a"]), [domain(f"d{n:02}.example.com", ["P"]) for n in range(12)])
-    message = message_for(StatusChange(Event.ADDR_RESUME, ("address", "a"), status()), configuration)
-    assert str(message.title).endswith("is up again")
-    assert str(message.body).splitlines()[-1].endswith("d09.example.com/A and 2 more")
+    names = [f"a{number:02}" for number in range(12)]
+    configuration = config(addresses(*names), pool("P", names))
+    message = message_for(StatusChange(Event.ADDR_POOL_AVAILABLE, ("pool", "P"), status()), configuration)
+    assert str(message.body).splitlines()[-1].endswith("a09 and 2 more")
 
 
 def test_only_groups_of_the_settings_get_problems_of_a_node() -> None:

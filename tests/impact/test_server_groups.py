@@ -73,7 +73,7 @@ def test_a_server_is_one_problem_while_only_its_first_failure_is_recorded():
     addresses = given.addresses("a", "b", "c", monitors=["web"])
     named = [address.model_copy(update={"server": "web-1"}) for address in addresses[:2]]
     config = given.config(given.monitor(), named, addresses[2], given.pool("p", "abc"), given.domain(pools=["p"]))
-    recorded = {"1": Mock(id="1", failing={("address", "a")})}
+    recorded = {"1": Mock(id="1", revision=None, failing={("address", "a")})}
     sources = ProblemSources(given.state(config, "ab"), config, None, (), (), {}, open_incidents=recorded)
     assert [problem.addresses for problem in ProblemLister().list(sources).problems] == [("a", "b")]
 

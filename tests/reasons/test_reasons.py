@@ -19,7 +19,7 @@ from trunkline.console.i18n import REASONS, Translator
 from trunkline.control.diagnostics.decision import why_unsteered
 from trunkline.documents.contact_group import Event
 from trunkline.health.availability import domain_status
-from trunkline.health.events import Impact, StatusChange, StatusRecord, Subject, alert_message, pools_of, users_of
+from trunkline.health.events import Impact, StatusChange, StatusRecord, Subject, alert_message
 from trunkline.reasons.catalogue import TEMPLATES, TOPICS
 from trunkline.reasons.chinese import chinese_language
 from trunkline.reasons.reason import (
@@ -149,8 +149,7 @@ def reasons(situation: Situation) -> Iterator[Reason]:
             yield one.reason
             for event in EVENTS[kind]:
                 status = StatusRecord(one.health, one.available, True, one.reason)
-                users = users_of(pools_of((kind, name), config), config)
-                alert = alert_message(StatusChange(event, (kind, name), status), config, users, Impact(len(name) % 2))
+                alert = alert_message(StatusChange(event, (kind, name), status), config, Impact(len(name) % 2))
                 yield from (alert.title, alert.body)
     for key, domain in config.access_domains.items():
         yield domain_status(domain, config, availability.pools).reason

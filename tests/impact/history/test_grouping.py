@@ -50,7 +50,7 @@ def test_an_outage_a_broken_path_and_a_wrong_change_in_a_row_are_three_incidents
     outage(site, everywhere("mobile"))
     incidents = site.incidents()
     assert [incident.cause for incident in incidents] == [
-        "failure of mobile, telecom, unicom at the same time",
+        "failure of mobile, telecom, unicom",
         "no connection from mobile to mobile",
         "failure of mobile, just after revision 2",
     ]

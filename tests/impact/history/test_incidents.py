@@ -64,7 +64,7 @@ def test_a_failure_is_one_incident_whose_bounds_contain_the_truth(broken, by_lin
 
 
 @pytest.mark.parametrize("by_line", [True, False])
-def test_the_titles_of_a_total_outage_lead_with_users_and_give_the_range(by_line) -> None:
+def test_the_titles_of_a_total_outage_lead_with_users_and_give_the_upper_bound(by_line) -> None:
     site = Site(carrier_config(by_line=by_line))
     site.stop_servers(*CARRIERS)
     site.run(76)
@@ -72,9 +72,9 @@ def test_the_titles_of_a_total_outage_lead_with_users_and_give_the_range(by_line
     site.broken = set()
     site.run(30)
     (incident,) = site.incidents()
-    low, high = re.fullmatch(rf"{NAME} was down for (\d+) s to (\d+) s, for all users", incident.summary).groups()
-    assert int(low) <= 76 <= int(high)
-    assert str(site.news.of_recovery(CARRIERS, START).headline) == f"{NAME} is back after {low} s to {high} s"
+    (high,) = re.fullmatch(rf"{NAME} was down for up to (\d+) s, for all users", incident.summary).groups()
+    assert 0 < incident.timelines[0].seconds.low <= 76 <= int(high)
+    assert str(site.news.of_recovery(CARRIERS, START).headline) == f"{NAME} is back after up to {high} s"
 
 
 def test_a_later_failure_is_another_incident_and_names_what_was_down_already() -> None:
@@ -149,7 +149,8 @@ def test_a_name_that_an_operator_leaves_without_server_is_an_incident() -> None:
     site.run(40)
     site.apply(given.override("mobile", "up"))
     (incident,) = site.incidents()
-    assert incident.summary == f"{NAME} was down for 31 s to 52 s, for all users"
+    assert incident.summary == f"{NAME} was down for up to 52 s, for all users"
+    assert int(incident.timelines[0].seconds.low) == 31
     assert (incident.cause_kind, incident.revision) == ("revision", 2)
     assert incident.ended
 
@@ -291,7 +292,8 @@ def test_the_report_is_complete_in_both_languages() -> None:
     report = report_of(*site.incidents())
     english, chinese = (alert_language(code, None)(report).split("\n") for code in ("en", "zh"))
     assert len(english) == len(chinese)
-    assert re.match(rf"Incident \d{{8}}-\d{{6}}: {NAME}: users on China Mobile .*had no service for 3 s to", english[0])
+    title = rf"Incident \d{{8}}-\d{{6}}: {NAME}: users on China Mobile had no service for up to 25 s"
+    assert re.fullmatch(title, english[0])
     firsts = ["First failed check", "First detected", "First changed answer"]
     facts = ["Cause", "Began", *firsts, "Expiry from caches", "Ended"]
     assert [line.partition(":")[0] for line in english[-8:-1]] == facts

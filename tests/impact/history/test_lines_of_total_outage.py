@@ -33,7 +33,9 @@ def test_a_region_that_gets_a_server_a_moment_later_has_no_line_in_the_report() 
     everyone = Interruption(Audience("down", "any"), frozenset({NAME}), 5, Bounds(96, 100)).end(158, 160)
     region = Interruption(Audience("down", "oversea"), frozenset({NAME}), 5, Bounds(160.3, 160.3)).end(159, 161)
     failure = Failure("id", ("address", "a"), text("refused"), everyone.began, 101, (everyone, region))
-    assert lines_of_report(described(Incident([failure]), (), 200, Naming())) == ["all users: 57 s to 72 s"]
+    incident = described(Incident([failure]), (), 200, Naming())
+    assert lines_of_report(incident) == ["all users: up to 72 s"]
+    assert int(incident.timelines[0].seconds.low) == 57
 
 
 def test_a_line_that_was_down_for_longer_is_reported() -> None:

@@ -68,12 +68,17 @@ def test_a_name_is_down_only_over_the_version_that_is_lost(site):
     assert listed.problems[0].summary.startswith("no working server for shop.example.com and 1 more over IPv6: ")
 
 
-def test_two_dead_machines_are_two_paragraphs(site):
+def test_two_dead_machines_with_one_cause_are_summed_up(site):
     addresses = [*MOBILE, *addresses_of("unicom")]
     stop(site, addresses)
     message = message_about(site, addresses)
-    assert "(failure of mobile-1, unicom-1 at the same time)" in message.title
-    assert [part.split("\n")[0] for part in message.body.split("\n\n")] == ["mobile-1 is down", "unicom-1 is down"]
+    assert "(failure of mobile-1, unicom-1)" in message.title
+    assert message.body.split("\n")[:-2] == [
+        "mobile-1 at 203.0.113.1 and 2001:db8::1, unicom-1 at 203.0.113.3 and 2001:db8::3 down "
+        "(refused, fails at 3 of 3 locations)",
+        "mobile-1: 2 names affected: clients on China Mobile now get telecom-1",
+        "unicom-1: 2 names affected: clients on China Unicom now get telecom-1",
+    ]
 
 
 def test_one_version_is_named_if_it_fails_alone(site):
