@@ -32,7 +32,7 @@ def test_the_catalogue_has_each_fault_and_each_ordered_pair():
     assert (len(SINGLE_FAULTS), len(catalogue())) == (10, 262)
 
 
-@pytest.mark.parametrize("name", [*PAIRS, 1, 2])
+@pytest.mark.parametrize("name", [*PAIRS, 1, 62, 77, 96])
 def test_a_story_keeps_all_promises(name):
     assert judge(name) == []
 

@@ -112,7 +112,8 @@ class LeavingNames(Loop):
         wanted: Records = {}
         for name in sorted(names_of(failing | stored.keys())):
             keys = [domain.key for domain in counts.config.domains_named(name)]
-            lasting = {page for key in keys for page in stored.get(key, ()) if (key, page) not in expired}
+            asked = {counts.page_of(visit) for key in keys for visit in counts.visits_of_domain.get(key, ())}
+            lasting = asked & {page for key in keys for page in stored.get(key, ()) if (key, page) not in expired}
             pages = self._pages_to_store(keys, lasting)
             for key in keys:
                 wanted[key] = {page: entry for page, entry in stored.get(key, {}).items() if page in pages}
