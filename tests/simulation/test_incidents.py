@@ -38,7 +38,7 @@ def test_the_lossy_uplink_of_one_agent_is_not_called_an_outage():
     incident, *_ = incidents_after(70, link_loses("mobile", 0.2).at(10, 50), installation=installation)
     assert "may have had failed requests" in incident.summary
     assert incident.summary.endswith("failed checks at 1 of 4 locations")
-    assert not re.search(r"no service|no connection|\d s to \d", str(report_of(incident)))
+    assert not re.search(r"no service|no connection|up to \d", str(report_of(incident)))
 
 
 @pytest.mark.slow
@@ -48,7 +48,7 @@ def test_a_failover_that_overloads_the_next_server_has_no_upper_bound():
     report = str(report_of(min(incidents, key=lambda incident: incident.detected)))
     assert "Without service, users on mobile: at least" in report
     assert "also on other lines" in report
-    assert not re.search(r"up to|\d s to \d", report)
+    assert "up to" not in report
 
 
 def test_an_outage_that_began_while_the_node_was_frozen_may_have_begun_with_that():

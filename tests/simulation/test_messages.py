@@ -132,7 +132,7 @@ def test_the_brake_is_part_of_the_failure_that_it_holds():
 def test_two_unrelated_failures_stay_two():
     faults = stops(MOBILE).at(10, 40), stops(UNICOM).at(30, 30)
     messages = messages_of(Installation(TWO_NODES), *faults, seconds=100)
-    assert messages[1].title == f"{NAME} and 99 more names: users on China Unicom are moved ({UNICOM} is down)"
+    assert messages[1].title == f"{NAME} and 99 more names: users on China Unicom are moved ({UNICOM} is down: refused)"
     assert [servers_in(message) for message in messages] == [{MOBILE}, {UNICOM}, set(), set()]
     assert [servers_in(message, "resolved") for message in messages[2:]] == [{MOBILE}, {UNICOM}]
     assert len({message.alerts[0]["incident"] for message in messages}) == 2
