@@ -6,6 +6,8 @@ from tests.outages.users import PERIOD
 from tests.support.three_carriers import CARRIERS
 
 LENGTH = re.compile(r"(back after|was down for|had no service for|kept away for|It lasted)( up to)? \d+ (s|min)")
+UNPROVEN_LENGTH = re.compile(r"is up again after \d+ (s|min).*it is unknown whether users were affected", re.DOTALL)
+"""After a failure that proves nothing about users, such as a 404, only the length of the failure itself is known."""
 
 
 def incident_problems(failures, incidents):
@@ -47,7 +49,8 @@ def alert_problems(messages, names):
         re.search(rf"{name}.* users|users of {name}", of_incidents[0]["title"]) for name in map(re.escape, names)
     ):
         problems.append("the first alert does not say who is affected")
-    if not LENGTH.search(of_incidents[-1]["title"] + of_incidents[-1]["message"]):
+    last_text = of_incidents[-1]["title"] + of_incidents[-1]["message"]
+    if not (LENGTH.search(last_text) or UNPROVEN_LENGTH.search(last_text)):
         problems.append("the last alert does not say for how long")
     return problems
 
