@@ -67,7 +67,8 @@ def story_of(faults, /, **details):
             writes |= {begins: [partial(_with_path, "/helth")], ends: [partial(_with_path, "/")]}
         else:
             failures += [Failure(server, begins, ends, **RESPONSES[kind]) for server in servers]
-    seconds = 5 * (max(fault.ends for fault in faults) // 5) + 75
+    last_change = max([*(fault.ends for fault in faults), *(end for fault in machines for _, end in fault.spans)])
+    seconds = 5 * (last_change // 5) + 75
     return replace(story, failures=tuple(failures), faults=tuple(machines), writes=writes, seconds=seconds)
 
 
