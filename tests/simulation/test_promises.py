@@ -6,6 +6,7 @@ import pytest
 
 from tests.simulation.fault_pairs import Fault, catalogue, judge, story_of
 from tests.simulation.name_stage import play_names
+from tests.simulation.processes import FIRST_DAY
 from tests.simulation.promises import WatchedStage, broken_promises
 
 pytestmark = pytest.mark.slow
@@ -113,3 +114,16 @@ def test_the_judge_finds_each_broken_promise(falsify, expected):
     stage = play(Fault("silence", "mobile", 30, 165), Fault("shop-502", "all", 70, 245))
     falsify(stage)
     assert {promise for promise, _ in broken_promises(stage)} >= expected
+
+
+def test_a_name_that_returns_to_a_repaired_server_for_a_drain_has_no_outage():
+    """After a relapse, the failure stays stored for two minutes."""
+    relapse = Fault("shop-502", "mobile", 30, 70), Fault("shop-502", "mobile", 100, 140)
+    stage = play(*relapse, Fault("drain", "telecom", 170, 230), Fault("drain", "unicom", 171, 231))
+    assert broken_promises(stage) == []
+    assert all(incident.began.high < 140 + FIRST_DAY for incident in stage.looks[-1].incidents)
+
+
+def test_users_do_not_count_as_hurt_by_a_server_while_it_was_drained():
+    stage = play(Fault("drain", "mobile", 30, 165), Fault("shop-502", "all", 120, 245))
+    assert max(line.seconds.high for line in stage.availabilities[1].lines) < 245 - 120 + 60

@@ -105,6 +105,8 @@ class NameFaults:
         self.results: dict[Visit, Response] = {}
         self.served_at: dict[Visit, float] = {}
         """When each shared name last got its page."""
+        self.unused_at: dict[Visit, float] = {}
+        """When each shared name was last not asked for, because no user could get the server."""
         self.obstacles: dict[Visit, Reason] = {}
         """Why visits have no result."""
         self.faults: dict[FaultKey, NameFault] = {}
@@ -139,6 +141,7 @@ class NameFaults:
         self._known_at = {visit: self._known_at.get(visit, now) for visit in server_of}
         self.results = {visit: result for visit, result in self.results.items() if visit in server_of}
         self.served_at = {visit: at for visit, at in self.served_at.items() if visit in server_of}
+        self.unused_at = {visit: at for visit, at in self.unused_at.items() if visit in server_of}
         self.obstacles = {visit: cause for visit, cause in self.obstacles.items() if visit in server_of}
         for visit, problem_type in [key for key in self.faults if key[0] not in server_of]:
             self.end(visit, problem_type, now)
@@ -211,7 +214,8 @@ class NameFaults:
         is_suspected = False
         for problem_type in _types_of(visit):
             if symptom := counted.get(problem_type):
-                is_suspected |= self._note(visit, NameFault(symptom, symptoms[symptom], absent_at, now), now)
+                seen = NameFault(symptom, symptoms[symptom], absent_at, now, unused_at=self.unused_at.get(visit, -inf))
+                is_suspected |= self._note(visit, seen, now)
             elif _can_show(visit, result, problem_type):
                 self.end(visit, problem_type, now)
         return is_suspected

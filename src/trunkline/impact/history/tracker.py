@@ -183,8 +183,9 @@ class IncidentTracker:
             if (page.key, page.address) not in known_pages:
                 began.setdefault(("address", page.address), Onset(page.began))
         known_pages.update((page.key, page.address) for page in lost_before.left)
-        just_left = [page for page in self._follower.lost.left if (page.key, page.address) not in known_pages]
-        for left in sorted(just_left, key=lambda page: page.began.low) if before else ():
+        unknown = (page for page in self._follower.lost.left if (page.key, page.address) not in known_pages)
+        just_left = [page for page in unknown if before and not page.is_stored_in(before.config)]
+        for left in sorted(just_left, key=lambda page: page.began.low):
             began.setdefault(("address", left.address), Onset(left.began))
         step = _Step(state, known, difference, at, began, lost_before)
         if before is None:

@@ -34,6 +34,12 @@ class LeftPage:
     def reason(self) -> Reason:
         return Reason("page_fails", name=self.name, server=self.server, cause=self.cause)
 
+    def is_stored_in(self, config: Config) -> bool:
+        """Whether the failure is older than this move. If users have met it meanwhile, it was a lost page then."""
+        record = config.left_addresses.get(self.key)
+        entries = (left for left in (record.addresses if record else ()) if left.held_by is None)
+        return any((left.name, left.failed_at) == (self.name, self.began.high) for left in entries)
+
 
 @once_per_state
 def left_pages_of(state: EngineState) -> tuple[LeftPage, ...]:

@@ -152,6 +152,8 @@ class SharedNameWatch(Loop):
             if check and (self.counts.is_candidate(visit) or visit in faulty or self.counts.is_left(visit)):
                 return True
             self.counts.interrupt(visit)
+            if not self.counts.is_candidate(visit):
+                faults.unused_at[visit] = now
             if self._is_up_only_elsewhere(visit.task):
                 faults.obstacles[visit] = Reason("no_passed_check")
             return False
