@@ -62,13 +62,14 @@ def test_all_names_follow_the_checked_page():
     assert [stage.servers_at(45, number) for number in range(3)] == [MOVED] * 3
 
 
-def test_a_name_keeps_a_server_that_is_down_if_only_that_has_its_page():
-    stage = play(*ONLY_ON_MOBILE, Failure("mobile", 100), types=BOTH, seconds=200)
+@pytest.mark.parametrize("fails_at", [100, 103], ids=["IPv4 is found first", "IPv6 is found first"])
+def test_a_name_keeps_a_server_that_is_down_if_only_that_has_its_page(fails_at):
+    stage = play(*ONLY_ON_MOBILE, Failure("mobile", fails_at), types=BOTH, seconds=200)
     assert stage.servers_at(200, 1, "AAAA") == ALL_ON_MOBILE
     assert [stage.servers_at(200, number) for number in range(3)] == [MOVED, ALL_ON_MOBILE, MOVED]
-    assert len(stage.answers["ns1", 1, "A"]) == 2
+    assert [len(stage.answers["ns1", 1, record_type]) for record_type in BOTH] == [2, 2]
     ((at, _, severity),) = alerts(stage, "node/all/only_down_server")
-    assert (at < 115, severity) == (True, "critical")
+    assert (at < fails_at + 15, severity) == (True, "critical")
     assert "outage" not in {problem.kind for problem in stage.problems}
     assert name_of(1) not in stage.incidents[0].names
 

@@ -136,3 +136,10 @@ def test_ipv6_returns_together_with_ipv4():
     after = advance(before, Inputs(config=config.changed([given.override("b", "drain")], (), 2))).state
     answers = [[choice.answers for choice in state.compiled.choices[IPV6].values()] for state in (before, after)]
     assert answers == [[("NODATA",)], [("2001:db8::1",)]]
+
+
+@pytest.mark.parametrize(("result", "lacks_server"), [("502", False), ("off", True)])
+def test_a_name_keeps_a_responding_server_also_while_only_one_line_finds_it_down(result, lacks_server):
+    stranded = site(BY_LINE, pay="23")
+    assert stranded.check("200 200 200", telecom=f"{result} 200 200") == "1 1 1"
+    assert stranded.choice("telecom").lacks_server is lacks_server

@@ -11,7 +11,7 @@ With health by line, clients on different lines choose from different available 
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import replace
 from functools import lru_cache
 
@@ -20,6 +20,7 @@ from trunkline.documents.config import Config
 from trunkline.documents.line_names import lines_in
 from trunkline.documents.reference import Share
 from trunkline.health.availability import Availability, has_non_preemptive_list, pool_status, stays_on_lines
+from trunkline.health.outlook import Outlook
 from trunkline.health.status import SIDELINED_RANKS, Rank, Status, lines_of_statuses
 from trunkline.lines.catalogue import DEFAULT
 from trunkline.policies import find_policy
@@ -331,10 +332,16 @@ def _choose_by_line(
         else:
             anywhere = availability.anywhere
             members = pool_members(domain, config, anywhere.pools)
-            choices |= _choose_available(
-                domain, members, similar_views, config, anywhere, first_steps=(NOTHING_FOR_LINE,)
-            )
+            cause = _why_nothing_for(similar_views[0], statuses.values())
+            choices |= _choose_available(domain, members, similar_views, config, anywhere, first_steps=(cause,))
     return {view: choices[view] for view in views}
+
+
+def _why_nothing_for(lines: Lines, statuses: Collection[Status]) -> Reason:
+    """Locations find a server down one after the other. A name that keeps it for its page does so on each line."""
+    given = (status for status in statuses if status.anywhere.available)
+    is_kept = LEFT in statuses and all(status.passing(Outlook.ERROR).on(lines).available for status in given)
+    return NO_PAGE_AMONG_UP if is_kept else NOTHING_FOR_LINE
 
 
 def _down_for(lines: Lines, statuses: Mapping[str, Status]) -> Down:

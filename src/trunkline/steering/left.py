@@ -108,7 +108,8 @@ def own_view(domain: AccessDomain, config: Config, real: Availability) -> OwnVie
     addresses |= {name: _as_left(addresses[name]) for name in worse & failing_addresses(domain, config)}
     up = {name for name in usable if real.addresses.get(name, UNKNOWN).anywhere.available}
     better = usable - worse
-    if up and up <= worse and _last_resort(domain, config) is not domain:  # IPv6 keeps the servers that IPv4 keeps
+    own_up = up.intersection(addresses)
+    if own_up and own_up <= worse and _last_resort(domain, config) is not domain:  # IPv6 keeps servers as IPv4 does
         addresses |= {name: addresses[name].passing(Outlook.ERROR) for name in better.intersection(addresses)}
     pools = {pool.name: pool_status(pool, config, addresses) for pool in config.pools_of([domain])}
     has_pool = any(status.anywhere.available for status in pools.values())
@@ -148,10 +149,14 @@ def _without_page(domain: AccessDomain, failures: Failures) -> set[str]:
 
 
 def _candidates(domain: AccessDomain, config: Config, real: Availability, failures: Failures) -> set[str]:
-    """The addresses that are up. If they serve nothing, `all_down: responding` adds those that respond."""
+    """The addresses that are up. If they serve nothing, `all_down: responding` adds those that respond.
+
+    For AAAA it is enough that those with IPv6 serve nothing, because a server's two checks do not fail together.
+    """
     last_resort = _last_resort(domain, config)
-    up = {name for name, status in _statuses([domain, last_resort], config, real) if status.anywhere.available}
-    if last_resort.all_down != "responding" or not up <= _without_page(domain, failures):
+    own_up = {name for name, status in _statuses([domain], config, real) if status.anywhere.available}
+    up = own_up.union(name for name, status in _statuses([last_resort], config, real) if status.anywhere.available)
+    if last_resort.all_down != "responding" or not (own_up or up) <= _without_page(domain, failures):
         return up
     statuses = _statuses([domain, last_resort], config, real)
     return up | {name for name, status in statuses if status.responding and status.responding.anywhere.available}

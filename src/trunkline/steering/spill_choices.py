@@ -13,7 +13,7 @@ from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.capacity import states_utilisation, wants_spill_over
 from trunkline.documents.config import Config
 from trunkline.health.availability import Availability
-from trunkline.steering.choice import FALLBACK_RULES, Choice, ChosenAddress, ChosenPool, Down, Draw, Spill, SpillShare
+from trunkline.steering.choice import NO_PAGE_AMONG_UP, Choice, ChosenAddress, ChosenPool, Down, Draw, Spill, SpillShare
 from trunkline.steering.choose import seen_by
 from trunkline.steering.flatten import flatten, resolved_hosts, without_records
 from trunkline.steering.shares import Share, shares
@@ -91,7 +91,7 @@ class Portions:
 
         def portion_of(share: Share, view: View) -> _Portion:
             choice = self.choices[view]
-            if not can_spill or choice.lacks_server or choice.rule in FALLBACK_RULES:
+            if not can_spill or choice.lacks_server or NO_PAGE_AMONG_UP in choice.steps:
                 return _fixed(share)
             is_own = order.is_own(view, share.pool, share.address)
             if is_own and share.address not in leaving:

@@ -27,7 +27,7 @@ from trunkline.health.status import Health, Rank, Status, lines_of_statuses
 from trunkline.impact.changes.dead_ends import DeadEnds
 from trunkline.impact.name_counts import names_of
 from trunkline.impact.problems.effects import ANY, keys_by_choices, widest_lines
-from trunkline.impact.problems.left_pages import LeftPage, on_down_servers
+from trunkline.impact.problems.left_pages import LeftPage, left_pages_of
 from trunkline.impact.problems.lost_pages import LostPages
 from trunkline.impact.problems.outages import Outage, outages_among
 from trunkline.impact.problems.proof import NO_PROOFS, Proofs, is_unproven, unproven_keys
@@ -187,12 +187,15 @@ def caught_users(
 
 
 def _without_stranded(groups: Iterable[list[str]], state: EngineState) -> Iterable[list[str]]:
-    """Leaves out the names that keep a server which is down, because it has their page."""
-    stranded = on_down_servers(state)
-    if stranded is None:
-        return groups
-    names = names_of(stranded.addresses_of)
-    return filter(None, ([key for key in keys if key.rpartition("/")[0] not in names] for keys in groups))
+    """Leaves out the access domains that keep a server which is down, because the others fail their page."""
+
+    def keeps_down_server(choice: Choice) -> bool:
+        statuses = (state.current.addresses[address.name] for address in _addresses(choice) if address.name)
+        return not choice.lacks_server and any(status.responding for status in statuses)
+
+    moved = {page.key for page in left_pages_of(state)}
+    stranded = {key for key in moved if any(map(keeps_down_server, distinct_choices(state.compiled.choices[key])))}
+    return filter(None, ([key for key in keys if key not in stranded] for keys in groups)) if stranded else groups
 
 
 def users_of_pages(before: EngineState, pages: Iterable[LeftPage]) -> list[Exposure]:
