@@ -32,6 +32,7 @@ ZONE = "$TTL 60\n@ SOA ns.example.org. hostmaster 1 3600 600 86400 60\n@ NS ns.e
         ({"README.md": f"# Zones\n{ZONE}", "test.sh": "#!/bin/sh\ndig a.test SOA +short"}, [], ""),
         ({"a.txt": "; a dump\n\na.test. 60 IN SOA a. b. 1 2 3 4 5"}, [], "does not end in .zone: a.txt"),
         ({"a.zone": ZONE, "a.zone.bak": ZONE, "._a.zone": "", ".#a.zone": Path("lock")}, ["a"], ""),
+        ({"a.test.ZONE": ZONE, "a.test.ZONE.BAK": ZONE, ".OLD.YAML": POOL}, ["a.test"], "hidden: .OLD.YAML"),
     ],
 )
 def test_each_visible_file_is_read_once(tmp_path: Path, entries: dict, zones: list[str], warning: str) -> None:
@@ -58,3 +59,11 @@ def test_a_hidden_file_is_read_if_it_is_named(tmp_path: Path) -> None:
     (tmp_path / "a.test.zone").write_text(ZONE)
     parsed = read_paths([tmp_path, tmp_path / ".web.yaml"], prune=True)
     assert (len(parsed), reading_warnings(parsed)) == (2, [])
+
+
+def test_letter_case_does_not_matter_in_an_extension(tmp_path: Path) -> None:
+    files = {"GTM.YAML": POOL, "b.Json": '{\t"pools": [{"name": "b"}]}', "a.test.ZONE": ZONE}
+    for name, content in files.items():
+        (tmp_path / name).write_text(content)
+    for paths in ([tmp_path], [tmp_path / name for name in files]):
+        assert sorted(parsed.document.name for parsed in read_paths(paths)) == ["Web", "a.test", "b"]

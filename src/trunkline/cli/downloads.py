@@ -69,7 +69,7 @@ def unpacked(file: Path, folder: Path) -> Path:
 
     The path of any other file is returned as it is, because nodes unpack compressed text files themselves.
     """
-    if file.suffixes[-2:] != [".mmdb", ".gz"]:
+    if not file.name.lower().endswith(".mmdb.gz"):
         return file
     path = folder / file.stem
     try:

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 
 import typer
 
-from trunkline.cli.folders import SUFFIXES, ZONE_SUFFIX, find_files
+from trunkline.cli.folders import SUFFIXES, ZONE_SUFFIX, find_files, suffix_of
 from trunkline.cli.limited_file import name_of, read_limited
 from trunkline.cli.zone_files import merge_zone_settings, read_zone
 from trunkline.documents.config import Key
@@ -95,12 +95,12 @@ def _zone_files(files: Sequence[Path], named_paths: set[Path], origin: str | Non
     file is sought among `named_paths`, the arguments of the command. An argument with a YAML or JSON suffix counts as
     the zone file only if no argument has another suffix.
     """
-    zone_files = [path for path in files if path.suffix == ZONE_SUFFIX]
+    zone_files = [path for path in files if suffix_of(path) == ZONE_SUFFIX]
     if not origin:
         return zone_files
     if not zone_files:
         candidates = [path for path in files if path in named_paths]
-        zone_files = [path for path in candidates if path.suffix not in SUFFIXES] or candidates
+        zone_files = [path for path in candidates if suffix_of(path) not in SUFFIXES] or candidates
     if len(zone_files) != 1:
         raise typer.BadParameter(f"--origin needs exactly one zone file, not {len(zone_files)}")
     return zone_files
@@ -128,7 +128,7 @@ def _read_yaml(
         warnings += guess_warning(decoded, name)
         # JSON is valid YAML, except that it allows tabs between tokens. Replacing all tabs is safe, because JSON
         # strings cannot contain literal tabs (RFC 8259, section 7).
-        content = decoded.text.replace("\t", " ") if name.endswith(".json") else decoded.text
+        content = decoded.text.replace("\t", " ") if suffix_of(path) == ".json" else decoded.text
         if _looks_like_zone_file(content):
             misnamed_zone_files.append(name)
         else:

@@ -39,6 +39,11 @@ _ZONE_START = re.compile(r"(\s*;.*)*+\s*+(\$|([\w@*.-]+\s+)?(\d\w*|IN|SOA)\s)", 
 _SECTION = rf"""["']?({"|".join(SECTIONS)})["']?\s*[:\N{{FULLWIDTH COLON}}]"""
 
 
+def suffix_of(path: Path) -> str:
+    """The extension in lower case. Windows and some editors write it in capitals."""
+    return path.suffix.lower()
+
+
 def find_files(paths: Sequence[Path], problems: list[Problem], *, prune: bool) -> tuple[list[Path], list[Problem]]:
     """The files to read, each once, and warnings about the others. An empty folder adds to `problems`.
 
@@ -53,12 +58,12 @@ def find_files(paths: Sequence[Path], problems: list[Problem], *, prune: bool) -
         if path.is_dir():
             folder = _Folder(path)
             folders.append(folder)
-            members = [file for file in folder.files if file.suffix in SUFFIXES]
+            members = [file for file in folder.files if suffix_of(file) in SUFFIXES]
         if not members:
             remedy = f"their names end in {', '.join(SUFFIXES)}, and do not begin with a dot"
             problems.append(Problem(str(path), "", text("there are no configuration files in this folder", remedy)))
         for file in members:
-            zone = file.stem if file.suffix == ZONE_SUFFIX else ""  # links let several zones share a file
+            zone = file.stem if suffix_of(file) == ZONE_SUFFIX else ""  # links let several zones share a file
             files.setdefault((os.path.realpath(file), zone), file)
     real_paths = {real_path for real_path, _ in files}
     warnings = [warning for folder in folders for warning in folder.warnings(real_paths)]
@@ -96,7 +101,7 @@ class _Folder:
             if entry.name in NEVER_CONFIGURATION:
                 continue
             if entry.name.startswith("."):
-                self._hidden += sorted(file for file in _in_and_below(entry) if file.suffix in SUFFIXES)
+                self._hidden += sorted(file for file in _in_and_below(entry) if suffix_of(file) in SUFFIXES)
             else:
                 self._add(entry)
 
@@ -129,9 +134,10 @@ def _in_and_below(path: Path) -> Iterator[Path]:
 
 def _is_misnamed_zone(path: Path) -> bool:
     """Zone files have an SOA record; files for $INCLUDE do not. A copy, as a.zone.bak beside a.zone, does not count."""
-    zone, suffix, _ = path.name.rpartition(ZONE_SUFFIX)
+    before, suffix, _ = path.name.lower().rpartition(ZONE_SUFFIX)
+    original = path.name[: len(before + suffix)]
     try:
-        if path.suffix in SUFFIXES or (suffix and path.with_name(zone + suffix).is_file()):
+        if suffix_of(path) in SUFFIXES or (suffix and path.with_name(original).is_file()):
             return False
         content = _start_of(path, SEARCH_BYTES)
     except OSError:
@@ -144,7 +150,7 @@ def _is_configuration(path: Path) -> bool:
     try:
         if not path.is_file() or path.name.startswith("._"):  # an editor's lock, or attributes from macOS
             return False
-        return path.suffix == ZONE_SUFFIX or _has_objects(_start_of(path, MAX_BODY))
+        return suffix_of(path) == ZONE_SUFFIX or _has_objects(_start_of(path, MAX_BODY))
     except OSError:
         return True
 
