@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import signal
 import sys
 from collections.abc import AsyncIterator, Sequence
 from contextlib import asynccontextmanager, suppress
@@ -19,6 +20,9 @@ RETRY_DELAY = 5.0
 
 STOP_TIMEOUT = 5.0
 """Seconds that the console has to exit after SIGTERM."""
+
+STOPPED = (0, -signal.SIGTERM, -signal.SIGINT)
+"""The exit codes of a console that was told to stop."""
 
 
 @asynccontextmanager
@@ -62,6 +66,8 @@ async def _run(command: Sequence[str]) -> None:
         except asyncio.CancelledError:
             await _stop(process)
             raise
+        if code in STOPPED:  # the signal may be for the node too, which then cancels this task
+            await asyncio.sleep(STOP_TIMEOUT)
         log.error(f"the console ended with exit code {code}; it starts again in {RETRY_DELAY:g} s")
         await asyncio.sleep(RETRY_DELAY)
 
