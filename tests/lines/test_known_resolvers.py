@@ -69,3 +69,10 @@ def test_invalid_resolver_files_are_refused(text: str, location: str, message: s
     (problem,) = refused.value.problems
     assert problem.place == location
     assert message in problem.message
+
+
+@pytest.mark.parametrize(("address", "found"), [("192.0.2.1", "os_asia_jp_13"), ("198.51.100.1", "default")])
+def test_an_address_that_is_expected_in_a_state_is_told_its_own(address: str, found: str) -> None:
+    states = table({"192.0.2.0/24": ["os_asia_jp_13"]})
+    (result,) = check_resolvers(states, [KnownResolver(address, "os_asia_jp_12", "somebody")])
+    assert (result.right, str(result.reason)) == (False, f"matches {found}, not os_asia_jp_12")

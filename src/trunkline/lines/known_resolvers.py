@@ -10,7 +10,7 @@ from functools import cache
 from importlib.resources import files
 
 from trunkline.errors import DocumentError, Problem
-from trunkline.lines.catalogue import Category, canonical, find_line, province_code, read_rows
+from trunkline.lines.catalogue import DEFAULT, Category, Line, canonical, find_line, province_code, read_rows
 from trunkline.lines.embedded import supernets
 from trunkline.lines.layer import Layer, build_layer
 from trunkline.lines.networks import parse_address
@@ -155,11 +155,21 @@ def _carrier_line(lines: Sequence[str]) -> str:
     return ""
 
 
+def _other_line(lines: Sequence[str], wanted: Line) -> Reason:
+    """Names the narrowest line that an address has in the category of the wanted one, such as its state."""
+    alike = (line for line in map(find_line, lines) if line and line.category is wanted.category)
+    found = next(alike, None)
+    return Reason("on_other_line", carrier=found.code if found else DEFAULT, line=wanted.code)
+
+
 def _result(resolver: KnownResolver, lines: tuple[str, ...]) -> Result:
     expected = resolver.line
     carrier = _carrier_line(lines)
     if expected in lines:
         return Result(resolver, lines, right=True, reason=Reason("on_line", line=expected))
+    wanted = find_line(expected) if expected else None
+    if wanted and wanted.category is not Category.ISP:
+        return Result(resolver, lines, right=False, reason=_other_line(lines, wanted))
     if not carrier:
         is_right = not expected  # an empty line means that the resolver should be on no carrier line
         return Result(resolver, lines, right=is_right, reason=Reason("on_no_carrier", line=expected or None))
