@@ -83,3 +83,8 @@ def test_domains_are_sorted_by_impact_and_name() -> None:
         "a.example.com/A changes its answer for 0 % of IPv4 addresses and less than 0.1 % of IPv6 networks: "
         "192.0.2.1 instead of 192.0.2.3"
     )
+
+
+def test_names_with_the_same_move_share_a_sentence() -> None:
+    impact = moved({"10.0.0.0/9": ["unicom"]}, WWW, by_line("shop", t="telecom", u="unicom", d="default"))
+    assert list(map(str, impact.moves)) == ["the unicom network: one → two for 2 names"]

@@ -133,13 +133,15 @@ class TableImpact:
     """The clients that move to other lines.
 
     The shares (0 to 1) are relative to all clients that the old or the new table knows. `lines` has the changes by
-    line, the largest first. `access_domains` are the names whose answers change.
+    line, the largest first. `access_domains` are the names whose answers change. `moves` says who gets which
+    other servers, the largest first.
     """
 
     v4_share: float
     v6_share: float
     lines: tuple[LineImpact, ...]
     access_domains: tuple[DomainImpact, ...]
+    moves: tuple[Reason, ...] = ()
 
 
 @dataclass(frozen=True)

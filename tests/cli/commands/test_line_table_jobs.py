@@ -39,8 +39,8 @@ def test_an_imported_list_of_networks_changes_answers(run: Run, tutorial: None) 
     ended = run("lines", "import", "our list.txt", "--line", "unicom", "--reason", "a lease")
     assert ended.exit_code == 0, ended.output
     assert "our list.txt: 1 row, format cidr" in ended.stdout
-    assert "gtm.example.com/A changes its answer for less than 0.1 % of IPv4 addresses" in ended.stdout
-    assert "IPv6 networks: 127.3.3.3 instead of 127.1.1.1" in ended.stdout
+    assert "the unicom network: server-mobile → server-unicom for 1 name\n" in ended.stdout
+    assert ended.stdout.endswith("to undo it: trunkline lines rollback\n")
     assert "in use: line table country 2026-" in ended.stdout
     assert lines_of(run, "8.8.8.8") == "unicom"
 

@@ -213,7 +213,7 @@ def _render_job(result: JobStatus) -> Output:
         yield Text(notice, "yellow")
     if result.rows:
         yield _file_summary(result)
-    yield from _render_impact(result.moved)
+    yield from _render_impact(result.moved, lists_lines=result.kind != "divide")
     if result.state == "refused":
         yield Text("refused, nothing was changed; --force ignores the safety checks", "red")
     elif result.plan:
@@ -221,26 +221,29 @@ def _render_job(result: JobStatus) -> Output:
     elif result.kind != "diff":
         when = "in use once the other nodes use it" if result.waits else "in use"
         yield Text(f"{when}: line table {result.version}")
+        if result.moved and result.moved.lines:
+            yield Text("to undo it: trunkline lines rollback")
 
 
 def _file_summary(result: JobStatus) -> Text:
     return Text(f"{result.file}: {count(result.rows, 'row')}, format {result.format}")
 
 
-def _render_impact(changes: TableImpact | None) -> Output:
-    """The networks that move to other lines, and the access domains whose answers change as a result."""
+def _render_impact(changes: TableImpact | None, *, lists_lines: bool) -> Output:
+    """The networks that move to other lines, and the users who get other servers as a result."""
     if not (changes and changes.lines):
         yield Text("no network changes its line")
         return
-    rows = table("line", "IPv4 addresses gained", "lost", "IPv6 /48s gained", "lost")
-    for line in changes.lines[:MAX_ROWS]:
-        sizes = (line.v4_gained, line.v4_lost, line.v6_gained, line.v6_lost)
-        rows.add_row(line.line, *(f"{size:,}" for size in sizes))
-    yield rows
-    yield from more(len(changes.lines) - MAX_ROWS, "lines; --json has all of them")
-    for domain in changes.access_domains[:MAX_ROWS]:
-        yield Text(domain.because)
-    if not changes.access_domains:
+    if lists_lines:
+        rows = table("line", "IPv4 addresses gained", "lost", "IPv6 /48s gained", "lost")
+        for line in changes.lines[:MAX_ROWS]:
+            sizes = (line.v4_gained, line.v4_lost, line.v6_gained, line.v6_lost)
+            rows.add_row(line.line, *(f"{size:,}" for size in sizes))
+        yield rows
+        yield from more(len(changes.lines) - MAX_ROWS, "lines; --json has all of them")
+    moves = changes.moves or [domain.reason for domain in changes.access_domains]  # a node of 5df64785 sends none
+    yield from (Text(str(move)) for move in moves[:MAX_ROWS])
+    if not moves:
         yield Text("no answer of an access domain changes")
 
 

@@ -3,18 +3,25 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass, field
+from functools import cache, partial
 
 from trunkline.documents.access_domain import AccessDomain
+from trunkline.documents.config import Config
+from trunkline.documents.line_summary import summarise_lines
+from trunkline.impact.name_counts import names_of
+from trunkline.lines.catalogue import DEFAULT
 from trunkline.lines.table_diff import LineTableDiff
 from trunkline.reasons.reason import Reason
 from trunkline.results.line_table import DomainImpact, LineImpact, TableImpact
 from trunkline.snapshot.state import EngineState
 from trunkline.snapshot.views import View
 from trunkline.steering.candidates import AnswerKey, answer_key
-from trunkline.steering.choose import choose_for_each, deciding_lines
+from trunkline.steering.choice import Choice
+from trunkline.steering.choose import Choices, choose_for_each, deciding_lines
 
 Answer = tuple[str, ...]
-"""The addresses in an answer. `_changes_by_view` uses the same type for the lines of a client."""
+"""The addresses in an answer. The same type is used for the lines of a client, and for the names of servers."""
 
 Amount = tuple[int, int]
 """A number of clients: (IPv4 addresses, IPv6 /48 networks)."""
@@ -32,29 +39,62 @@ def impact_on_answers(diff: LineTableDiff, published: EngineState) -> TableImpac
         LineImpact(line, change.gained_v4, change.lost_v4, change.gained_v6, change.lost_v6)
         for line, change in diff.by_line().items()
     ]
-    domains = list(_domain_impacts(diff, published))
+    domains = []
+    moves: dict[tuple[Answer, Answer], _Move] = {}
+    for keys, view_changes, choices in _groups(diff, published):
+        changes = ((choices[old].answers, choices[new].answers, amount) for (old, new), amount in view_changes.items())
+        if answer_changes := _add_up(changes):
+            domains += (_domain_impact(key, answer_changes, diff) for key in keys)
+            _note_moves(moves, keys, view_changes, choices, published.config)
     domains.sort(key=lambda impact: (-impact.v4_share - impact.v6_share, impact.access_domain))
-    return TableImpact(*diff.share(), tuple(lines), tuple(domains))
+    largest = sorted(moves.items(), key=lambda pair: -pair[1].ipv4_addresses)
+    return TableImpact(*diff.share(), tuple(lines), tuple(domains), tuple(move.reason(*pair) for pair, move in largest))
 
 
-def _domain_impacts(diff: LineTableDiff, published: EngineState) -> Iterator[DomainImpact]:
-    """The impact on each access domain whose answers change.
+@dataclass
+class _Move:
+    """The clients that get the same other servers, and the names for which they do."""
 
-    Access domains with the same settings have the same answers, so their answers are compared only once.
-    """
-    view_changes: dict[frozenset[str], Moves] = {}
-    answer_changes: dict[AnswerKey, Moves] = {}
+    lines: set[str] = field(default_factory=set)
+    names: set[str] = field(default_factory=set)
+    ipv4_addresses: int = 0
+
+    def reason(self, before: Answer, after: Answer) -> Reason:
+        users = summarise_lines(self.lines - {DEFAULT}) if self.lines - {DEFAULT} else Reason("other_users")
+        return Reason("table_moves", users=users, before=before, after=after, count=len(self.names))
+
+
+def _groups(diff: LineTableDiff, published: EngineState) -> Iterator[tuple[list[str], Moves, Choices]]:
+    """The access domains with the same answers, how their clients change, and the choices for these clients."""
     config = published.compiled.config
+    keys_by_settings: dict[AnswerKey, list[str]] = {}
     for key in published.compiled.choices:
-        domain = config.access_domains[key]
-        settings = answer_key(domain, config)
-        if settings not in answer_changes:
-            lines = deciding_lines(domain, config, published.availability)
-            if lines not in view_changes:
-                view_changes[lines] = _changes_by_view(diff, lines)
-            answer_changes[settings] = _changed_answers(view_changes[lines], domain, published)
-        if changes := answer_changes[settings]:
-            yield _domain_impact(key, changes, diff)
+        keys_by_settings.setdefault(answer_key(config.access_domains[key], config), []).append(key)
+    changes_by_view = cache(partial(_changes_by_view, diff))
+    for keys in keys_by_settings.values():
+        domain = config.access_domains[keys[0]]
+        view_changes = changes_by_view(deciding_lines(domain, config, published.availability))
+        if choices := _choices_for(view_changes, domain, published):
+            yield keys, view_changes, choices
+
+
+def _note_moves(
+    moves: dict[tuple[Answer, Answer], _Move], keys: list[str], view_changes: Moves, choices: Choices, config: Config
+) -> None:
+    """Adds the clients of these access domains whose answer changes, by the servers before and after."""
+    names = names_of(keys)
+    for (old, new), (ipv4_addresses, _) in view_changes.items():
+        servers = _servers_in(choices[old], config), _servers_in(choices[new], config)
+        if choices[old].answers != choices[new].answers:
+            move = moves.setdefault(servers, _Move())
+            move.lines.add(next(iter(new), DEFAULT))
+            move.names |= names
+            move.ipv4_addresses += ipv4_addresses
+
+
+def _servers_in(choice: Choice, config: Config) -> Answer:
+    addresses = [address.name for pool in choice.pools for address in pool.addresses if address.name]
+    return tuple(config.servers.names(addresses)) or choice.answers
 
 
 def _changes_by_view(diff: LineTableDiff, used_lines: frozenset[str]) -> Moves:
@@ -66,8 +106,8 @@ def _changes_by_view(diff: LineTableDiff, used_lines: frozenset[str]) -> Moves:
     return _add_up((view(change.before), view(change.after), (change.v4, change.v6)) for change in diff.changes)
 
 
-def _changed_answers(view_changes: Moves, domain: AccessDomain, published: EngineState) -> Moves:
-    """How many clients move between different answers of an access domain.
+def _choices_for(view_changes: Moves, domain: AccessDomain, published: EngineState) -> Choices:
+    """The choices of an access domain for the clients before and after their change. Empty if it has no answers.
 
     A "view" consists of those lines of a client that the access domain uses.
     """
@@ -75,10 +115,8 @@ def _changed_answers(view_changes: Moves, domain: AccessDomain, published: Engin
     choices = dict(choose_for_each(domain, views, published.compiled.config, published.availability))
     if not choices:
         return {}
-    choices |= {
-        view: choice for view, choice in published.compiled.choices[domain.key].items() if choice.spill or choice.hold
-    }
-    return _add_up((choices[old].answers, choices[new].answers, amount) for (old, new), amount in view_changes.items())
+    answered = published.compiled.choices[domain.key]
+    return choices | {view: choice for view, choice in answered.items() if choice.spill or choice.hold}
 
 
 def _add_up(changes: Iterable[tuple[Answer, Answer, Amount]]) -> Moves:
