@@ -40,6 +40,9 @@ NAMES = (
 )
 """The names that users type, the busiest first."""
 
+SITES = ("Virginia", "Sao Paulo", "Frankfurt", "Singapore")
+"""The sites on the map."""
+
 IN_NAMESPACE = "TRUNKLINE_PICTURES_IN_NAMESPACE"
 
 HANG_SECONDS = 2.0
@@ -135,3 +138,20 @@ def site_with_agents(setup: ExampleSetup, client: Client) -> Iterator[Site]:
             stack.callback(agent.terminate)
         add_names(client, setup.server_port)
         yield site
+
+
+@contextmanager
+def servers_at_sites(setup: ExampleSetup, client: Client) -> Iterator[None]:
+    """Replaces the tutorial's objects with one name that has a server at each of SITES."""
+    addresses = {site: f"127.0.2.{number}" for number, site in enumerate(SITES, start=1)}
+    client.apply([Settings()], prune=True)
+    with ExitStack() as stack:
+        for site, address in addresses.items():
+            server = stack.enter_context(Server((address, setup.server_port), Site().responder(site)))
+            threading.Thread(target=server.serve_forever, daemon=True).start()
+            stack.callback(server.shutdown)
+        sites = [{"site": site, "addresses": [address]} for site, address in addresses.items()]
+        zone = {"zone": "gtm.example.com", "nameserver_addresses": ["127.0.0.1"]}
+        check = {"port": setup.server_port, "path": "/health", "host": NAMES[0], "within": 10}
+        client.set_up("nearest_site", {"name": NAMES[0], "enable": True, "sites": sites, **zone, **check})
+        yield

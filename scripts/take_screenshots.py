@@ -30,7 +30,7 @@ from playwright.sync_api import Browser, FloatRect, Page, ViewportSize, expect, 
 ROOT = Path(__file__).parent.parent
 sys.path[:0] = [str(ROOT / "bench")]
 
-from picture_site import FAULTS, NAMES, Site, enter_namespace, site_with_agents  # noqa: E402
+from picture_site import FAULTS, NAMES, SITES, Site, enter_namespace, servers_at_sites, site_with_agents  # noqa: E402
 from support.chromium import MISSING, find_chromium  # noqa: E402
 
 from trunkline.client import Client  # noqa: E402
@@ -52,6 +52,7 @@ SIZES: dict[str, ViewportSize] = {
 THEMES = ("light", "dark")
 LANGUAGES = {"en": "en-US", "zh": "zh-CN"}
 CANVAS = "/domains/api.gtm.example.com/A"
+MAP = "/domains/www.gtm.example.com/A"
 EXAMPLE_PATHS = {
     "/domains/{name:path}/{type}": CANVAS,
     "/zones/{name:path}": "/zones/gtm.example.com",
@@ -105,6 +106,7 @@ def main() -> None:
         if chosen.docs or is_everything:
             for language in LANGUAGES:
                 _take_pictures_of_docs(browser, language)
+            _take_maps(browser)
         for name in FAULTS if is_everything else chosen.failures:
             _take_failure(browser, name)
         if is_everything:
@@ -162,6 +164,30 @@ def _take_pictures_of_docs(browser: Browser, language: str) -> None:
             page.emulate_media(color_scheme="dark" if is_chinese else "light")
             _open(page, url, CANVAS)
             _save(_down_to(page, ".chart-panel"), "canvas-zh-dark" if is_chinese else "canvas")
+
+
+def _take_maps(browser: Browser) -> None:
+    """The map of a name with sites on four continents."""
+    with _sites() as (url, token):
+        for language, name in (("en", "map"), ("zh", "map-zh")):
+            with _logged_in(browser, url, token, "laptop", "light", language, scale=2) as page:
+                page.set_viewport_size({"width": 1366, "height": 1300})
+                _open(page, url, MAP)
+                expect(page.locator(".site-list li")).to_have_count(len(SITES))
+                expect(page.locator(".site-list .chip")).to_have_count(0, timeout=TIMEOUT)
+                page.wait_for_function("document.querySelector('.site-chart use').getBBox().width > 0")
+                _save(page.locator(".sites").screenshot(animations="disabled"), name)
+
+
+@contextmanager
+def _sites() -> Iterator[tuple[str, str]]:
+    """The console's URL and a token, for a node whose only name has SITES."""
+    with (
+        _tutorial() as (url, token, setup),
+        Client(f"http://127.0.0.1:{setup.http_port}", token) as client,
+        servers_at_sites(setup, client),
+    ):
+        yield url, token
 
 
 @contextmanager

@@ -60,3 +60,13 @@ def test_a_standby_from_another_site_counts_for_that_site(gtm: Client) -> None:
     assert sites_of(gtm, "os_euro_de") == {"": (BEIJING,)}
     frankfurt, _ = gtm.sites(NAME).sites
     assert (frankfurt.servers, frankfurt.users) == (("fra",), None)
+
+
+def test_a_site_that_has_failed_already_says_where_its_users_are(gtm: Client) -> None:
+    gtm.put(override("fra", "down"))
+    site_map = gtm.sites(NAME, down="frankfurt")
+    moved = {(row.region, row.network) for row in site_map.regions if row.moved}
+    assert {("os_euro_de", ""), ("internal", "mobile")} <= moved
+    assert ("internal", "") not in moved
+    assert [site.site for site in site_map.sites if site.gained] == [BEIJING]
+    assert not any(row.moved for row in gtm.sites(NAME).regions)

@@ -66,11 +66,19 @@ def test_the_page_agrees_with_dns_while_sites_come_fail_and_go(open_page: Open, 
         expect(page.get_by_role("dialog")).to_have_count(0)
         assert page.evaluate(IS_AS_WIDE_AS_THE_WINDOW)
         assert serious(page, ".sites") == []
+        eventually(lambda: page.locator(".site-chart use").evaluate("(land) => land.getBBox().width"))
 
         (address,) = client.server("syd-1").addresses
         client.put(override(address, "down"))
         without_sydney = sites_by_dns()
         expect_sites(page, without_sydney)
+        sydney = page.locator("[data-site^=Sydney]")
+        sydney.click()
+        expect(page.locator(".site-notes")).to_contain_text(re.compile("Sydney.* is not available.*→ Tokyo, Japan"))
+        expect(page.locator(".moved[data-region=os_oceanica_au]")).to_have_count(1)
+        expect(page.locator(".moved[data-region=os_asia_jp]")).to_have_count(0)
+        sydney.click()
+        expect(page.locator(".site-notes")).to_be_empty()
         client.delete("override", address)
         expect_sites(page, sites_by_dns())
 

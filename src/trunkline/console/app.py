@@ -58,7 +58,7 @@ def create_console(url: str, cookie_secret: str, pacing: Pacing) -> ASGIApp:
     # Keep the framework's loading bar hidden during requests, because the bar has no name for screen readers.
     pages_app.config.quasar_config["loadingBar"]["skipHijack"] = True
     pages_app.get("/style.css")(_style)
-    for name in ("inter.woff2", "icon.svg"):
+    for name in ("inter.woff2", "icon.svg", "land.svg"):
         pages_app.add_static_file(local_file=ASSETS / name, url_path=f"/assets/{name}", max_cache_age=DAY)
     pages_app.include_router(login_routes(url))
     pages_app.include_router(sign_in_routes(url))

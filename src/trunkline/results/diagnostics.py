@@ -137,11 +137,13 @@ class RegionSites:
     """The sites that clients get whose narrowest region is this line.
 
     `network` is empty, or a carrier, cloud or custom line that gets other sites than the rest of the region.
+    `moved` says that they get other sites because of the assumed failure.
     """
 
     region: str
     network: str
     sites: tuple[str, ...]
+    moved: bool = False
 
 
 @dataclass(frozen=True)

@@ -35,6 +35,7 @@ WORDS = {
     "Choose a country.": "请选择国家。",
     "No users": "没有用户",
     "Simulation: if {site} fails, these users move:": "模拟：如果{site}站点故障，以下用户将切换：",
+    "{site} is not available, so these users have moved:": "{site}站点不可用，以下用户已切换：",
     "Simulation: if {site} fails, no users move.": "模拟：如果{site}站点故障，没有用户会切换。",
     "The site keeps users: a server has no monitor, is kept up by hand, or is in two sites.": "仍有用户解析到该站点，因为有服务器未配置健康检查、被手动设为可用，或同时属于两个站点。",
     "No server is available for users in {regions}.": "{regions}的用户没有可用的服务器。",

@@ -1,16 +1,18 @@
-"""The chart of who gets which site: a dot for each country, state and province, in the colour of its site. It has no
-borders, because a map with borders needs approval in China."""
+"""The map of who gets which site: a dot for each country, state and province, in the colour of its site. The land has
+no borders, because a map with borders needs approval in China."""
 
 from __future__ import annotations
 
 import math
 from collections import defaultdict
 from collections.abc import Collection, Iterator, Mapping, Sequence
+from functools import partial
 from typing import NamedTuple
 
 from trunkline.console.i18n import Translator
 from trunkline.console.parts.formatting import site_name
-from trunkline.console.parts.markup import Markup, html_tag
+from trunkline.console.parts.markup import Markup, html_tag, span
+from trunkline.console.sites.projection import WEST, project
 from trunkline.documents.line_summary import UNITED_STATES
 from trunkline.documents.regions import states_below
 from trunkline.documents.sites import CHINA, Centre, Site, find_site, population_centres
@@ -18,11 +20,18 @@ from trunkline.reasons.reason import Reason
 from trunkline.results.diagnostics import RegionSites, SiteMap
 
 WIDTH = 1000
-HEIGHT = 520
-MIN_RADIUS = 3.0
+HEIGHT = 500
+MIN_RADIUS = 2.5
 
 COLOURS = 10
-"""The number of colours in the style sheet. Further sites repeat them, and the rays tell them apart."""
+"""The number of colours in the style sheet. Further sites repeat them."""
+
+NAME_WIDTH = 150
+NAME_HEIGHT = 22
+"""The room that the name of a site needs beside its number."""
+
+
+Point = tuple[float, float]
 
 
 class Frame(NamedTuple):
@@ -30,29 +39,35 @@ class Frame(NamedTuple):
 
     west: float
     east: float
-    south: float
     north: float
     radius: float
 
-    def contains(self, place: Site | Centre) -> bool:
-        return self.west < place.longitude < self.east and self.south < place.latitude < self.north
+    @property
+    def scale(self) -> float:
+        """The length in the chart of one unit of the projection."""
+        width, _ = project(self.east - self.west, 0)
+        return WIDTH / width
 
-    def point(self, place: Site | Centre) -> tuple[int, int]:
+    def contains(self, site: Site) -> bool:
+        x, y = self.point(site)
+        return 0 < x < WIDTH and 0 < y < HEIGHT
+
+    def point(self, place: Site | Centre) -> Point:
         """The position in the chart. Islands west of the frame appear in the east, and polar places at the edge."""
-        x = (place.longitude - self.west) % 360 / (self.east - self.west)
-        y = (self.north - place.latitude) / (self.north - self.south)
-        return round(WIDTH * x), round(HEIGHT * min(max(y, 0), 1))
+        x, y = project((place.longitude - self.west) % 360, place.latitude)
+        _, top = project(0, self.north)
+        return self.scale * x, min(max(self.scale * (y - top), 0), HEIGHT)
 
 
-WORLD = Frame(west=-155, east=205, south=-58, north=82, radius=0.65)
+WORLD = Frame(west=WEST, east=WEST + 360, north=84.5, radius=0.65)
 
 CLOSE_FRAMES = {
-    ("CN", "HK", "MO", "TW"): Frame(west=70, east=144, south=17, north=50, radius=1.5),
-    ("US", "CA"): Frame(west=-166, east=-46, south=18, north=68, radius=2),
-    ("AU",): Frame(west=96, east=172, south=-45, north=-10, radius=4),
-    ("IN",): Frame(west=50, east=112, south=5, north=35, radius=1.5),
-    ("JP",): Frame(west=112, east=161, south=25, north=46, radius=2),
-    ("BR",): Frame(west=-92, east=-12, south=-34, north=6, radius=2.5),
+    ("CN", "HK", "MO", "TW"): Frame(west=57, east=153, north=55, radius=1.3),
+    ("US", "CA"): Frame(west=-169, east=-41, north=67, radius=2),
+    ("AU",): Frame(west=92, east=180, north=-7, radius=4),
+    ("IN",): Frame(west=46, east=116, north=37, radius=1.5),
+    ("JP",): Frame(west=109, east=163, north=46.5, radius=2),
+    ("BR",): Frame(west=-100, east=-8, north=9, radius=2.5),
 }
 """The frame for sites that are all in these countries."""
 
@@ -76,10 +91,9 @@ def region_title(t: Translator, row: RegionSites, divided: Collection[str] = ())
     return f"{title} · {t.line(row.network)}" if row.network else title
 
 
-def site_mark(position: int, *, is_down: bool = False, style: str = "", title: str = "") -> Markup:
+def site_mark(position: int, *, is_down: bool = False) -> Markup:
     """The number of a site on its colour."""
-    classes = f"site-mark {_colour(position)}" + (" down" if is_down else "")
-    return html_tag("span", {"class": classes, "style": style, "title": title}, str(position + 1))
+    return span(str(position + 1), f"site-mark {_colour(position)}" + (" down" if is_down else ""))
 
 
 def site_chart(t: Translator, site_map: SiteMap, down: Collection[str]) -> Markup:
@@ -88,23 +102,51 @@ def site_chart(t: Translator, site_map: SiteMap, down: Collection[str]) -> Marku
     divided = divided_regions(site_map.regions)
     countries, frame = _frame_for(sites, divided)
     positions = {row.site: position for position, row in enumerate(site_map.sites)}
-    rays = []
     dots = []
+    users = []
     for centre, rows in _rows_by_centre([row for row in site_map.regions if row.region not in divided]).items():
         if countries and centre.country not in countries:
             continue
         given = list(dict.fromkeys(positions[site] for row in rows for site in row.sites))
-        rays += [_ray(frame.point(centre), frame.point(sites[position]), position) for position in given]
         title = html_tag("title", {}, "\n".join(_sentence(t, row) for row in rows))
-        dots.append(html_tag("g", {"data-region": rows[0].region}, title, *_rings(frame, centre, given)))
-    marks = []
-    for name, position in positions.items():
-        x, y = frame.point(sites[position])
-        style = f"left: {x / WIDTH:.1%}; top: {y / HEIGHT:.1%}"
-        marks.append(site_mark(position, is_down=name in down, style=style, title=site_name(t, name)))
-    svg = html_tag("svg", {"viewBox": f"0 0 {WIDTH} {HEIGHT}"}, *rays, *dots)
+        attributes = {"data-region": rows[0].region, "class": "moved" if any(row.moved for row in rows) else ""}
+        dots.append(html_tag("g", attributes, title, *_rings(frame, centre, given)))
+        users.append(frame.point(centre))
+    svg = html_tag("svg", {"viewBox": f"0 0 {WIDTH} {HEIGHT}"}, _land(frame), *dots)
+    pins = _pins(t, {name: frame.point(find_site(name)) for name in positions}, users, down)
     label = t("Chart of who gets which site. The lists say the same.")
-    return html_tag("div", {"class": "site-chart", "role": "img", "aria-label": label}, svg, *marks)
+    return html_tag("div", {"class": "site-chart", "role": "img", "aria-label": label}, svg, *pins)
+
+
+def _land(frame: Frame) -> Markup:
+    left, top = project(frame.west, frame.north)
+    transform = f"scale({frame.scale:.5f}) translate({-left:.1f} {-top:.1f})"
+    return html_tag("use", {"href": "/assets/land.svg#land", "transform": transform})
+
+
+def _pins(
+    t: Translator, points: Mapping[str, Point], users: Sequence[Point], down: Collection[str]
+) -> Iterator[Markup]:
+    """The number of each site at its place. Its name is on a side where it covers no other site, and fewest users."""
+    taken = list(points.values())
+    for position, (site, pin) in enumerate(points.items()):
+        x, y = pin
+        title = site_name(t, site)
+        parts = [site_mark(position, is_down=site in down)]
+        ends = [end for end in (x + NAME_WIDTH, x - NAME_WIDTH) if 0 < end < WIDTH and not _covered(taken, pin, end)]
+        if ends:
+            end = min(ends, key=partial(_covered, users, pin))
+            place = title.rsplit(", ", 1)[0]
+            parts.append(span(place, "site-name east" if end > x else "site-name west"))
+            taken.append((end, y))
+        style = f"left: {x / WIDTH:.1%}; top: {y / HEIGHT:.1%}"
+        yield html_tag("span", {"class": "site-pin", "style": style, "title": title, "data-site": site}, *parts)
+
+
+def _covered(points: Sequence[Point], pin: Point, end: float) -> int:
+    """How many other points a name would cover that reaches from the pin to `end`."""
+    left, right = sorted((pin[0], end))
+    return sum(left <= x <= right and abs(y - pin[1]) < NAME_HEIGHT for x, y in points if (x, y) != pin)
 
 
 def _frame_for(sites: Sequence[Site], divided: Collection[str]) -> tuple[Collection[str], Frame]:
@@ -134,10 +176,6 @@ def _sentence(t: Translator, row: RegionSites) -> str:
     return f"{region_title(t, row)} → {sites or '—'}"
 
 
-def _ray(start: tuple[int, int], end: tuple[int, int], position: int) -> Markup:
-    return html_tag("path", {"class": _colour(position), "d": "M{} {}L{} {}".format(*start, *end)})
-
-
 def _rings(frame: Frame, centre: Centre, positions: Sequence[int]) -> Iterator[Markup]:
     """A ring for each site that the region gets, or a grey dot if it gets none."""
     x, y = frame.point(centre)
@@ -145,7 +183,7 @@ def _rings(frame: Frame, centre: Centre, positions: Sequence[int]) -> Iterator[M
     colours = [*map(_colour, positions)] or [""]
     for ring, colour in enumerate(colours):
         size = radius * (1 - ring / len(colours))
-        yield html_tag("circle", {"class": colour, "cx": str(x), "cy": str(y), "r": f"{size:.1f}"})
+        yield html_tag("circle", {"class": colour, "cx": f"{x:.0f}", "cy": f"{y:.0f}", "r": f"{size:.1f}"})
 
 
 def _colour(position: int) -> str:

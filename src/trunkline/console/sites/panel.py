@@ -24,6 +24,8 @@ from trunkline.policies import find_policy
 from trunkline.results.diagnostics import SiteMap, SiteUsers
 from trunkline.results.status import AddressStatus, DomainStatus, PoolStatus
 
+EMIT_CLICKED_SITE = """(event) => emit(event.target.closest("[data-site]")?.dataset.site ?? "")"""
+
 
 class SitePanel(RefreshTask):
     """The panel is empty and hidden until the access domain answers by distance. Each run follows a call of `show`."""
@@ -54,15 +56,22 @@ class SitePanel(RefreshTask):
                     ui.button(t("Add a site …"), icon="add", on_click=on_page(self._add)).props("outline")
                 self._divide_button = ui.button(t("Divide into states …"), on_click=on_page(self._divide))
                 self._divide_button.props("outline")
-            self._notes = MarkupElement("div", classes="site-notes").props("role=status")
             with ui.element("div").classes("site-columns"):
                 self._chart = MarkupElement("div")
+                self._chart.on("click", lambda click: self._select(click.args), js_handler=EMIT_CLICKED_SITE)
+                self._notes = MarkupElement("div", classes="site-notes").props("role=status")
                 site_list = named(ui.element("ul"), t("Sites")).classes("site-list")
                 self._rows = Rows[str, Markup](site_list, self._draw_row)
             with ui.element("details"):
                 Text("summary", t("All regions of each site"))
                 self._regions = MarkupElement("dl")
         return assumed.on_value_change(self.request)
+
+    def _select(self, site: object) -> None:
+        """A click on a site assumes its failure. Another click on the map ends that."""
+        if select := self._assumed:
+            is_new = isinstance(site, str) and site in select.options and site != select.value
+            select.set_value(site if is_new else "")
 
     def _draw_row(self, site: str) -> Callable[[Markup], None]:
         t = self._ctx.t
@@ -100,9 +109,10 @@ class SitePanel(RefreshTask):
     def _show_map(self, assumed: str) -> None:
         t = self._ctx.t
         sites = self._map.sites
-        down = {assumed, *(row.site for row in sites if not any(pool.available for pool in self._pools(row)))}
+        unavailable = {row.site for row in sites if not any(pool.available for pool in self._pools(row))}
+        down = {assumed, *unavailable}
         self._section.set_visibility(bool(sites))
-        self._notes.show(*_notes(t, self._map, assumed))
+        self._notes.show(*_notes(t, self._map, assumed, has_failed=assumed in unavailable))
         self._divide_button.set_visibility(bool(self._map.divide) and self._ctx.may_use("POST /line_table/divide"))
         self._chart.show(site_chart(t, self._map, down))
         self._rows.show({row.site: self._row(row, position, row.site in down) for position, row in enumerate(sites)})
@@ -140,17 +150,20 @@ class SitePanel(RefreshTask):
         await retire_site(self._ctx, site, servers)
 
 
-def _notes(t: Translator, site_map: SiteMap, assumed: str) -> Iterator[Markup]:
+def _notes(t: Translator, site_map: SiteMap, assumed: str, *, has_failed: bool) -> Iterator[Markup]:
     """Where the users of the `assumed` site would go, who misses their nearest site, and who has no working server."""
     paragraph = partial(html_tag, "p", {})
     if assumed:
         name = site_name(t, assumed)
         moves = [f"{t.reason(row.gained)} → {site_name(t, row.site)}" for row in site_map.sites if row.gained]
-        if moves:
-            yield paragraph(t("Simulation: if {site} fails, these users move:", site=name))
-            yield html_tag("ul", {}, *map(item, moves))
-        else:
+        if not moves:
             yield paragraph(t("Simulation: if {site} fails, no users move.", site=name))
+        elif has_failed:
+            yield paragraph(t("{site} is not available, so these users have moved:", site=name))
+        else:
+            yield paragraph(t("Simulation: if {site} fails, these users move:", site=name))
+        if moves:
+            yield html_tag("ul", {}, *map(item, moves))
         if not site_map.unserved and any(row.users for row in site_map.sites if row.site == assumed):
             yield paragraph(t("The site keeps users: a server has no monitor, is kept up by hand, or is in two sites."))
     elif site_map.nearer:

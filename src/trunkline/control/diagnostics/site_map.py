@@ -18,6 +18,7 @@ from trunkline.documents.pool import Pool
 from trunkline.documents.sites import Site, find_site
 from trunkline.errors import DocumentError, NotFound, Problem
 from trunkline.impact.present import Present
+from trunkline.impact.problems.effects import EffectFinder
 from trunkline.lines.catalogue import DEFAULT
 from trunkline.lines.table import LineTable
 from trunkline.node.node import Node
@@ -98,8 +99,11 @@ def _site_map(present: Present, domain: AccessDomain, down: str) -> SiteMap:
     before = state.compiled.choices.get(domain.key)
     if not (before and sites.pools):
         return SiteMap()
-    failure = _failure(present, sites.addresses_at(down)) if down else None
+    failed = sites.addresses_at(down) if down else set()
+    failure = _failure(present, failed) if down else None
     after = failure.state.compiled.choices[domain.key] if failure else before
+    if failed and not any(state.availability.addresses[name].available for name in failed):  # its users have left
+        before = EffectFinder(state.compiled, state.availability, failed).usual_without_spill(domain)
     lines = frozenset[str]().union(*before, *after)  # with health by line, a failure changes which lines matter
     view_by_client = {client: view_of(client, lines) for client in _clients(state.compiler.table)}
     views = set(view_by_client.values())
@@ -118,7 +122,7 @@ def _site_map(present: Present, domain: AccessDomain, down: str) -> SiteMap:
     nearer = nearer_states(sites_of(enabled), named_lines, state.compiler.table.unknown_states)
     return SiteMap(
         sites=tuple(rows),
-        regions=tuple(_regions(view_by_client, given)),
+        regions=tuple(_regions(view_by_client, given, former)),
         unserved=_summary([view for view in views if choices[view].lacks_server], views),
         brake=brake_refusal(failure, present.monotonic) if failure else None,
         nearer=nearer.reason,
@@ -151,11 +155,18 @@ def _summary(views: Collection[View], among: Collection[View]) -> Reason | None:
     return summarise_clients(views, among) or summarise_lines(narrowest_lines, set[str]().union(*among))
 
 
-def _regions(view_by_client: Mapping[View, View], given: Mapping[View, SiteNames]) -> Iterator[RegionSites]:
-    by_region: defaultdict[str, defaultdict[str, set[str]]] = defaultdict(lambda: defaultdict(set))
+def _regions(
+    view_by_client: Mapping[View, View], given: Mapping[View, SiteNames], former: Mapping[View, SiteNames]
+) -> Iterator[RegionSites]:
+    by_region: defaultdict[str, defaultdict[str, set[View]]] = defaultdict(lambda: defaultdict(set))
     for client, view in view_by_client.items():
-        by_region[origin_of(client).region][origin_of(view).network].update(given[view])
+        by_region[origin_of(client).region][origin_of(view).network].add(view)
     for region, by_network in sorted(by_region.items()):
-        for network, sites in sorted(by_network.items()):
-            if not network or sites != by_network.get(""):
-                yield RegionSites(region, network, tuple(sorted(sites)))
+        rest = None
+        for network, views in sorted(by_network.items()):
+            sites = {site for view in views for site in given[view]}
+            moved = any(set(given[view]) != set(former[view]) for view in views)
+            if not network:
+                rest = sites, moved
+            if not network or (sites, moved) != rest:
+                yield RegionSites(region, network, tuple(sorted(sites)), moved)
