@@ -128,7 +128,7 @@ NONE = ": no working server for 2 names"
 STABLE = "a is up again, and no longer flapping"
 UNCHECKED = "counts as up again, although no check has seen a recovery"
 DISABLED = "a is disabled, which ends its alert"
-DRILL = ["failover drill: pool A is no longer available", "failover drill: pool A is available again"]
+DRILL = ["failover drill of a: pool A is no longer available", "failover drill of a: pool A is available again"]
 
 STORIES = {
     "a failover is one message, not one more for the pool": ("a,", ["a is down", "a is up again"]),

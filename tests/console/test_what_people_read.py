@@ -29,6 +29,9 @@ from trunkline.cli.errors import TEST_FAILED
 from trunkline.cli.tables import TABLES
 from trunkline.console.i18n import Translator
 from trunkline.console.pages import all_pages
+from trunkline.console.series_panels import queries_to
+from trunkline.reasons.titles import TitleTable
+from trunkline.results.series import Day, Series, SeriesKind
 
 pytestmark = pytest.mark.slow
 
@@ -52,6 +55,7 @@ SCENARIOS = (
     "multi-isp www.example.com --mobile 127.0.55.1,::1 --telecom 127.0.55.2 --unicom 127.0.55.3",
     "nearest-site shop.example.com --site frankfurt=127.0.55.4,127.0.55.5 --site virginia=127.0.55.6",
 )
+DRILL_TITLES = {"en": "failover drill of telecom-1", "zh": "telecom-1 的故障切换演练"}
 READING = (
     *("status", "show", "show --summary", "server list", "doctor --quick", "healthcheck", "brake", "cookies"),
     *("nodes list", "token list", "token whoami", "zone check gtm.example.com"),
@@ -159,6 +163,11 @@ def outage(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Outage]:
         commands += ["drain virginia-1 --reason disks --at 02:00 --for 1m", "drain unicom-1 --reason disks"]
         commands += ["silence unicom-1 --reason disks --for 1h"]
         texts = {command: output_of(node, command) for command in commands}
+        eventually(lambda: client.server("telecom-1").because, lambda text: "HTTP 200" in text)
+        texts["drill"] = output_of(node, "drill telecom-1 --for 1s")
+        texts |= {
+            f"{code} drill": portal.call(messages_until, webhooks[code], words) for code, words in DRILL_TITLES.items()
+        }
         for word in "frankfurt-", "mobile-1":
             for name in SERVERS:
                 if name.startswith(word):
@@ -174,6 +183,14 @@ def test_commands_and_alerts(outage: Outage) -> None:
     outputs = {command: output_of(outage.node, command) for command in (*READING, *previews, *reports)}
     flaws = flaws_in(outage.texts | outputs, outage.node)
     assert not flaws, "\n".join(map(str, flaws))
+
+
+def test_the_legend_of_a_chart_names_the_machine() -> None:
+    t = Translator(titles=lambda: TitleTable({"www Telecom 1": "telecom-1"}))
+    day = Day(0, 60, series=(Series(SeriesKind.ADDRESS_QUERIES, "www Telecom 1", values=(1.0,)),))
+    chart = queries_to(t, "address", day)
+    assert "telecom-1" in chart
+    assert "www Telecom 1" not in chart
 
 
 def test_no_command_is_forgotten() -> None:

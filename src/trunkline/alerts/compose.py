@@ -27,6 +27,7 @@ from trunkline.health.events import (
 from trunkline.impact.history.news import UserNews
 from trunkline.impact.problems.proof import foreign_check
 from trunkline.reasons.causes import short_result
+from trunkline.reasons.drills import drilled_addresses
 from trunkline.reasons.reason import Reason
 
 temporary_numbers = count(-1, -1)
@@ -103,7 +104,7 @@ def _alert(change: StatusChange, users: Users, impacts: Impacts, config: Config,
     if news and (event in BAD or not (change.is_unchecked or impact.unconfirmed_lines or impact.site_fault)):
         message = _users_first(message, news, change)
     if change.is_drill:
-        message = replace(message, title=Reason("in_drill", title=message.title))
+        message = _as_drill(message, change, config)
     recipient_groups = () if decision.not_sent else recipients(event, change.subject, users, config)
     groups = subscribed_groups(recipient_groups, event, decision.severity, config)
     alert = Alert.of(next(temporary_numbers), change.status.at, event, kind, key, message, groups, decision.severity)
@@ -135,6 +136,14 @@ def _is_leftover(change: StatusChange, users: Users, config: Config) -> bool:
     """Whether the subject is what a deleted name has left. As in maintenance, its failure is only logged."""
     addresses = [] if users.settings else changed_addresses(change, config)
     return bool(addresses) and all(map(config.servers.is_leftover, addresses))
+
+
+def _as_drill(message: AlertReasons, change: StatusChange, config: Config) -> AlertReasons:
+    """The alert of a drill is about a pool, so its title names the servers too."""
+    failure = change.status if change.event in BAD else change.before
+    named = list(drilled_addresses(failure.reason)) if failure else []
+    servers = config.servers.names(named or changed_addresses(change, config))
+    return replace(message, title=Reason("in_drill", title=message.title, names=tuple(servers) or None))
 
 
 def _as_partial_failure(message: AlertReasons, address: str) -> AlertReasons:

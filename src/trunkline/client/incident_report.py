@@ -44,7 +44,7 @@ def causes_of(incident: LoggedIncident) -> Iterator[Reason]:
     for cause in incident.shown_causes:
         kind = None if cause.title else cause.kind.replace("_", " ")
         name = cause.title or cause.name
-        yield Reason("report_cause", kind=kind, name=name, cause=cause.reason, beside=tuple(cause.beside) or None)
+        yield Reason("report_cause", kind=kind, name=name, cause=cause.reason, beside=cause.shown_beside or None)
     if more := incident.further_causes:
         yield Reason("report_more_causes", count=more)
     if incident.partial_reason:

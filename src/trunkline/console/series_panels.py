@@ -222,7 +222,7 @@ def queries_to(t: Translator, kind: str, day: Day) -> Markup:
     own_kind, total_kind = _traffic_kinds(kind)
     values_by_kind = {series.kind: series.values for series in day.series}
     if total_kind not in values_by_kind:
-        return _chart(t, day, [Curve(series.key, series.values) for series in day.series], marks=[])
+        return _chart(t, day, [Curve(t.name(kind, series.key), series.values) for series in day.series], marks=[])
     chart = _chart(t, day, node_curves(values_by_kind.get(own_kind), values_by_kind[total_kind], t), marks=[])
     note = t("Other nodes are left out for times in which one of them sent no figures.")
     return join_markup(chart, html_tag("p", {"class": "quiet loads-note"}, note))

@@ -79,7 +79,7 @@ class Timeline:
 class Cause:
     """An address, a pool or an access domain that has failed. `beside` names a few that were out of service already.
 
-    With a `title`, it stands for `count` addresses of one server.
+    With a `title`, it stands for `count` addresses of one server. `beside_titles` has the machines of `beside`.
     """
 
     kind: str
@@ -89,6 +89,12 @@ class Cause:
     beside: tuple[str, ...] = ()
     title: Reason | None = None
     count: int = 1
+    beside_titles: tuple[str, ...] = ()
+
+    @property
+    def shown_beside(self) -> tuple[str, ...]:
+        """Those that were out of service already, as people read them."""
+        return self.beside_titles or self.beside
 
 
 @dataclass(frozen=True)

@@ -19,7 +19,7 @@ from tests.impact.history.site import (
 )
 from tests.support import given
 from trunkline.alerts.language import alert_language
-from trunkline.client.incident_report import report_of
+from trunkline.client.incident_report import causes_of, report_of
 from trunkline.control.incidents import find_incident
 from trunkline.documents.monitors.monitor import Location
 from trunkline.errors import NotFound
@@ -87,6 +87,18 @@ def test_a_later_failure_is_another_incident_and_names_what_was_down_already() -
     assert (first.level, hurt_carriers(first), first.ended) == ("failover", {"mobile"}, None)
     assert (last.summary, last.caches_expired) == (f"{NAME} is down for all users", None)
     assert last.causes[0].beside == ("mobile", "telecom")
+
+
+def test_a_report_names_the_machines_that_were_down_already() -> None:
+    site = Site()
+    site.apply(site.config.addresses["mobile"].model_copy(update={"server": "hk-1"}))
+    for server in CARRIERS:
+        site.stop_servers(server)
+        site.run(60)
+    *_, last = site.incidents()
+    (sentence,) = causes_of(last)
+    assert str(sentence).endswith("out of service already: hk-1, telecom")
+    assert last.shown_causes[0].beside == ("mobile", "telecom")
 
 
 @pytest.mark.parametrize("broken", [{("mobile", "telecom")}, everywhere("spare")], ids=["unused path", "standby"])

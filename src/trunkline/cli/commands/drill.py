@@ -5,7 +5,7 @@ from __future__ import annotations
 import time
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from operator import attrgetter
 from typing import Annotated
 
@@ -20,6 +20,7 @@ from trunkline.cli.hints import hint
 from trunkline.cli.options import DURATION_EXAMPLES, read_duration
 from trunkline.cli.output import MAX_ROWS, Output, count, first_names, format_time, grid, table
 from trunkline.cli.session import Session
+from trunkline.cli.titles import name_of
 from trunkline.cli.watch import LONG_POLL_TIMEOUT
 from trunkline.client import Client
 from trunkline.errors import Conflict, NotFound, Unreachable
@@ -115,8 +116,8 @@ def drill(
     """
     seconds = read_duration(duration)
     names = select_addresses(session.client, [address], pools=None, must_exist=False).names
-    server = names[0] if len(names) == 1 else address
     session.client.get("address", names[0])  # raises NotFound
+    server = name_of("address", names[0]) if len(names) == 1 else address
     before = _read_situation(session.client, names)
     if objection := refusal(server, before, min_remaining):
         raise Conflict(Reason("drill_not_started", cause=objection))
@@ -128,7 +129,8 @@ def drill(
     except Unreachable as error:
         end = format_time(started + seconds)
         raise Unreachable(Reason("drill_contact_lost", cause=reason_of(error), name=server, end=end)) from None
-    session.print(report, _render(report, before.answers))
+    report = replace(report, address=names[0] if len(names) == 1 else address)
+    session.print(report, _render(report, before.answers, server, address))
     if report.outcome != "completed":
         raise typer.Exit(INTERRUPTED if report.outcome == "interrupted" else TEST_FAILED)
 
@@ -183,7 +185,8 @@ def _follow(client: Client, before: Situation, end: float) -> tuple[str, str, tu
     try:
         for situation in _situations(client, before.endpoints, end):
             if failed_addresses := failed_since(before, situation):
-                return "aborted", f"{', '.join(failed_addresses)} failed meanwhile", moved
+                titles = (name_of("address", name) for name in failed_addresses)
+                return "aborted", f"{', '.join(titles)} failed meanwhile", moved
             has_ended = len(situation.overridden) < len(before.endpoints)
             if has_ended and end - time.monotonic() > CLOCK_TOLERANCE:
                 return "aborted", "the override was cleared", moved
@@ -296,8 +299,11 @@ def changed_answers(before: Answers, now: Answers) -> tuple[Moved, ...]:
     return tuple(move for move in moves if move.before != move.after)
 
 
-def _render(report: Report, answers: Answers) -> Output:
-    """The report as text: which clients got other answers, how quickly, and whether the server has recovered."""
+def _render(report: Report, answers: Answers, server: str, argument: str) -> Output:
+    """The report as text: which clients got other answers, how quickly, and whether the server has recovered.
+
+    `argument` is the server as the user has typed it.
+    """
     if report.moved:
         yield _table(report.moved, answers)
         yield ""
@@ -311,10 +317,10 @@ def _render(report: Report, answers: Answers) -> Output:
     else:
         new_answers += f", the TTL of the old ones ended after {expired_after:.0f} s"
     if report.recovered_after is None:
-        command = hint(f"trunkline show {shell_arguments(report.address)}")
-        recovery = Text(f"{report.address} is not available again: {command}", "red")
+        command = hint(f"trunkline show {shell_arguments(argument)}")
+        recovery = Text(f"{server} is not available again: {command}", "red")
     else:
-        recovery = Text(f"{report.address} is available again after {report.recovered_after:.2f} s")
+        recovery = Text(f"{server} is available again after {report.recovered_after:.2f} s")
     yield grid(
         [
             ("drill", outcome),

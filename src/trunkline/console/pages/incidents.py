@@ -175,7 +175,8 @@ class _IncidentPage(RefreshTask):
 def _cause(t: Translator, cause: Cause) -> Markup:
     title = t.reason(cause.title) if cause.title else document_title(t, cause.kind, cause.name)
     link = html_tag("a", {"href": object_path(cause.kind, cause.name)}, title)
-    beside = t("Out of service already: {names}", names=", ".join(cause.beside)) if cause.beside else ""
+    names = ", ".join(cause.shown_beside)
+    beside = t("Out of service already: {names}", names=names) if names else ""
     return item(link, span(t.reason(cause.reason), "quiet block"), span(beside, "quiet block") if beside else "")
 
 

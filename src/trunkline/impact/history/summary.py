@@ -388,11 +388,19 @@ def _without_count(reason: Reason) -> Reason:
     return Reason(reason.code, **parameters | {"cause": _without_count(cause)})
 
 
+def _titles_of(addresses: Sequence[str], config: Config) -> Iterator[str]:
+    """Each whole server once, and the other addresses by their machines."""
+    for server, names in config.servers.grouped(addresses).items():
+        is_whole = server.titles(names) == [server.name]
+        yield from [server.name] if is_whole else map(config.servers.title, names)
+
+
 def _server_causes(incident: Incident, config: Config) -> tuple[Cause, ...]:
     """The causes, in which the first failed address of a server stands for its others."""
     groups = {names[0]: names for names in config.servers.grouped(incident.servers).values()}
     followers = {("address", name) for names in groups.values() for name in names[1:]}
-    if not followers and all(config.servers.titles([name]) == [name] for name in groups):
+    named = {*groups, *(name for failure in incident.failures for name in failure.beside)}
+    if not followers and all(config.servers.titles([name]) == [name] for name in named):
         return ()
     faults = Faults(config)
     causes = []
@@ -401,7 +409,8 @@ def _server_causes(incident: Incident, config: Config) -> tuple[Cause, ...]:
         subjects = faults.subjects(names)
         title = first_names(subjects) if cause.kind == "address" and subjects != [cause.name] else None
         beside = tuple(name for name in cause.beside if ("address", name) not in followers)
-        causes.append(replace(cause, beside=beside, title=title, count=len(names)))
+        beside_titles = tuple(_titles_of(beside, config))
+        causes.append(replace(cause, beside=beside, title=title, count=len(names), beside_titles=beside_titles))
     return tuple(causes)
 
 

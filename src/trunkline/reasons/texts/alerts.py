@@ -82,7 +82,7 @@ TEXTS = {
     "has_fallen_silent": Text("Until now, it still responded to the checks", "此前它对健康检查仍有响应"),
     "certificate_refused_short": Text("certificate refused", "证书被拒绝"),
     "and_stable": Text("{title}, and no longer flapping", "{title}，状态已不再抖动"),
-    "in_drill": Text("failover drill: {title}", "故障切换演练：{title}"),
+    "in_drill": Text("failover drill[ of {names:, }]: {title}", "[{names:、} 的]故障切换演练：{title}"),
     "degraded_answered": Text(
         "Clients still get it, although a monitor finds it down",
         "有监控判定其异常，但用户仍会解析到该地址",
