@@ -70,3 +70,14 @@ def test_a_site_that_has_failed_already_says_where_its_users_are(gtm: Client) ->
     assert ("internal", "") not in moved
     assert [site.site for site in site_map.sites if site.gained] == [BEIJING]
     assert not any(row.moved for row in gtm.sites(NAME).regions)
+
+
+def test_the_advice_about_states_blames_no_name_and_gives_the_command(gtm: Client) -> None:
+    pools = pool("West", ["fra"], site="Tokyo"), pool("East", ["pek"], site="Osaka")
+    warnings = gtm.apply([*pools, domain(NAME, ["West", "East"], policy="proximity")]).warnings
+    assert any(str(warning).startswith("some users miss their nearest site") for warning in warnings)
+    gaps = {gap.id: gap for gap in gtm.doctor().gaps}
+    gap = gaps[f"plan_warning:table_without_states:access_domain {NAME}/A"]
+    assert gap.summary.startswith("some users miss their nearest site")
+    assert "divide" not in gap.summary
+    assert gap.commands == ("trunkline lines divide jp",)

@@ -12,7 +12,7 @@ from datetime import UTC, datetime
 from trunkline.control.delegation.watch import DelegationWatch
 from trunkline.control.diagnostics.weak_points import find_weak_points
 from trunkline.control.documents.change import ConfigChange, Draft
-from trunkline.control.documents.warnings import find_warnings
+from trunkline.control.documents.warnings import find_warnings_of_objects
 from trunkline.control.line_table.status import age_in_days
 from trunkline.documents.accepted_gap import AcceptedGap, name_for
 from trunkline.documents.config import Config
@@ -108,7 +108,8 @@ def table_layers(sources: Mapping[str, Source], now: float) -> list[TableLayer]:
 
 
 def _all_warnings(config: Config, table: LineTable) -> Sequence[Problem]:
-    return find_warnings(config, table, [DocumentChange(*key, ChangeKind.CREATED) for key in config.documents])
+    changes = [DocumentChange(*key, ChangeKind.CREATED) for key in config.documents]
+    return find_warnings_of_objects(config, table, changes)
 
 
 def accept_gap(id: str, why: str, by: str) -> ConfigChange:

@@ -33,6 +33,19 @@ from trunkline.steering.site_warnings import warn_of_sites
 
 def find_warnings(config: Config, table: LineTable, changes: Collection[DocumentChange]) -> tuple[Problem, ...]:
     """The warnings about these changes. `config` is the configuration after the changes. Call this in a thread."""
+    warnings = find_warnings_of_objects(config, table, changes)
+    return tuple(map(_without_blame, warnings))
+
+
+def _without_blame(warning: Problem) -> Problem:
+    """Missing states are no mistake of the name at which they were found."""
+    return Problem("", "", warning.reason) if warning.reason.code == "table_without_states" else warning
+
+
+def find_warnings_of_objects(
+    config: Config, table: LineTable, changes: Collection[DocumentChange]
+) -> tuple[Problem, ...]:
+    """Like `find_warnings`, but each warning has the object at which it was found."""
     if not changes:
         return ()
     changed_keys = [(change.kind, change.key) for change in changes]

@@ -198,9 +198,20 @@ def plan_warning(installation: Installation) -> Findings:
         code = warning.reason.code
         if code in WARNINGS_WITH_OWN_RULE or (code == "tie_of_two" and has_few_locations):
             continue
+        if code == "table_without_states":
+            yield _missing_states(f"{code}:{warning.place}", warning.reason)
+            continue
         where = ": ".join(filter(None, (warning.place, warning.field)))
         summary = Reason("located", where=where, cause=warning.reason)
         yield Finding(f"{code}:{warning.place}", summary, Reason("close_plan_warning"))
+
+
+def _missing_states(subject: str, warning: Reason) -> Finding:
+    """The line table must change, and not the name at which the warning was found."""
+    parameters = dict(warning.parameters)
+    countries = dict(parameters.pop("remedy").parameters)["countries"]
+    command = f"trunkline lines divide {' '.join(countries)}"
+    return Finding(subject, Reason(warning.code, **parameters), Reason("close_missing_states"), [command])
 
 
 def split_capacity(installation: Installation) -> Findings:

@@ -359,6 +359,7 @@ TEXTS = {
     "because_of_plan_warning": Text(
         "the configuration probably does not do what was intended", "配置的实际效果很可能与预期不符"
     ),
+    "close_missing_states": Text("add the states to the line table", "请将线路表按州细分"),
     "close_plan_warning": Text("change the object as the warning says", "请按警告的提示修改该对象"),
     "unchecked_ns_addresses": Text(
         "{zone} has as many name servers as there are nodes, but the public addresses[ of {nodes:, }] are unknown",
