@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import time
 from collections import defaultdict, deque
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from functools import cached_property
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
@@ -18,7 +19,7 @@ from trunkline.reasons.shell import shell_arguments
 from trunkline.results.status import DrainGap, GapKind
 
 MAX_NAMED_RECORDS = 5
-"""The most records or zones that a gap lists by name."""
+"""The most records that a gap lists by name."""
 
 _OTHER_VERSION = {"IPv4": ("IPv6", "AAAA"), "IPv6": ("IPv4", "A")}
 """For each IP version: the other, and its record type."""
@@ -74,17 +75,16 @@ class OtherWays:
             yield DrainGap.of(GapKind.RECORDS, Reason("drain_one_version", version=version, names=named, more=more))
         if zones := self._copied_zones(name):
             yield DrainGap.of(GapKind.UNCERTAIN, Reason("drain_not_in_copies", zones=zones, name=name))
-        records = [record for zone in self._config.zones.values() for record in records_with(zone, targets)]
-        if records:
+        if records := [name for name, data in self._records if not targets.isdisjoint(data)]:
             named = tuple(records[:MAX_NAMED_RECORDS])
             more = len(records) - len(named) or None
             reason = Reason("drain_static_records", endpoint=address.endpoint, names=named, more=more)
             yield DrainGap.of(GapKind.RECORDS, reason)
-        if large := sorted(zone.name for zone in self._config.zones.values() if zone.is_large):
-            named = tuple(large[:MAX_NAMED_RECORDS])
-            more = len(large) - len(named) or None
-            reason = Reason("drain_zones_not_searched", endpoint=address.endpoint, zones=named, more=more)
-            yield DrainGap.of(GapKind.RECORDS, reason)
+
+    @cached_property
+    def _records(self) -> list[tuple[str, set[str]]]:
+        """The records that lead to any address. Zones can be large, so they are searched once for all addresses."""
+        return list(records_with(self._config.zones.values(), set(self._addresses)))
 
     def _gaps_of_site(self, name: str) -> Iterator[DrainGap]:
         """The drain of a site leaves out the machines that may be elsewhere, but they may as well be at the site."""
@@ -157,12 +157,12 @@ def other_ways(config: Config, resolutions: Resolutions) -> OtherWays:
     return ways
 
 
-def records_with(zone: Zone, targets: set[str]) -> Iterator[str]:
-    """The names of the zone's records that have one of the targets. Large zones would take too long to search."""
-    if zone.is_large:
-        return
+def records_with(zones: Iterable[Zone], targets: set[str]) -> Iterator[tuple[str, set[str]]]:
+    """The name of each record set that has some of the targets, and those targets."""
     texts = targets | {f"{target}." for target in targets}
-    for record_set in (*zone.records, *zone.dynamic_records):
-        if record_set.type.upper() in ("A", "AAAA", "CNAME", "ALIAS") and not texts.isdisjoint(record_set.data):
-            is_absolute = record_set.name.endswith(".")
-            yield record_set.name[:-1] if is_absolute else f"{record_set.name}.{zone.name}".removeprefix("@.")
+    for zone in zones:
+        for record_set in (*zone.records, *zone.dynamic_records):
+            if not texts.isdisjoint(record_set.data) and record_set.type.upper() in ("A", "AAAA", "CNAME", "ALIAS"):
+                is_absolute = record_set.name.endswith(".")
+                name = record_set.name[:-1] if is_absolute else f"{record_set.name}.{zone.name}".removeprefix("@.")
+                yield name, {text.removesuffix(".") for text in texts.intersection(record_set.data)}

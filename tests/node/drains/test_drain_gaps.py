@@ -32,8 +32,9 @@ async def test_a_drained_address_of_the_same_server_counts_while_it_is_answered(
         assert gaps_of_left(harness) == []
 
 
-async def test_a_zone_that_is_not_searched_is_named(tmp_path: Path) -> None:
+@pytest.mark.parametrize(("ip", "gaps"), [("192.0.2.1", [("records", "drain_static_records")]), ("192.0.2.99", [])])
+async def test_a_large_zone_is_searched(tmp_path: Path, ip: str, gaps: list[tuple[str, str]]) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
-        many = (given.records(f"h{number}", "A", "192.0.2.1") for number in range(MANY_RECORDS))
+        many = (given.records(f"h{number}", "A", ip) for number in range(MANY_RECORDS + 1))
         await apply(harness.node, [given.zone("example.org", *many), given.override("left", "drain")])
-        assert gaps_of_left(harness) == [("records", "drain_zones_not_searched")]
+        assert gaps_of_left(harness) == gaps

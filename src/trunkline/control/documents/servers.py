@@ -214,8 +214,10 @@ def _warn_of_records(endpoints: Iterable[str], config: Config) -> Iterator[Probl
     fallbacks = {
         key: domain.all_down_records for key, domain in config.access_domains.items() if domain.all_down_records
     }
-    for endpoint in sorted(endpoints):
-        names = [name for zone in config.zones.values() for name in records_with(zone, {endpoint})]
+    targets = set(endpoints)
+    record_sets = list(records_with(config.zones.values(), targets))
+    for endpoint in sorted(targets):
+        names = [name for name, data in record_sets if endpoint in data]
         names += [key for key, records in fallbacks.items() if endpoint in records]
         if names:
             named = tuple(names[:MAX_NAMED_RECORDS])

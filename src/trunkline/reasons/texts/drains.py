@@ -66,10 +66,6 @@ TEXTS = {
         "{endpoint} stays in the records of {names:, }[ and {more} more]",
         "{names:、}[ 及另外 {more} 个名称]的记录中仍有 {endpoint}",
     ),
-    "drain_zones_not_searched": Text(
-        "the records of {zones:, }[ and {more} more] are too many to be searched for {endpoint}",
-        "{zones:、}[ 及另外 {more} 个区域]的记录过多，未在其中查找 {endpoint}",
-    ),
     "drain_incomplete": Text("{name} is still answered: {cause}", "仍会解析到 {name}：{cause}"),
     "tag_needs_drain": Text(
         "only a drain that starts at once can have a tag | leave out the tag",
