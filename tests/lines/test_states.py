@@ -76,7 +76,8 @@ def test_custom_lines_keep_their_meaning() -> None:
     [
         (Facts(country="US"), TEXAS),
         (Facts(country="US", province="US-Other"), TEXAS),
-        (Facts(country="US", province="US-West"), US_WEST),
+        (Facts(country="US", province="US-West"), TEXAS),
+        (facts_of_line(US_WEST), US_WEST),
         (Facts(province="GD"), TEXAS),
         (Facts(country="CA"), "os_namerica_ca"),
         (Facts(country="CN"), "internal"),

@@ -37,7 +37,7 @@ from trunkline.lines.networks import IPAddress
 from trunkline.lines.ranges import ClientClasses, Labels, Ranges, join_equal_neighbours, ranges_of
 from trunkline.lines.splice import CLASS_LIMIT
 from trunkline.lines.table import LineTable
-from trunkline.lines.western_us import WEST
+from trunkline.lines.western_us import US_PARTS, WEST
 from trunkline.reasons.reason import Reason
 
 SPECIAL = "special"
@@ -94,7 +94,9 @@ def combine_facts(name: str, above: Facts, below: Facts) -> Facts:
     if name == SUPERNETS:
         return _add_supernet(above, below)
     fields = {field: getattr(above, field) or getattr(below, field) for field in LINE_FIELDS}
-    fields["province"] = _combine_provinces(above.province, below.province, fields["country"])
+    is_only_a_part = above.province in US_PARTS and above.evidence != US_WEST  # a list may name that line on purpose
+    province = "" if is_only_a_part and below.province in states() else above.province
+    fields["province"] = _combine_provinces(province, below.province, fields["country"])
     return Facts(**fields)
 
 
