@@ -26,6 +26,6 @@ def test_examples_are_up_to_date(code: str) -> None:
 def test_every_scenario_has_an_example_and_is_documented() -> None:
     folder = ROOT / "examples" / "scenarios"
     assert {path.stem for path in folder.glob("*.yaml")} == set(SCENARIOS)
-    for page in (folder / "README.md", ROOT / "docs" / "getting-started.md"):
+    for page in (folder / "README.md", ROOT / "docs" / "steering.md"):
         text = page.read_text()
         assert [code for code in SCENARIOS if code.replace("_", "-") not in text] == []
