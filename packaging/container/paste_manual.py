@@ -116,13 +116,13 @@ def block(page: str, text: str) -> str:
     return commands
 
 
-FIRST_NODE = block("installing.md", "docker load")
+FIRST_NODE = block("containers.md", "docker load")
 LOAD, START, *USE = re.split(r"(?<!\\)\n", FIRST_NODE)
-SECOND_NODE = block("installing.md", "--name ns2")
-BACKUP_AND_RESTORE = block("installing.md", "backup -") + block("installing.md", "restore -")
-PUBLISHED_PORTS = block("installing.md", "--publish")
-COMPOSE = block("installing.md", "docker compose")
-AGENT = block("installing.md", "--name agent")
+SECOND_NODE = block("containers.md", "--name ns2")
+BACKUP_AND_RESTORE = block("containers.md", "backup -") + block("containers.md", "restore -")
+PUBLISHED_PORTS = block("containers.md", "--publish")
+COMPOSE = block("containers.md", "docker compose")
+AGENT = block("containers.md", "--name agent")
 
 
 @contextmanager

@@ -120,7 +120,7 @@ NOT_RUN = (
         instead="a node starts on port 53 with --user nobody; the stories of both pages run the commands as root",
     ),
     NotRun(
-        commands_of_blocks("installing", "--volume ns", "--volume agent", "backup -", "docker compose"),
+        commands_of_blocks("containers", "--volume ns", "--volume agent", "backup -", "docker compose"),
         needs="a built image, and Docker or Podman",
         checked_by="make test-containers",
         instead="it pastes them on two machines that are namespaces",
@@ -132,7 +132,7 @@ NOT_RUN = (
         instead="the same command runs without a container",
     ),
     NotRun(
-        commands_of_blocks("installing", "helm install"),
+        commands_of_blocks("containers", "helm install"),
         needs="a Kubernetes cluster",
         checked_by="tests/project/test_helm_chart.py",
         instead="Helm renders the chart, the result is validated, and the scripts of its pods run",
