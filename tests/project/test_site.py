@@ -91,7 +91,7 @@ def test_a_page_of_the_reference_has_its_translation() -> None:
 
 
 def test_a_link_from_a_page_without_a_translation_leads_to_the_translated_heading() -> None:
-    assert "(reference/upgrades.md#存储格式)" in page_text(Path("CHANGELOG.md"), CHINESE)
+    assert "(reference/compatibility.md#存储格式)" in page_text(Path("CHANGELOG.md"), CHINESE)
 
 
 @pytest.fixture(scope="module")
