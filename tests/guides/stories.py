@@ -121,8 +121,8 @@ def getting_started(reader: Reader) -> None:
     reader.paste("trunkline probe")
     stop_mobile_server(reader, tutorial)
     reader.paste("trunkline status")
-    reader.stop_servers()
-    reader.write("gtm.yaml", reader.page.files()[0])
+    reader.run(re.findall(r"kill -CONT \d+", tutorial)[0])
+    reader.wait_for("trunkline status", "no problems")
 
 
 @story

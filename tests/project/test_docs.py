@@ -93,9 +93,12 @@ def test_every_example_is_valid(example: Path) -> None:
     assert check(config, published_codes()) == []
 
 
-@pytest.mark.parametrize("name", ["README.md", "docs/getting-started.md"])
-def test_the_first_configurations_are_valid(name: str) -> None:
-    page = ROOT / name
+def test_getting_started_has_at_most_700_words() -> None:
+    assert len((ROOT / "docs" / "getting-started.md").read_text().split()) <= 700
+
+
+def test_the_configuration_of_the_readme_is_valid() -> None:
+    page = ROOT / "README.md"
     shown = re.findall(r"```yaml\n(.*?)```", page.read_text(), re.DOTALL)
     config = Config.of(one.document for one in read_texts([(page.name, text) for text in shown]))
     assert config.access_domains
