@@ -56,10 +56,10 @@ FEATURES = (DIFFS, ALIAS_RECORDS, DEMAND, RELAYED_REPORTS, ACTIVE_MEMBERS, OUTLO
 """The features of messages between nodes that this release understands and some earlier releases lack."""
 
 OLDEST_VERSION = "0.1.0"
-"""The first release with several nodes."""
+"""The version of the first builds with several nodes."""
 
 LAST_UNANNOUNCED_VERSION = "0.2.0.dev0"
-"""The last release that does not announce its schema."""
+"""The version of the last builds that do not announce their schema."""
 
 _TYPES: Mapping[str, tuple[type, ...]] = {
     "null": (type(None),),
