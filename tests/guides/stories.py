@@ -123,6 +123,8 @@ def getting_started(reader: Reader) -> None:
     reader.paste("trunkline status")
     reader.run(re.findall(r"kill -CONT \d+", tutorial)[0])
     reader.wait_for("trunkline status", "no problems")
+    reader.paste_rest()
+    assert "shop.gtm.example.org" in reader.run("trunkline show").output
 
 
 @story
