@@ -39,7 +39,7 @@ def impact_on_answers(diff: LineTableDiff, published: EngineState) -> TableImpac
         LineImpact(line, change.gained_v4, change.lost_v4, change.gained_v6, change.lost_v6)
         for line, change in diff.by_line().items()
     ]
-    domains = []
+    domains: list[DomainImpact] = []
     moves: dict[tuple[Answer, Answer], _Move] = {}
     for keys, view_changes, choices in _groups(diff, published):
         changes = ((choices[old].answers, choices[new].answers, amount) for (old, new), amount in view_changes.items())
