@@ -81,7 +81,9 @@ async def read_installation(
     seconds = FULL_SEARCH_SECONDS if search else QUICK_SEARCH_SECONDS
     with suppress(NotReady, TimeoutError):  # the rule then says that nothing was searched
         async with asyncio.timeout(2 * seconds):  # another search may have to end first
-            weak_points = await find_weak_points(node, ["server"], rows_of_sort=MAX_ROWS_OF_SORT, seconds=seconds)
+            weak_points = await find_weak_points(
+                node, ["server"], rows_of_sort=MAX_ROWS_OF_SORT, seconds=seconds, ignores_health=True
+            )
         installation = replace(installation, weak_points=weak_points)
     return installation
 

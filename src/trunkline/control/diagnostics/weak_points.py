@@ -10,10 +10,14 @@ from weakref import WeakKeyDictionary
 
 from trunkline.control.present import read_present
 from trunkline.errors import NotReady
+from trunkline.health.health_state import HealthState
+from trunkline.health.verdict import Verdict
+from trunkline.impact.present import Present
 from trunkline.impact.weak_points.report import report
 from trunkline.impact.weak_points.search import Search, take_steps
 from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason
+from trunkline.results.checks import TaskState
 from trunkline.results.weak_points import DEFAULT_ROWS, FAILURE_KINDS, FailureKind, WeakPoints
 from trunkline.runtime.threads import is_set_within
 from trunkline.snapshot.advance import advance
@@ -44,9 +48,11 @@ async def find_weak_points(
     rows_of_sort: int = DEFAULT_ROWS,
     is_abandoned: Callable[[], Awaitable[bool]] = _never,
     seconds: float = SEARCH_TIMEOUT,
+    ignores_health: bool = False,
 ) -> WeakPoints:
     """Tries every failure of these kinds with the current documents and health. A node runs one search at a time.
 
+    With `ignores_health`, it starts as if no check failed.
     The search ends early after `seconds`, or when `is_abandoned` says that the result is no longer wanted.
     Raises DocumentError if there are too many pairs. Raises NotReady if the node does not answer queries yet, or if
     other searches keep it busy.
@@ -58,7 +64,7 @@ async def find_weak_points(
     except TimeoutError:
         raise NotReady(Reason("search_busy")) from None
     try:
-        search = await _new_search(node)
+        search = await _new_search(node, ignores_health=ignores_health)
         steps = search.steps(search.config.access_domains, kinds, pairs=pairs)
         deadline = time.monotonic() + seconds
         is_complete = False
@@ -70,9 +76,25 @@ async def find_weak_points(
         turn.release()
 
 
-async def _new_search(node: Node) -> Search:
+async def _new_search(node: Node, *, ignores_health: bool) -> Search:
     present = await read_present(node)
+    if ignores_health:
+        present = await asyncio.to_thread(_without_failures, present)
     if present.state.held:  # `simulate` includes what the brake holds, too
         released = await asyncio.to_thread(advance, present.state, Inputs(), release=True)
         present = replace(present, state=released.state)
     return Search(present)
+
+
+def _without_failures(present: Present) -> Present:
+    """An address without verdicts counts as up."""
+    failing = {task.address for task, verdict in present.health.verdicts.items() if _has_failure(verdict)}
+    changed = failing & present.state.config.addresses.keys()
+    if not changed:
+        return present
+    repaired = advance(present.state, Inputs(changed=changed | present.state.awaiting_brake), release=True)
+    return replace(present, state=repaired.state, health=HealthState())
+
+
+def _has_failure(verdict: Verdict) -> bool:
+    return verdict.state is TaskState.ALERT or bool(verdict.lines)
