@@ -183,6 +183,16 @@ def test_selected_names_that_have_left_the_list_are_not_changed(open_page: Open,
     assert [status.name for status in client.statuses(DomainStatus, enabled=False)] == ["shop4.example.com"]
 
 
+def test_a_short_list_has_one_search_field_and_buttons_only_after_a_selection(open_page: Open) -> None:
+    page = open_page("/domains")
+    select_all = page.get_by_role("checkbox", name="Select all 1", exact=True)
+    expect(select_all).to_be_visible()
+    expect(page.locator(".domain-filters .search:visible")).to_have_count(1)
+    expect(button(page, "Disable")).to_be_hidden()
+    select_all.click()
+    expect(button(page, "Disable")).to_be_visible()
+
+
 def test_a_viewer_can_select_nothing(open_page: Open) -> None:
     page = open_page("/domains", role="viewer")
     expect(page.get_by_text("Names: 1")).to_be_visible()

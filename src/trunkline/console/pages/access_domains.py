@@ -17,7 +17,7 @@ from trunkline.console.forms.members import LineNames
 from trunkline.console.i18n import Translator
 from trunkline.console.page import Group, Page, PageContext
 from trunkline.console.pages.objects import POOL_STATES
-from trunkline.console.parts.data_table import Rows, StatusPager, draw_table
+from trunkline.console.parts.data_table import ROWS_PER_PAGE, Rows, StatusPager, draw_table
 from trunkline.console.parts.fields import suggest
 from trunkline.console.parts.formatting import (
     MAX_LISTED,
@@ -53,7 +53,10 @@ async def build(ctx: PageContext) -> None:
 
 
 class _Filters:
-    """The inputs that filter and sort the list. They start with the parameters of the page's URL."""
+    """The inputs that filter and sort the list. They start with the parameters of the page's URL.
+
+    A list that fits on one page has only the search field, unless the URL sets another input.
+    """
 
     def __init__(self, ctx: PageContext, on_change: Callable[[], None]) -> None:
         self._ctx = ctx
@@ -72,6 +75,14 @@ class _Filters:
                 "address": self._text("address", t("IP address")),
             }
             self._team = TeamFilter(ctx, self._changed)
+        self._further = [field for name, field in self._inputs.items() if name != "search"]
+        for field in self._further:
+            field.set_visibility(bool(field.value))
+
+    def show_all(self) -> None:
+        """Shows all inputs from now on."""
+        for field in self._further:
+            field.set_visibility(True)
 
     def _text(self, name: str, label: str) -> ui.input:
         return search_input(label, self._changed, self._ctx.query.get(name, ""))
@@ -149,7 +160,8 @@ class _DomainTable:
             self._buttons = []
             if self._may_write:
                 for label, action in actions.items():
-                    self._buttons.append(ui.button(label, on_click=partial(self._run, action)).props("outline dense"))
+                    button = ui.button(label, on_click=partial(self._run, action)).props("outline dense")
+                    self._buttons.append(button.set_visibility(False))
                 new_button = ui.button(t("New access domain"), icon="add").props("dense")
                 new_button.on_click(lambda: ui.navigate.to(NEW_DOMAIN_PATH))
 
@@ -176,6 +188,8 @@ class _DomainTable:
             self._marked = set()
             self._shown_filters = self._requested_filters
         self._count = page.count
+        if page.count > ROWS_PER_PAGE:
+            self._filters.show_all()
         self._rows.show({name: tuple(rows) for name, rows in groupby(page.rows, lambda row: row.name)})
         self._show_selection()
 
@@ -207,7 +221,7 @@ class _DomainTable:
         else:
             self._status.set_text(t("{count} selected", count=f"{count:,}") if count else "")
         for button in self._buttons:
-            button.set_enabled(count > 0)
+            button.set_visibility(count > 0)
 
     def _select(self, *, is_all: bool, marked: set[str]) -> None:
         self._is_all = is_all
