@@ -116,10 +116,19 @@ def test_a_step_without_a_value_does_not_count_as_zero() -> None:
 
 @pytest.mark.parametrize(
     ("up", "text"),
-    [([1.0] * 4, "100 %"), ([1.0, None, 0.5], "75 %"), ([0.0], "0 %"), ([1.0] * 359 + [0.99], "99.99 %")],
+    [
+        ([1.0] * 13, "100 %"),
+        ([1.0, None, 0.5] * 7, "75.00 %"),
+        ([0.0] * 13, "0.00 %"),
+        ([1.0] * 359 + [0.99], "99.99 %"),
+    ],
 )
 def test_uptime_is_the_mean_of_the_steps_with_checks(up: list[Any], text: str) -> None:
-    assert text in uptime_strip(T, up)[1]
+    assert text in uptime_strip(T, up, 300)[1]
+
+
+def test_there_is_no_percentage_in_the_first_hour_of_checks() -> None:
+    assert "%" not in "".join(uptime_strip(T, [None] * 276 + [0.1] * 12, 300))
 
 
 def test_pages_show_queries_failovers_latency_and_uptime(open_page: Open, console: TutorialConsole) -> None:

@@ -10,7 +10,7 @@ from tests.support.processes import running_node
 from tests.support.waiting import eventually
 
 SHOWN = {
-    "en-US": ("Log incomplete", "dnstap cannot write to unix:", "no connection to the receiver"),
+    "en-US": ("Log incomplete", "dnstap cannot write to unix:", "No connection to the receiver"),
     "zh-CN": ("日志不完整", "dnstap 无法写入 unix:", "无法连接接收端"),
 }
 

@@ -136,6 +136,8 @@ def test_a_site_goes_live_with_commands_only_on_the_machines_that_join(browser, 
             targets = add_further_names(page, client)
 
         steps = page.locator(".steps .gaps > li")
+        expect(steps).to_have_count(1)
+        page.locator(".gap-buttons button").first.click()
         expect(steps.last).to_contain_text("DNS 服务商")
         expect(page.get_by_text(t("No problems: everything in use is available."))).to_be_hidden()
         expect(steps.locator("code")).to_contain_text(["trunkline backup"])
@@ -152,9 +154,14 @@ def test_a_site_goes_live_with_commands_only_on_the_machines_that_join(browser, 
         for carrier in SERVERS:
             assert run_join(invitation_of(page, carrier), tmp_path / carrier).returncode == 0
             stack.enter_context(running("agent", tmp_path / carrier))
+        with ns1.client() as client:
+            eventually(lambda: all(gap.code != "location_without_agent" for gap in client.doctor(full=False).gaps))
+        expect(steps.filter(has_text="从未收到探针的上报")).to_have_count(0)
         for text in ("NS 记录", "by_line"):
-            button(steps.filter(has_text=text), t("Preview changes")).click()
+            remedy = button(steps.filter(has_text=text), t("Preview changes"))
+            remedy.click()
             agree(page, t)
+            expect(remedy).to_have_count(0)  # the next click needs rows that no longer move
         follow(page, steps.filter(has_text="告警").get_by_role("link"), "/contacts")
         field(page, t("URL")).fill(f"http://127.0.0.1:{port}/")
         button(page, t("Save contact")).click()

@@ -9,17 +9,20 @@ import pytest
 
 from tests.support import given
 from trunkline.console.i18n import CHINESE, Translator
+from trunkline.console.incidents.timelines import Axis, _bars
 from trunkline.console.pages.home import ACTIONS, describe_changes
 from trunkline.console.parts.formatting import percent_failed
 from trunkline.console.parts.state import BY_WORD
 from trunkline.console.problem_panel import by_card, is_lost_site, unfolded_problems
-from trunkline.console.servers.board import row_markup
+from trunkline.console.problem_title import titled_failure, titled_summary
+from trunkline.console.servers.board import row_markup, up_text
 from trunkline.node.problem_list import ProblemLister, ProblemSources
-from trunkline.reasons.reason import text
+from trunkline.reasons.reason import Reason, several, text
 from trunkline.results import problem_kinds as kinds
 from trunkline.results.documents import RecordedChange
+from trunkline.results.incidents import Bounds, Period, Timeline
 from trunkline.results.problems import ProblemList
-from trunkline.results.servers import STATE_WORDS, ServerRow
+from trunkline.results.servers import STATE_WORDS, ServerGroups, ServerRow
 
 
 @pytest.mark.parametrize(("worst", "drains"), [(kinds.OVERLOAD, ["drain:moved"]), (kinds.FAILING_SERVER, [])])
@@ -63,6 +66,62 @@ def test_a_strip_ends_with_the_present_state_and_rounds_no_outage_away() -> None
     assert re.findall(r"bar-(\w+)", markup) == ["none", "down", "partly", "ok", "down"]
     assert "99.99 %" in markup
     assert "<b>" not in markup
+
+
+def test_a_new_server_is_grey_until_it_is_checked_and_has_no_percentage_or_red_bar() -> None:
+    markup = row_markup(Translator(), ServerRow("a", "a", 1, "up", (), None, (None, 0.1), None, awaits_check=True))
+    assert re.findall(r"bar-(\w+)", markup) == ["none", "partly", "unknown"]
+    assert "Checking" in markup
+    assert "%" not in markup
+
+
+@pytest.mark.parametrize(
+    ("states", "shown"),
+    [
+        ({"up": 2, "down": 1, "not monitored": 1}, "2 of 3 up"),
+        ({"degraded": 4}, ""),
+        ({"no page": 3, "up": 1}, ""),
+        ({"not monitored": 1}, ""),
+    ],
+)
+def test_servers_are_not_counted_as_out_because_one_name_fails(states: dict[str, int], shown: str) -> None:
+    assert up_text(Translator(), ServerGroups((), states)) == shown
+
+
+@pytest.mark.parametrize(
+    ("reason", "shown"),
+    [
+        (Reason("gap_one_name_server"), "This node is the only name server"),
+        (Reason("name_is_down", name="www.example.com"), "www.example.com is down"),
+        (Reason("servers_down", servers=Reason("first_names", names=("web",))), "web down"),
+    ],
+)
+def test_a_sentence_begins_with_a_capital_but_a_name_keeps_its_spelling(reason: Reason, shown: str) -> None:
+    assert Translator().sentence(reason) == shown
+
+
+@pytest.mark.parametrize(
+    ("language", "parts"),
+    [
+        ("en", ("web down", "No answer changes", "not checked yet")),
+        ("zh", ("web 异常", "解析结果不受影响", "尚未检查")),
+    ],
+)
+def test_a_card_has_a_short_title_with_the_rest_below(language: str, parts: tuple[str, ...]) -> None:
+    down = Reason("servers_down", servers="web", cause=Reason("not_checked"))
+    assert titled_summary(Translator(language), Reason("without_effect", cause=down)) == (*parts, "")
+
+
+@pytest.mark.parametrize("is_unproven", [False, True])
+def test_an_unproven_period_is_not_drawn_as_certain(is_unproven: bool) -> None:
+    period = Period("down", False, Bounds(10, 20), Bounds(80, 90), is_unproven)
+    bars = "".join(_bars(Timeline("any", Bounds(0, 80), (period,)), Axis(0, 100)))
+    assert ("possible" in bars, "certain" in bars) == (True, not is_unproven)
+
+
+def test_the_results_of_checks_are_below_the_title_of_an_incident() -> None:
+    failure = several([Reason("cause_server", name="web"), text("HTTP 403")])
+    assert titled_failure(Translator(), failure) == ("Failure of web", "", "HTTP 403", "")
 
 
 def test_the_console_has_the_words_of_commands_for_all_states_of_servers() -> None:

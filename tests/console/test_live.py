@@ -46,7 +46,7 @@ def test_a_healthy_node_causes_no_notice() -> None:
 @pytest.mark.parametrize(
     ("language", "sentences"),
     [
-        ("en", ["the store cannot be used", "writes are refused", "DNS answers, health checks and failover continue"]),
+        ("en", ["The store cannot be used", "writes are refused", "DNS answers, health checks and failover continue"]),
         ("zh", ["存储无法使用", "（磁盘故障：请查看系统日志）", "拒绝写入", "DNS 应答、健康检查和故障切换照常进行"]),
     ],
 )

@@ -162,6 +162,8 @@ def test_the_tutorial_takes_few_clicks_on_an_empty_node_with_a_wrong_protocol(
             assert 0 < int(page.evaluate("sessionStorage.clicks")) <= MAX_CLICKS
             for path in ("/", f"/domains/{NAME}/A", "/zones/gtm.example.com"):
                 Console(url).go(page, path)
+                if path == "/":
+                    page.locator(".gap-buttons button").first.click()  # the records are the last step
                 records = page.locator(".provider-records")
                 expect(field(records, t("Delegation"))).to_have_value(delegation)
                 expect(field(records, "CNAME")).to_have_value(f"www.example.com. CNAME {NAME}.")

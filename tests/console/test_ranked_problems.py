@@ -22,6 +22,7 @@ from tests.support.steady_queries import steady_queries
 from tests.support.waiting import eventually
 from trunkline.client import Client
 from trunkline.console.i18n import Translator
+from trunkline.console.problem_title import titled_summary
 from trunkline.documents.document import Document
 from trunkline.documents.maintenance import Maintenance
 from trunkline.documents.settings import AlertSettings, Settings
@@ -180,7 +181,7 @@ def test_home_has_the_same_order_and_shows_the_outage_without_scrolling(
     button(page, t("Show {count} more", count=3)).click()
     expect(rows).to_have_count(len(KINDS))
     for shown, problem in zip(page.locator(".problem-list > li").all_text_contents(), listed.problems, strict=True):
-        start, _, _ = t.reason(problem.summary_reason).partition(" UTC")
+        start, _, _ = titled_summary(t, problem.summary_reason).title.partition(" UTC")
         assert without_numbers(start) in without_numbers(shown)
     assert findings_in_both_themes(page) == []
 

@@ -31,6 +31,14 @@ def test_the_bookkeeping_of_nodes_does_not_push_out_what_users_changed() -> None
     assert client.history.call_count == 3 + 1
 
 
+def test_a_change_of_the_line_table_is_read_until_the_node_has_logged_it() -> None:
+    logged = Mock(version="new")
+    client = Mock(history=Mock(return_value=[]), log=Mock(side_effect=[[], [], [logged]]))
+    reader = RecentActivityReader(client)
+    tables = [reader.read(1, version).tables for version in ("old", "old", "new", "new", "new")]
+    assert tables == [(), (), (), (logged,), (logged,)]
+
+
 def test_writes_are_read_again_after_the_node_was_unreachable() -> None:
     reader = RecentActivityReader(Mock(history=Mock(side_effect=[Unreachable("refused"), [write(7)]])))
     with pytest.raises(Unreachable):

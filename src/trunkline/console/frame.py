@@ -281,12 +281,8 @@ def notices(t: Translator, state: ConsoleState) -> tuple[Notice, ...]:
     if not status.ready:
         return (Notice(t("The node does not answer DNS queries yet: {why}", why=t.reason(reason))),)
     if status.stale and has_details:
-        return (Notice(_capitalized(t.reason(reason))),)
+        return (Notice(t.sentence(reason)),)
     return ()
-
-
-def _capitalized(text: str) -> str:
-    return text[:1].upper() + text[1:]
 
 
 def _reason_without_problems(status: NodeStatus) -> Reason:

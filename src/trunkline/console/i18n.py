@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+import re
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field
 from datetime import UTC, timedelta, timezone, tzinfo
@@ -51,6 +52,11 @@ TIME_FORMAT = "%Y-%m-%d %H:%M:%S"
 
 ANY_LINE = "any"
 """The pseudo line code of an answer that is the same for all clients."""
+
+PROGRAMS = ("trunkline", "etcd", "dnstap")
+"""Names that have no capital at the start of a sentence either."""
+
+_FIRST_WORD = re.compile(r"[a-z]+(?=[,:]? |$)")
 
 _LOCALE_MODULES = [import_module(module.name) for module in iter_modules(locale_zh.__path__, f"{locale_zh.__name__}.")]
 
@@ -108,8 +114,7 @@ class Translator:
         """The title of a row: the summary of its regions if it has one, or else the name of its line."""
         if regions is None:
             return self.line(line)
-        summary = self.reason(regions)
-        return summary[:1].upper() + summary[1:]
+        return capitalized(self.reason(regions))
 
     def name(self, kind: str, key: str) -> str:
         """The name of an object. An address has that of its machine."""
@@ -143,13 +148,35 @@ class Translator:
 
     def reason(self, reason: Reason) -> str:
         """The reason as a sentence."""
+        return without_direction_marks(self._reasons(self.retitled(reason)))
+
+    def retitled(self, reason: Reason) -> Reason:
+        """The reason with the names of machines in place of those of their only addresses."""
         titles = self.titles()
-        return without_direction_marks(self._reasons(titles.retitled(reason) if titles.alone else reason))
+        return titles.retitled(reason) if titles.alone else reason
+
+    def sentence(self, reason: Reason) -> str:
+        """The reason with a capital at its start, unless it begins with a name."""
+        return self.capitalized_in(reason, self.reason(reason))
+
+    def capitalized_in(self, reason: Reason, text: str) -> str:
+        """Like `sentence`, for a `text` that is a part of the reason."""
+        first_word = _FIRST_WORD.match(text)
+        if not first_word or first_word[0] in PROGRAMS:
+            return text
+        names = _texts_in(self.retitled(reason))
+        is_name = any(name.split()[:1] == [first_word[0]] for name in names)
+        return text if is_name else capitalized(text)
 
     def without_remedy(self, reason: Reason) -> str:
         """Only what is wrong."""
         message, _ = self._reasons.parts(reason)
         return without_direction_marks(message)
+
+    def remedy(self, reason: Reason) -> str:
+        """Only what to do; empty if there is nothing."""
+        _, remedy = self._reasons.parts(reason)
+        return without_direction_marks(remedy)
 
     def problem(self, problem: Problem) -> str:
         """What is wrong with a field, and the remedy. It is shown beside the field."""
@@ -173,6 +200,22 @@ class Translator:
         is_overtaken = isinstance(error, Conflict) and not _OVERTAKEN.isdisjoint(reason_of(error).codes)
         advice = self("Another user changed this in the meantime. Check the current version and try again.")
         return f"{advice} ({self.refusal(error)})" if is_overtaken else self.refusal(error)
+
+
+def capitalized(text: str) -> str:
+    """The text with a capital at its start. Unlike `str.capitalize`, it keeps the other capitals."""
+    return text[:1].upper() + text[1:]
+
+
+def _texts_in(value: object) -> Iterator[str]:
+    """The texts among the parameters of a reason, at any depth."""
+    if isinstance(value, str):
+        yield value
+    elif isinstance(value, Reason):
+        yield from _texts_in(tuple(parameter for _, parameter in value.parameters))
+    elif isinstance(value, tuple):
+        for part in value:
+            yield from _texts_in(part)
 
 
 def zone_of(text: str) -> tzinfo | None:

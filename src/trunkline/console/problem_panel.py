@@ -33,6 +33,7 @@ from trunkline.console.parts.state import (
 from trunkline.console.parts.widgets import Text, on_page
 from trunkline.console.previews.undo import undo_revision
 from trunkline.console.problem_grid import grid_markup, grid_title
+from trunkline.console.problem_title import titled_failure, titled_summary
 from trunkline.console.readers import MAX_CHANGES
 from trunkline.console.servers.actions import Action
 from trunkline.console.take_out.actions import (
@@ -143,7 +144,7 @@ class ProblemPanel(RefreshTask):
         served = ctx.t("Users are served: every name has an available server.")
         self._good_news.show(icon("check_circle"), span(served if problems else all_up))
         self._good_news.set_visibility(HARMLESS_KINDS.issuperset(listed.kinds) and not listed.unknown)
-        self._unknown_note.set_text(ctx.t.reason(listed.unknown_reason) if listed.unknown_reason else "")
+        self._unknown_note.set_text(ctx.t.sentence(listed.unknown_reason) if listed.unknown_reason else "")
         self._unknown_note.set_visibility(bool(listed.unknown))
         self._show_title(listed)
         hidden_count = listed.count - len(problems)
@@ -154,7 +155,7 @@ class ProblemPanel(RefreshTask):
     def _show_title(self, listed: ProblemList) -> None:
         t = self._ctx.t
         if listed.headline_reason:
-            self._title.show(icon("cancel"), span(t.reason(listed.headline_reason)))
+            self._title.show(icon("cancel"), span(t.sentence(listed.headline_reason)))
             self._title.classes(replace="outage")
         else:
             self._title.show(t("Problems"))
@@ -255,17 +256,18 @@ def _lost_page(problem: ListedProblem) -> Mapping[str, Reason]:
 
 
 def _heading(t: Translator, problem: ListedProblem) -> Markup:
-    """For failing servers: what is broken, the names, and who is hurt. Otherwise the whole summary."""
+    """For failing servers: what is broken, the names, and who is hurt. Otherwise the parts of the summary."""
     age = html_tag("span", {"class": "quiet age"}, ago(t, problem.since)) if problem.since else Markup()
     if path := _incident_path(problem):
         age = join_markup(age, " ", span(html_tag("a", {"href": path}, t("Incident")), "quiet age"))
     if lost := _lost_page(problem):
         names_text = t.reason(lost["names"])
         title = t("Users of {names} get no page", names=names_text)
-        cause = t("Cause: {text}", text=t.without_remedy(lost["cause"]))
-        return join_markup(html_tag("h3", {}, unbroken(title)), unbroken(cause), " ", age)
+        return join_markup(_title(title), age, *_paragraphs(t, "", t.without_remedy(lost["cause"])))
     if not (problem.grid and problem.cause_reason):
-        return join_markup(t.reason(problem.summary_reason), " · " if age else "", age)
+        summary = titled_summary(t, problem.summary_reason)
+        paragraphs = _paragraphs(t, summary.outcome, summary.cause, summary.remedy)
+        return join_markup(_title(summary.title), age, *paragraphs)
     key = problem.grid.access_domain
     names = Reason("first_names", names=(problem.grid.typed_name,), more=max(problem.name_count - 1, 0) or None)
     link = html_tag("a", {"href": object_path("access_domain", key)}, t.reason(names))
@@ -274,19 +276,34 @@ def _heading(t: Translator, problem: ListedProblem) -> Markup:
     )
     others = (join_markup(span(note, "quiet age"), " ") for note in notes)
     title_reason = problem.fault_reason or problem.cause_reason
-    title = t.reason(title_reason)
-    paragraphs = []
+    failure = titled_failure(t, title_reason)
     names_sites = title_reason.code in ("site_is_down", "sites_are_down")
+    outcome = ""
     if problem.is_unproven:
-        paragraphs.append(html_tag("p", {"class": "outcome"}, t.without_remedy(problem.summary_reason)))
+        outcome = _doubt(t, problem.summary_reason)
     elif not (names_sites and problem.kind == "failover"):  # that title says where the users are
-        paragraphs.append(html_tag("p", {"class": "outcome"}, grid_title(t, problem.grid)))
-    if problem.fault_reason:
-        cause = t("Cause: {text}", text=t.reason(problem.cause_reason))
-        paragraphs.append(html_tag("p", {"class": "cause"}, unbroken(cause)))
-    elif "cause_carrier" in problem.cause_reason.codes:  # other titles may begin with a name
-        title = title[:1].upper() + title[1:]
-    return join_markup(html_tag("h3", {}, unbroken(title)), link, " ", *others, age, *paragraphs)
+        outcome = grid_title(t, problem.grid)
+    cause = t.reason(problem.cause_reason) if problem.fault_reason else failure.cause
+    return join_markup(_title(failure.title), link, " ", *others, age, *_paragraphs(t, outcome, cause))
+
+
+def _doubt(t: Translator, summary: Reason) -> str:
+    """What is known about the users of an unproven outage. The rest of the summary repeats the title and the cause."""
+    doubt = dict(summary.parameters)["reasons"][0] if summary.code == "several" else summary
+    return t.capitalized_in(doubt, t.without_remedy(doubt))
+
+
+def _title(text: str) -> Markup:
+    return html_tag("h3", {}, unbroken(text))
+
+
+def _paragraphs(t: Translator, outcome: str, cause: str, remedy: str = "") -> Iterator[Markup]:
+    if outcome:
+        yield html_tag("p", {"class": "outcome"}, outcome)
+    if cause:
+        yield html_tag("p", {"class": "cause"}, unbroken(t("Cause: {text}", text=cause)))
+    if remedy:
+        yield html_tag("p", {"class": "quiet remedy"}, t("Fix: {text}", text=remedy))
 
 
 def is_lost_site(problem: ListedProblem) -> bool:
@@ -393,7 +410,7 @@ def _details(t: Translator, problem: ListedProblem) -> list[Markup]:
     """The causes and effects in sentences, with links to the servers, their events, and the access domains."""
     sentences = t.reason(problem.reason).split("\n") if problem.reason else []
     if problem.grid or _lost_page(problem):
-        sentences.insert(0, t.reason(problem.summary_reason))
+        sentences.insert(0, t.sentence(problem.summary_reason))
     rows = [*map(item, sentences)]
     for title, name in dict(zip(problem.titles or problem.addresses, problem.addresses, strict=True)).items():
         events = html_tag("a", {"href": f"/events?sought={quote(title, safe='')}"}, t("Events"))

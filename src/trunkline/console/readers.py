@@ -24,7 +24,7 @@ from trunkline.console.console_state import (
 )
 from trunkline.errors import NotFound
 from trunkline.results.documents import HistoryEntry
-from trunkline.results.logs import LoggedStatus
+from trunkline.results.logs import LoggedStatus, LoggedTable
 from trunkline.results.problems import ProblemList
 from trunkline.results.servers import ServerGroups
 from trunkline.results.status import StatusRows
@@ -71,9 +71,14 @@ class NodeReader:
             self._duration = 0.0
         return duration
 
-    def result(self, read_at: float, method: Callable[[Client], T]) -> T:
-        """The cached result of a method of the client that takes no arguments."""
-        return self._read_once(read_at, method, partial(method, self._client))
+    def result(self, read_at: float, method: Callable[[Client], T], version: object = None) -> T:
+        """The cached result of a method of the client that takes no arguments. Each `version` is read anew."""
+        return self._read_once(read_at, (method, version), partial(method, self._client))
+
+    def forget_result(self, method: Callable[[Client], object], version: object = None) -> None:
+        """Makes the next call of `result` with this method and version ask the node."""
+        with self._lock:
+            self._cache.pop((method, version), None)
 
     def statuses(
         self, read_at: float, row_type: type[T], *, limit: int, order: str = "severity", **filters: Json
@@ -174,12 +179,13 @@ def _rows_by_id(status: StatusRows) -> dict[DocumentId, ObjectStatus]:
 
 @dataclass(frozen=True, slots=True, eq=False)
 class RecentActivity:
-    """The latest writes, newest first.
+    """The latest writes, and the latest changes of the line table, each newest first.
 
     Instances are compared by identity, so that results computed from them can be cached.
     """
 
     writes: tuple[HistoryEntry, ...] = ()
+    tables: tuple[LoggedTable, ...] = ()
 
 
 class RecentActivityReader:
@@ -189,6 +195,7 @@ class RecentActivityReader:
         self._client = client
         self._lock = Lock()
         self._revision = -1
+        self._table_version = ""
         self._recent = RecentActivity()
         self._problems_lock = Lock()
         self._problems: ProblemList | None = None
@@ -197,14 +204,20 @@ class RecentActivityReader:
         self._servers = ServerGroups((), {}), 0.0
         self._servers_version: object = None
 
-    def read(self, revision: int) -> RecentActivity:
-        """The latest writes of users at that revision. It is the same object until the revision changes."""
+    def read(self, revision: int, table_version: str = "") -> RecentActivity:
+        """What users have changed last. It is the same object until the revision or the line table changes."""
         with self._lock:
+            if table_version != self._table_version:
+                tables = self._client.log(LoggedTable, limit=MAX_WRITES)
+                self._recent = replace(self._recent, tables=tuple(tables))
+                is_logged = any(table.version == table_version for table in tables)
+                if is_logged or not self._table_version:  # a node logs a change only after it has made it
+                    self._table_version = table_version
             if revision != self._revision:
                 after = self._revision if revision > self._revision else 0  # a restore may lower the revision
                 newer = filter(is_by_user, recent_writes(self._client, MAX_CHANGES, after))
                 known = (write for write in self._recent.writes if write.revision <= after)
-                self._recent = RecentActivity(tuple(islice(chain(newer, known), MAX_WRITES)))
+                self._recent = replace(self._recent, writes=tuple(islice(chain(newer, known), MAX_WRITES)))
                 self._revision = revision
             return self._recent
 

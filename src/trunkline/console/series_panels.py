@@ -15,7 +15,7 @@ from trunkline.console.console_state import DocumentId
 from trunkline.console.drafts.session import DraftSession
 from trunkline.console.i18n import Translator
 from trunkline.console.page import PageContext
-from trunkline.console.parts.formatting import shorten_list
+from trunkline.console.parts.formatting import shorten_list, uptime_share
 from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, join_markup
 from trunkline.console.parts.relative_time import HOUR
 from trunkline.console.parts.state import DOWN, DOWN_FOR_SOME, State, state_of
@@ -23,7 +23,7 @@ from trunkline.console.parts.widgets import Text, named, title_row
 from trunkline.console.traffic import current_rate_markup
 from trunkline.errors import TrunklineError
 from trunkline.results.logs import LoggedStatus, LoggedSwitch
-from trunkline.results.series import DEFAULT_RANGE, RANGES, Day, Series, SeriesKind
+from trunkline.results.series import DEFAULT_RANGE, RANGES, Day, Series, SeriesKind, mean_uptime
 from trunkline.results.traffic import rate_text
 
 REFRESH_INTERVAL = 60.0
@@ -246,7 +246,7 @@ def checks_of(t: Translator, day: Day) -> Markup:
         curve = Curve(t("Latency"), latency)
         parts.append(time_chart(t, day, [curve], marks=[], with_unit=partial(_in_milliseconds, t)))
     if uptime := values_by_kind.get(SeriesKind.ADDRESS_UPTIME):
-        parts += uptime_strip(t, uptime)
+        parts += uptime_strip(t, uptime, day.step)
     return join_markup(*parts)
 
 
@@ -322,20 +322,19 @@ def changes(log: Iterable[LoggedSwitch], t: Translator) -> list[Mark]:
     return marks
 
 
-def uptime_strip(t: Translator, uptime: Values) -> tuple[Markup, ...]:
+def uptime_strip(t: Translator, uptime: Values, step: float) -> tuple[Markup, ...]:
     """A coloured strip of the uptime, and a sentence with the uptime as a percentage.
 
     The strip follows the time axis of the chart above it. The percentage is the share of the time in which checks
-    found the address up.
+    found the address up. `step` is the seconds of each value.
     """
-    measured_values = [value for value in uptime if value is not None]
-    share = 100 * sum(measured_values) / len(measured_values) if measured_values else 0.0
-    if any(value < 1 for value in measured_values):
-        share = min(share, 99.99)  # rounding must not hide an outage
     states = map(_strip_state, uptime)
     parts = [strip_part(state, len(list(steps))) for state, steps in groupby(states)]
-    text = t("Uptime {share} %", share=f"{share:.2f}".rstrip("0").rstrip("."))
-    return html_tag("div", {"class": "strip", "aria-hidden": "true"}, *parts), html_tag("p", {}, text)
+    strip = html_tag("div", {"class": "strip", "aria-hidden": "true"}, *parts)
+    mean = mean_uptime(uptime, step)
+    if mean is None:
+        return (strip,)
+    return strip, html_tag("p", {}, t("Uptime {share} %", share=uptime_share(mean)))
 
 
 def strip_part(state: str, length: float) -> Markup:

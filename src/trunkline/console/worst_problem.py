@@ -35,10 +35,10 @@ def banner(t: Translator, listed: ProblemList) -> Markup:
         return Markup()
     worst = listed.problems[0]
     is_critical = worst.severity == "critical"
-    parts = [t.reason(worst.summary_reason)]
+    parts = [t.sentence(worst.summary_reason)]
     if listed.headline_reason:  # it states the effect already
-        headline = html_tag("strong", {}, t.reason(listed.headline_reason), " · ")
-        parts = [headline, t.reason(worst.cause_reason or worst.summary_reason)]
+        headline = html_tag("strong", {}, t.sentence(listed.headline_reason), " · ")
+        parts = [headline, t.sentence(worst.cause_reason or worst.summary_reason)]
     if worst.since:  # screen readers must not announce the age every second
         parts.append(html_tag("span", {"aria-live": "off"}, " · ", ago(t, worst.since)))
     label = t("All {count} problems", count=listed.count) if listed.count > 1 else t("Show on Home")

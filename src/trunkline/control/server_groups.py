@@ -16,14 +16,15 @@ from trunkline.documents.line_names import lines_in
 from trunkline.documents.line_summary import summarise_clients
 from trunkline.documents.servers import Server, Servers
 from trunkline.health.by_line import category_of, main_lines
+from trunkline.health.tally import NOT_CHECKED
 from trunkline.impact.problems.effects import widest_lines
 from trunkline.impact.problems.left_pages import left_pages_of
 from trunkline.impact.problems.lost_pages import LostPages
 from trunkline.impact.problems.server_problems import first_names
 from trunkline.lines.catalogue import DEFAULT, Category, chain
-from trunkline.node.traffic.series import SeriesTable
+from trunkline.node.traffic.series import STEP, SeriesTable
 from trunkline.reasons.reason import Reason, several
-from trunkline.results.series import SeriesKind
+from trunkline.results.series import SeriesKind, mean_uptime
 from trunkline.results.servers import STATE_WORDS, WITHOUT_TROUBLE, ServerGroup, ServerGroups, ServerRow, state_word
 from trunkline.snapshot.compile import Choices
 from trunkline.snapshot.state import EngineState
@@ -117,7 +118,6 @@ def _row(servers: Sequence[Server], state: str, published: EngineState, day: Ser
     down_lines = {line for status in statuses for line in status.down_lines}
     steps = day.mean_of(SeriesKind.ADDRESS_UPTIME, addresses)
     bars = (_measured(steps[start : start + STEPS_PER_BAR]) for start in range(0, len(steps), STEPS_PER_BAR))
-    measured = _measured(steps)
     left_by = {page.name for page in left_pages_of(published) if page.address in addresses}
     return ServerRow(
         name=servers[0].name,
@@ -127,9 +127,15 @@ def _row(servers: Sequence[Server], state: str, published: EngineState, day: Ser
         down_lines=main_lines(widest_lines(down_lines)),
         users=_users(addresses, published),
         day=tuple(min(bar, default=None) for bar in bars),
-        uptime=sum(measured) / len(measured) if measured else None,
+        uptime=mean_uptime(steps, STEP),
         left_by=tuple(sorted(left_by)[:MAX_EXAMINED]),
+        awaits_check=state == "up" and all(_awaits_check(name, published) for name in addresses),
     )
+
+
+def _awaits_check(address: str, published: EngineState) -> bool:
+    status = published.current.addresses.get(address)
+    return status is not None and status.reason == NOT_CHECKED
 
 
 def _measured(steps: Sequence[float | None]) -> list[float]:

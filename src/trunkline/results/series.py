@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from enum import StrEnum
 from typing import Literal
@@ -13,6 +13,15 @@ RANGES: Mapping[str, tuple[int, int]] = {"1h": (60, 60), "24h": (300, 288), "7d"
 """For each time range that can be requested: the seconds in one step of a series, and the number of steps."""
 
 DEFAULT_RANGE: Range = "24h"
+
+MIN_UPTIME_SECONDS = 3600
+"""Checks must cover more than this before their share means something."""
+
+
+def mean_uptime(values: Iterable[float | None], step: float) -> float | None:
+    """The share of the time in which checks found an address up; None if they cover too little time."""
+    measured = [value for value in values if value is not None]
+    return sum(measured) / len(measured) if len(measured) * step > MIN_UPTIME_SECONDS else None
 
 
 class SeriesKind(StrEnum):

@@ -29,8 +29,9 @@ class ServerRow:
 
     `users` says who gets them now, judged by the first ten access domains with different settings; null if that is
     unknown. `uptime` is the share of the last 24 hours in which checks found them up, and `day` has that share for the
-    worst five minutes of each half hour. Both are null where nothing was recorded. `left_by` has the first names that
-    have left them alone.
+    worst five minutes of each half hour. Both are null where nothing was recorded, and `uptime` also in the first hour.
+    `left_by` has the first names that have left them alone. `awaits_check` says that they are up only because they have
+    not been checked yet.
     """
 
     name: str
@@ -42,6 +43,7 @@ class ServerRow:
     day: tuple[float | None, ...]
     uptime: float | None
     left_by: tuple[str, ...] = ()
+    awaits_check: bool = False
 
 
 @dataclass(frozen=True)

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from trunkline.client.incident_report import merged_timelines, users_of
-from trunkline.console.i18n import Translator
+from trunkline.console.i18n import Translator, capitalized
 from trunkline.console.parts.markup import Markup, html_tag, item, join_markup, span
 from trunkline.results.incidents import LoggedIncident, Timeline
 
@@ -44,8 +44,7 @@ def timelines(t: Translator, incident: LoggedIncident, now: float) -> Markup:
 
 
 def _title(t: Translator, line: Timeline) -> str:
-    text = t.reason(users_of(line))
-    return text[:1].upper() + text[1:]
+    return capitalized(t.reason(users_of(line)))
 
 
 def _row(title: str, length: str, bars: Markup) -> Markup:
@@ -58,5 +57,5 @@ def _bars(line: Timeline, axis: Axis) -> Iterator[Markup]:
         yield axis.bar(period.began.low, period.ended.high if period.ended else axis.end, "possible")
     for period in line.periods:
         certain_end = period.ended.low if period.ended else axis.end
-        if not period.is_partial and certain_end > period.began.high:
+        if not (period.is_partial or period.is_unproven) and certain_end > period.began.high:
             yield axis.bar(period.began.high, certain_end, "certain")

@@ -15,6 +15,8 @@ WORDS = {
     "At your DNS provider, delegate the zone, and then point the names at it": (
         "在 DNS 服务商处添加 NS 记录（委派），再把业务域名指向接入域名"
     ),
+    "At your DNS provider, delegate the zone": "在 DNS 服务商处添加 NS 记录（委派）",
+    "At your DNS provider, point the names at the zone": "在 DNS 服务商处把业务域名指向接入域名",
     "Invite {name}": "邀请 {name}",
     "Replace the invitation of {name}": "作废并重新邀请 {name}",
     "Open the page": "去处理",

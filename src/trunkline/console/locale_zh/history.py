@@ -132,6 +132,7 @@ WORDS = {
     "Recent alerts": "最近告警",
     "This also changes {names}, which only admins may do. Ask an admin.": "此操作还会修改{names}，只有管理员可以执行。请联系管理员。",
     "created {what}": "新建了{what}",
+    "changed the line table": "修改了线路表",
     "changed {what}": "修改了{what}",
     "deleted {what}": "删除了{what}",
     "drained {what}": "摘除了 {what}",

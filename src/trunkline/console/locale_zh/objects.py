@@ -247,6 +247,7 @@ WORDS = {
     "Latency": "延迟",
     "No access domain uses it.": "未被任何接入域名使用。",
     # Charts
+    "Checking": "检查中",
     "No checks were counted yet.": "尚无检查数据。",
     "average {average}, maximum {largest} at {when}": "平均 {average}，最高 {largest}（{when}）",
     "Each value is the average of {minutes} min.": "每个值是 {minutes} 分钟的平均值。",

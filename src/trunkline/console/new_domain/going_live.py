@@ -19,7 +19,7 @@ from trunkline.console.parts.data_table import Cell, TableRows, draw_table
 from trunkline.console.parts.formatting import NEW_DOMAIN_PATH, object_path
 from trunkline.console.parts.markup import span, with_note
 from trunkline.console.parts.refresh import DocumentUpdates, RefreshTask
-from trunkline.console.parts.state import UNKNOWN, chip, state_of
+from trunkline.console.parts.state import chip, state_of
 from trunkline.console.parts.widgets import Text, on_page, panel
 from trunkline.console.previews.confirm import confirm_action, confirm_plan, draw_warning
 from trunkline.console.previews.harm import as_previewed
@@ -122,8 +122,7 @@ class GoingLive:
                     draw_warning(warning, "check-warning")
 
     def _address_cells(self, row: AddressStatus) -> tuple[str | Cell, ...]:
-        awaits_first_check = bool(row.tasks) and not any(task.state for task in row.tasks)
-        state = UNKNOWN if awaits_first_check else state_of(row)
+        state = state_of(row)
         t = self._t
         result = t.reason(row.reason)
         for task in _failed_checks(row)[:1]:

@@ -23,7 +23,7 @@ from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.relative_time import ago
 from trunkline.console.parts.widgets import Text, panel, title_row
 from trunkline.console.problem_panel import ProblemPanel
-from trunkline.console.readers import RecentActivity
+from trunkline.console.readers import MAX_WRITES, RecentActivity
 from trunkline.console.series_panels import draw_queries_by_line
 from trunkline.console.servers.board import ServerBoard
 from trunkline.documents.kind_names import SECTION_OF
@@ -59,7 +59,8 @@ async def build(ctx: PageContext) -> None:
     await draw_queries_by_line(ctx)
 
     async def update() -> None:
-        show_changes(await ctx.call(ctx.feed.recent.read, ctx.state.revision))
+        table_version = ctx.state.status.line_table if ctx.state.status else ""
+        show_changes(await ctx.call(ctx.feed.recent.read, ctx.state.revision, table_version))
 
     await RefreshTask(update).follow(ctx)
 
@@ -126,7 +127,10 @@ class _Change(NamedTuple):
 @lru_cache(CACHED_STATES)
 def _recent_rows(t: Translator, activity: RecentActivity, now: int) -> tuple[Markup, ...]:
     """The rows of the list. `now` is in whole seconds, so pages that are updated in the same second share a result."""
-    rows = tuple(_recent_row(t, _write(t, write), now) for write in activity.writes)
+    changes = [_write(t, write) for write in activity.writes]
+    changes += [_Change(table.at, f"{table.by} {t('changed the line table')}", table.why) for table in activity.tables]
+    changes.sort(key=lambda change: change.at, reverse=True)
+    rows = tuple(_recent_row(t, change, now) for change in changes[:MAX_WRITES])
     return rows or (item(t("No events yet."), classes="quiet"),)
 
 

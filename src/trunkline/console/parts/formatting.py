@@ -174,6 +174,11 @@ def line_users(t: Translator, code: str, regions: Reason | None = None) -> str:
     return t("Other lines") if code == "default" and not regions else t.clients(code, regions)
 
 
+def uptime_share(uptime: float) -> str:
+    """An uptime in per cent, without the sign. Rounding hides no outage."""
+    return "100" if uptime >= 1 else f"{min(100 * uptime, 99.99):.2f}"
+
+
 def percent_failed(t: Translator, share: float) -> str:
     """A share of failed checks, from 0 to 1, such as `45 % failed`. Only none is 0 %, and only all is 100 %."""
     percent = min(max(round(100 * share), 1), 99) if 0 < share < 1 else round(100 * share)

@@ -57,6 +57,8 @@ FORCED_UP = State("forced", "back_hand", "Forced up")
 FORCED_DOWN = State("forced", "back_hand", "Forced down")
 HELD_BY_BRAKE = State("down", "pan_tool", "Down, held by the brake")
 UNKNOWN = State("unknown", "pending", "Unknown")
+CHECKING = State("unknown", "pending", "Checking")
+"""An address before the result of its first check."""
 UNCHECKED = State("partly", "visibility_off", "Unchecked")
 
 NORMAL = State("ok", "check_circle", "Normal")
@@ -120,6 +122,8 @@ def state_of(row: ObjectStatus | LoggedStatus) -> State:
         return DOWN_FOR_SOME
     if isinstance(row, AddressStatus) and row.unchecked and row.health == "ok":
         return UNCHECKED
+    if isinstance(row, AddressStatus) and row.reason.code == "not_checked":
+        return CHECKING
     if isinstance(row, LoggedStatus) and row.health == "ok" and "cannot_check" in row.reason.codes:
         return UNCHECKED
     # A log entry has no field `lines`, so only its reason shows that the object is up for some lines only.

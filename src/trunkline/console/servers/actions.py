@@ -10,6 +10,7 @@ from trunkline.console.page import PageContext
 from trunkline.console.parts.markup import Markup, join_markup, span
 from trunkline.console.parts.state import (
     BY_WORD,
+    CHECKING,
     UNKNOWN,
     State,
     chip,
@@ -24,6 +25,8 @@ Action = Callable[[], Awaitable[object]]
 
 
 def server_state(server: ServerStatus) -> State:
+    if server.state == "up" and server.reason.code == "not_checked":
+        return CHECKING
     return BY_WORD.get(server.word, UNKNOWN)
 
 

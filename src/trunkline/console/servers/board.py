@@ -11,16 +11,16 @@ from trunkline.console.diagnostics.simulation_url import url_of_choices
 from trunkline.console.i18n import Translator
 from trunkline.console.page import PageContext
 from trunkline.console.parts.data_table import Rows
-from trunkline.console.parts.formatting import server_path, site_name
+from trunkline.console.parts.formatting import server_path, site_name, uptime_share
 from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, item, span
 from trunkline.console.parts.refresh import RefreshTask
-from trunkline.console.parts.state import BY_WORD, UNKNOWN, chip
+from trunkline.console.parts.state import BY_WORD, CHECKING, UNKNOWN, chip
 from trunkline.console.parts.widgets import Text, named, on_page
 from trunkline.console.readers import SERVERS_LIFETIME
 from trunkline.console.servers.dialogs import retire_site
 from trunkline.console.take_out.actions import put_site_back
 from trunkline.console.take_out.drain import drain_site
-from trunkline.results.servers import ServerGroup, ServerRow
+from trunkline.results.servers import ServerGroup, ServerGroups, ServerRow
 from trunkline.results.traffic import rate_text
 
 
@@ -47,10 +47,8 @@ class ServerBoard(RefreshTask):
         t = ctx.t
         servers, rate = await ctx.call(ctx.feed.recent.servers, ctx.state.read_at)
         count = sum(servers.states.values())
-        monitored = count - servers.states.get("not monitored", 0)
-        up = t("{up} of {count} up", up=f"{servers.states.get('up', 0):,}", count=f"{monitored:,}")
         load = t("{rate} queries/s", rate=rate_text(rate))
-        self._figures.set_text(f"{up} · {load}" if monitored else load)
+        self._figures.set_text(" · ".join(filter(None, (up_text(t, servers), load))))
         self._section.set_visibility(count > 0)
         self._groups.show({(group.site, group.carrier): group for group in servers.groups})
         left_out = count - sum(row.count for group in servers.groups for row in group.rows)
@@ -73,6 +71,15 @@ class ServerBoard(RefreshTask):
                 title.set_text(t("Other servers" if len(self._groups.current) > 1 else "All servers"))
 
         return show
+
+
+def up_text(t: Translator, servers: ServerGroups) -> str:
+    """How many servers are up. Empty if one is neither up nor out, because either count would then mislead."""
+    monitored = {state: count for state, count in servers.states.items() if state != "not monitored"}
+    awaits_check = any(row.awaits_check for group in servers.groups for row in group.rows)
+    if not monitored or awaits_check or monitored.keys() - {"up", "down", "drained"}:
+        return ""
+    return t("{up} of {count} up", up=f"{monitored.get('up', 0):,}", count=f"{sum(monitored.values()):,}")
 
 
 def _draw_site_menu(ctx: PageContext, site: str) -> Callable[[set[str]], None]:
@@ -98,7 +105,7 @@ def _draw_site_menu(ctx: PageContext, site: str) -> Callable[[set[str]], None]:
 
 def row_markup(t: Translator, row: ServerRow) -> Markup:
     """One server, or several in the same state."""
-    state = BY_WORD.get(row.state, UNKNOWN)
+    state = CHECKING if row.awaits_check else BY_WORD.get(row.state, UNKNOWN)
     name = row.name if row.count == 1 else t("{count} servers", count=f"{row.count:,}")
     link = html_tag("a", {"class": "name", "href": server_path(row.address) if row.count == 1 else "/addresses"}, name)
     users = t.clients("", row.users) if row.users else ""
@@ -111,21 +118,22 @@ def row_markup(t: Translator, row: ServerRow) -> Markup:
 
 def _last_day(t: Translator, row: ServerRow, present: str) -> tuple[Markup, Markup]:
     """The strip and the uptime. The last bar is the present state, which the record has only after a minute."""
-    percent = "–"
-    description = t("No checks were counted yet.")
+    percent = ""
+    description = t("Checks, last 24 hours")
     if row.uptime is not None:
-        is_perfect = row.uptime >= 1 and row.state not in ("down", "partly down", "no page")
-        share = "100" if is_perfect else f"{min(100 * row.uptime, 99.99):.2f}"  # rounding must hide no outage
+        share = uptime_share(row.uptime)
         percent = f"{share} %"
         description = t("Uptime {share} %", share=share)
-    bars = (span("", f"bar-{code}") for code in (*map(_bar_state, row.day), present))
+    past = (_bar_state(uptime, is_new=row.uptime is None) for uptime in row.day)
+    bars = (span("", f"bar-{code}") for code in (*past, present))
     attributes = {"class": "day", "role": "img", "aria-label": description, "title": description}
     return html_tag("span", attributes, *bars), span(percent, "quiet number")
 
 
-def _bar_state(uptime: float | None) -> str:
+def _bar_state(uptime: float | None, *, is_new: bool) -> str:
+    """The first five minutes of a new server may have only seconds of checks, which must not make a bar red."""
     if uptime is None:
         return "none"
     if uptime >= 1:
         return "ok"
-    return "partly" if uptime > 0.5 else "down"
+    return "partly" if uptime > 0.5 or is_new else "down"

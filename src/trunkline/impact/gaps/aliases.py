@@ -53,10 +53,14 @@ def _checked_hosts(domain: AccessDomain, config: Config) -> set[str]:
 
 
 def name_not_steered(installation: Installation) -> Findings:
-    """Names that users type, and that lead the users of some line elsewhere."""
+    """Names that users type, and that lead the users of some line elsewhere.
+
+    The names whose CNAME record was found, though not for each line, come last: only the first unknowns are listed.
+    """
     if installation.aliases is None:
         yield Unknown(Reason("unchecked_aliases"))
         return
+    found = []
     for alias, trace in installation.aliases.items():
         if trace is None:
             yield Unknown(Reason("unchecked_alias_not_queried", name=alias.name), alias.name)
@@ -65,4 +69,9 @@ def name_not_steered(installation: Installation) -> Findings:
             remedy = Reason("close_name_not_steered", record=cname_record(alias.name, alias.targets[0]))
             yield Finding(alias.name, summary, remedy)
         elif trace.obstacle:
-            yield Unknown(Reason("unchecked_alias", name=alias.name, cause=trace.obstacle), alias.name)
+            unknown = Unknown(Reason("unchecked_alias", name=alias.name, cause=trace.obstacle), alias.name)
+            if trace.obstacle.code == "provider_ignores_subnets":
+                found.append(unknown)
+            else:
+                yield unknown
+    yield from found

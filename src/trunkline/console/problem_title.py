@@ -1,0 +1,63 @@
+"""Divides what the node says about a problem into a short title, and the sentences below it."""
+
+from __future__ import annotations
+
+import re
+from typing import Any, NamedTuple
+
+from trunkline.console.i18n import Translator
+from trunkline.reasons.catalogue import TEMPLATES
+from trunkline.reasons.reason import Reason, several
+
+_BRACKETS_OR_BREAK = re.compile(r"\([^()]*\)|（[^（）]*）|“[^”]*”|(?P<break>[:;.] |[：；。])")
+"""A title ends at the first break outside brackets and quotes."""
+
+
+class Titled(NamedTuple):
+    """All but the title may be empty."""
+
+    title: str
+    outcome: str
+    cause: str
+    remedy: str = ""
+
+
+def titled_summary(t: Translator, summary: Reason) -> Titled:
+    """The first clause of a summary is its title."""
+    short, causes = _without_causes(t.retitled(summary))
+    text = t.capitalized_in(short, t.without_remedy(short))
+    end = next((found for found in _BRACKETS_OR_BREAK.finditer(text) if found["break"]), None)
+    title = text[: end.start()] if end else text
+    outcome = t.capitalized_in(short, text[end.end() :]) if end else ""
+    return Titled(title, outcome, _cause_text(t, causes), t.remedy(short))
+
+
+def titled_failure(t: Translator, failure: Reason) -> Titled:
+    """What has failed is the title, and the results of the checks are the cause."""
+    parts = dict(failure.parameters)["reasons"] if failure.code == "several" else (failure,)
+    names_incident = any(code.startswith("cause_") for code in parts[0].codes)
+    if names_incident:  # the other parts are results of checks
+        return Titled(t.sentence(parts[0]), "", _cause_text(t, list(parts[1:])))
+    short, causes = _without_causes(failure)
+    return Titled(t.sentence(short), "", _cause_text(t, causes))
+
+
+def _cause_text(t: Translator, causes: list[Reason]) -> str:
+    return t.reason(several([*dict.fromkeys(causes)])) if causes else ""
+
+
+def _without_causes(reason: Reason) -> tuple[Reason, list[Reason]]:
+    """The reason without the causes that it has in brackets, and those causes."""
+    causes: list[Reason] = []
+
+    def shortened(value: Any) -> Any:
+        if isinstance(value, tuple):
+            return tuple(map(shortened, value))
+        if not isinstance(value, Reason):
+            return value
+        parameters = dict(value.parameters)
+        if "[ ({cause})]" in TEMPLATES.get(value.code, "") and isinstance(parameters.get("cause"), Reason):
+            causes.append(parameters.pop("cause"))
+        return Reason(value.code, **{name: shortened(inner) for name, inner in parameters.items()})
+
+    return shortened(reason), causes
