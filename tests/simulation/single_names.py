@@ -58,6 +58,11 @@ def firewall(chance, story, begins):
 KINDS = crash, deployment, flapping, firewall
 
 
+def seconds_of_requests(story, failure):
+    """At the manual's limit of one request in 1.5 s: a round, and three good responses for each failed page."""
+    return 1.5 * len(story.types) * (story.name_count + 3 * len(failure.names))
+
+
 def draw(seed):
     chance = random.Random(seed)
     kind = KINDS[seed % len(KINDS)]
@@ -67,7 +72,8 @@ def draw(seed):
     failures = tuple(kind(chance, story, begins))
     if kind is crash and story.name_count == 20 and story.installation is TWO_NODES and len(failures) == 1:
         story = replace(story, faults=(loses_power("ns1").at(begins - chance.choice([0, 30]), 10_000),))
-    return kind, replace(story, failures=failures, seconds=max(failure.ends for failure in failures) + 180)
+    to_return = max(180, *(seconds_of_requests(story, failure) for failure in failures))
+    return kind, replace(story, failures=failures, seconds=max(failure.ends for failure in failures) + to_return)
 
 
 def judge(seed, log=None):
