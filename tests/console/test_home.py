@@ -124,6 +124,11 @@ def test_the_results_of_checks_are_below_the_title_of_an_incident() -> None:
     assert titled_failure(Translator(), failure) == ("Failure of web", "", "HTTP 403", "")
 
 
+def test_the_lines_on_which_a_server_works_are_no_cause() -> None:
+    failure = several([Reason("cause_server", name="web"), Reason("up_for", lines=("telecom",))])
+    assert titled_failure(Translator(), failure) == ("Failure of web", "", "", "")
+
+
 def test_the_console_has_the_words_of_commands_for_all_states_of_servers() -> None:
     assert BY_WORD.keys() >= set(STATE_WORDS)
 

@@ -43,7 +43,9 @@ def titled_failure(t: Translator, failure: Reason) -> Titled:
 
 
 def _cause_text(t: Translator, causes: list[Reason]) -> str:
-    return t.reason(several([*dict.fromkeys(causes)])) if causes else ""
+    if all(cause.code == "up_for" for cause in causes):  # where a server works explains no failure
+        return ""
+    return t.reason(several([*dict.fromkeys(causes)]))
 
 
 def _without_causes(reason: Reason) -> tuple[Reason, list[Reason]]:
