@@ -189,12 +189,12 @@ def _menu(t: Translator, offered: Sequence[Page], page: Page) -> Iterator[Markup
 def _link(t: Translator, page: Page, open_page: Page) -> Markup:
     """The menu's link to `page`.
 
-    It is marked as current if `page` is the open page, or is the list that contains the open page's object.
+    It is marked as current if `page` is the open page, has it as a part, or is the list that contains its object.
     """
     aria_current = ""
     if page is open_page:
         aria_current = "page"
-    elif page.contains(open_page):
+    elif page.contains(open_page) or open_page.path in page.parts.values():
         aria_current = "true"
     label = span(join_markup(icon(page.icon), span(t(page.title))), "menu-words")
     return html_tag("a", {"href": page.path, "class": "menu-link", "aria-current": aria_current}, label)
