@@ -54,10 +54,10 @@ def test_many_servers_share_rows_unless_few_are_in_trouble(down, rows):
 
 def test_a_bar_has_the_worst_step_of_its_half_hour_and_unrecorded_time_is_unknown():
     day = SeriesTable()
-    for step in range(10):
+    for step in range(18):
         day.add(step * STEP, {SeriesKind.ADDRESS_UPTIME: {"server-mobile": (0 if step == 2 else 60, 60)}})
     mobile, telecom, _ = (group.rows[0] for group in groups(given.tutorial_config(), day=day))
-    assert (mobile.day, mobile.uptime) == ((*[None] * 46, 0, 1), 0.9)
+    assert (mobile.day, mobile.uptime) == ((*[None] * 45, 0, 1, 1), 17 / 18)
     assert (telecom.day, telecom.uptime) == ((None,) * 48, None)
 
 

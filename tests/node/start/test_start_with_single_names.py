@@ -38,6 +38,7 @@ async def stopped(tmp_path: Path) -> NodeHarness:
     )
     async with harness.running():
         await harness.first_checks()
+        await wait_until((tmp_path / STATE).exists)
     return harness
 
 
@@ -80,4 +81,4 @@ async def test_a_state_that_asks_first_without_active_members_is_replaced(stoppe
     async with stopped.restarted().running() as harness:
         await wait_until(lambda: harness.engine.started)
         assert harness.query(NAME) == {"192.0.2.1"}
-    assert "asks_first" not in first_row(tmp_path)
+        await wait_until(lambda: "asks_first" not in first_row(tmp_path))
