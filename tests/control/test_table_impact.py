@@ -87,4 +87,4 @@ def test_domains_are_sorted_by_impact_and_name() -> None:
 
 def test_names_with_the_same_move_share_a_sentence() -> None:
     impact = moved({"10.0.0.0/9": ["unicom"]}, WWW, by_line("shop", t="telecom", u="unicom", d="default"))
-    assert list(map(str, impact.moves)) == ["the unicom network: one → two for 2 names"]
+    assert list(map(str, impact.moves)) == ["the unicom network: one → two for shop.example.com, www.example.com"]

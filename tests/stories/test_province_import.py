@@ -82,7 +82,7 @@ def test_imported_provinces_change_answers_without_a_lost_query_until_rolled_bac
         output = lines(node, "import", str(xdb), "--name", "provinces", "--reason", "provinces at last")
         answered = stream.answered
         eventually(lambda: stream.answered > answered + 100)
-    assert re.search(r" → \S+ for 1 name", output)
+    assert re.search(rf" → \S+ for {NAME}", output)
     assert stream.lost == 0
     assert sorted(map(sorted, stream.answers)) == [[GUANGDONG], [TELECOM]]
     assert answers(node) == IMPORTED

@@ -39,7 +39,7 @@ def test_an_imported_list_of_networks_changes_answers(run: Run, tutorial: None) 
     ended = run("lines", "import", "our list.txt", "--line", "unicom", "--reason", "a lease")
     assert ended.exit_code == 0, ended.output
     assert "our list.txt: 1 row, format cidr" in ended.stdout
-    assert "the unicom network: server-mobile → server-unicom for 1 name\n" in ended.stdout
+    assert "the unicom network: server-mobile → server-unicom for gtm.example.com\n" in ended.stdout
     assert ended.stdout.endswith("to undo it: trunkline lines rollback\n")
     assert "in use: line table country 2026-" in ended.stdout
     assert lines_of(run, "8.8.8.8") == "unicom"

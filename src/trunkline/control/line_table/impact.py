@@ -10,6 +10,7 @@ from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.documents.line_summary import summarise_lines
 from trunkline.impact.name_counts import names_of
+from trunkline.impact.problems.server_problems import first_names
 from trunkline.lines.catalogue import DEFAULT
 from trunkline.lines.table_diff import LineTableDiff
 from trunkline.reasons.reason import Reason
@@ -61,7 +62,7 @@ class _Move:
 
     def reason(self, before: Answer, after: Answer) -> Reason:
         users = summarise_lines(self.lines - {DEFAULT}) if self.lines - {DEFAULT} else Reason("other_users")
-        return Reason("table_moves", users=users, before=before, after=after, count=len(self.names))
+        return Reason("table_moves", users=users, before=before, after=after, names=first_names(sorted(self.names)))
 
 
 def _groups(diff: LineTableDiff, published: EngineState) -> Iterator[tuple[list[str], Moves, Choices]]:

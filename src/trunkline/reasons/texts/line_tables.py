@@ -7,8 +7,8 @@ TEXTS = {
     "on_no_carrier": Text("matches no carrier's line[, not {line}]", "未匹配任何运营商线路[，而非{line}线路]"),
     "on_other_line": Text("matches {carrier}, not {line}", "匹配{carrier}线路，而非{line}线路"),
     "table_moves": Text(
-        "{users}: {before:, } → {after:, } for {count:name|names}",
-        "{users}：{count} 个域名从 {before:、} 改为解析到 {after:、}",
+        "{users}: {before:, } → {after:, } for {names}",
+        "{users}：{names} 从 {before:、} 改为解析到 {after:、}",
     ),
     "other_answers": Text(
         "{access_domain} changes its answer for {v4} of IPv4 addresses and {v6} of IPv6 networks: {after:, } instead "
