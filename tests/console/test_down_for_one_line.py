@@ -54,8 +54,8 @@ def cut(console):
 def test_pages_say_for_whom_it_is_down(cut, open_page, locale, mobile, sentence):
     t = Translator(locale[:2])
     page = open_page("/", locale=locale)
-    problem = page.locator(".problem-list > li")
-    expect(problem).to_contain_text([sentence])
+    problem = page.locator(".problem-list > li").filter(has_text=sentence)
+    expect(problem).to_have_count(1)
     expect(problem).to_contain_text([t("Failed over")])
     expect(problem.locator(".problem-summary")).to_contain_text([mobile])
     problem.locator("summary").click()
