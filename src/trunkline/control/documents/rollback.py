@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import asyncio
 import time
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
+from functools import partial
 
 from trunkline.control.documents.apply import parse_large_zones
 from trunkline.control.documents.change import ConfigChange, Draft
@@ -39,36 +40,59 @@ async def rollback(node: Node, revision: Revision) -> ConfigChange:
     past = await config_at(node.storage.documents, revision)
     past_documents = [document for key, document in past.documents.items() if belongs_in_file(key)]
     parsed_documents = await parse_large_zones(past_documents, node.stored)
+    last_seen = await _last_seen(node, past, revision)
 
     def derive(present: Config) -> Draft:
         restored = with_stored_records(parsed_documents, present)
         differing = [document for document in restored if document != present.documents.get(key_of(document))]
         created_since = [key for key in present.documents if belongs_in_file(key) and key not in past.documents]
-        return Draft(carried_over=[*differing, *_returning_orders(past, present, time.time())], deleted=created_since)
+        orders = _returning_orders(past, last_seen, present, time.time())
+        return Draft(carried_over=[*differing, *orders], deleted=created_since)
 
     return ConfigChange(derive, reason=str(Reason("change_rolled_back", revision=revision)), covers_all=True)
 
 
-def _returning_orders(past: Config, present: Config, now: float) -> Iterator[Document]:
-    """The orders of the addresses that a rollback creates again, with what has changed for their servers since.
+async def _last_seen(node: Node, past: Config, revision: Revision) -> dict[str, Config]:
+    """For the addresses of `past` that may have had orders: the latest configuration in which each existed."""
+    present = node.stored
+    ordered = {name for config in (past, present) for kind in OPERATIONS for name in config.of_kind(kind)}
+    gone = {name for name, address in past.addresses.items() if not _still_exists(address, present)}
+    last_seen = dict.fromkeys(ordered.intersection(past.addresses) - gone, present)
+    if not gone:
+        return last_seen
+    writes_since = partial(node.store.history, after=revision, limit=present.revision)
+    for kind in OPERATIONS:
+        ordered |= {change.key for write in await writes_since(kind=kind) for change in write.changes}
+    missing = gone & ordered
+    for write in await writes_since(kind=Address.kind):
+        if names := [change.key for change in write.changes if change.before and change.key in missing]:
+            config = await config_at(node.storage.documents, write.revision - 1)
+            last_seen |= {name: config for name in names if _still_exists(past.addresses[name], config)}
+            missing.difference_update(last_seen)
+    return last_seen
+
+
+def _returning_orders(past: Config, last_seen: Mapping[str, Config], present: Config, now: float) -> Iterator[Document]:
+    """The last orders of the addresses that a rollback creates again, with what has changed for their servers since.
 
     A forced `up` does not return, because the server may have been switched off.
     """
     renamed = {address.endpoint for name, address in present.addresses.items() if name not in past.addresses}
-    for old in (order for kind in OPERATIONS for order in past.of_kind(kind).values()):
-        address = past.addresses.get(old.name)
-        if address is None or _still_exists(address, present):
+    for name, last in last_seen.items():
+        address = past.addresses[name]
+        if _still_exists(address, present) or address.endpoint in renamed:
             continue
-        if address.endpoint in renamed or (isinstance(old, Override) and old.state == "up"):
-            continue
-        remaining = [name for name in past.servers.of(old.name).types if _still_exists(past.addresses[name], present)]
+        remaining = [other for other in last.servers.of(name).types if _still_exists(last.addresses[other], present)]
         others = trusted_by(address.team, remaining, present)
-        then, since = ({order.kind: order for order in common_orders(others, config)} for config in (past, present))
-        order = following(old.name, old, then.get(old.kind), since.get(old.kind), now)
-        if of_namesake := present.of_kind(old.kind).get(old.name):  # it may be the order of the whole site
-            order = following(old.name, of_namesake, None, order, now)
-        if order and not has_ended(order, now):  # nodes count its duration from `since`
-            yield order.model_copy(update={"since": now}) if isinstance(order, Override | Silence) else order
+        then, since = ({order.kind: order for order in common_orders(others, config)} for config in (last, present))
+        for old in filter(None, (last.of_kind(kind).get(name) for kind in OPERATIONS)):
+            if isinstance(old, Override) and old.state == "up":
+                continue
+            order = following(name, old, then.get(old.kind), since.get(old.kind), now)
+            if of_namesake := present.of_kind(old.kind).get(name):  # it may be the order of the whole site
+                order = following(name, of_namesake, None, order, now)
+            if order and not has_ended(order, now):  # nodes count its duration from `since`
+                yield order.model_copy(update={"since": now}) if isinstance(order, Override | Silence) else order
 
 
 def _still_exists(address: Address, present: Config) -> bool:
