@@ -15,6 +15,7 @@ from tests.support.given import override
 from tests.support.ports import free_port
 from tests.support.processes import GTM, MOBILE, TELECOM, UNICOM
 from tests.support.waiting import eventually
+from trunkline.client import Client
 from trunkline.console.i18n import Translator
 
 t = Translator("en")
@@ -195,3 +196,24 @@ def test_the_menu_of_a_site_changes_only_the_servers_of_a_team(open_page: Open, 
             assert client.site("paris").addresses == ["paris-2"]
         finally:
             client.revoke_token("of-shop")
+
+
+def test_the_drain_of_a_site_shows_whose_drain_it_replaces(open_page: Open, console: TutorialConsole) -> None:
+    pools = given.pool("Paris", ["paris"], site="Paris"), given.pool("Tokyo", ["tokyo"], site="Tokyo")
+    domain = given.domain(NAME, ["Paris", "Tokyo"], policy="proximity")
+    with console.tutorial.node.client() as client:
+        client.apply([*given.addresses("paris", "tokyo"), *pools, domain])
+        page = open_page("/")
+        choose(page, "Drain …")
+        dialog = page.get_by_role("dialog")
+        dialog.get_by_label("Reason (visible to all users)").fill("test")
+        with Client(client.url, client.create_token("alice", role="operator").secret) as alice:
+            alice.apply({"overrides": [{"name": "paris", "state": "drain", "reason": "power", "tag": "site"}]})
+        button(dialog, "Drain").click()
+        question = page.get_by_role("alertdialog")
+        expect(question).to_contain_text("this ends a drain of paris, ordered by alice (power)", ignore_case=True)
+        question.get_by_label("Type settings to confirm").fill("settings")
+        button(question, "Drain").click()
+        expect(dialog).to_have_count(0)
+        assert client.get("override", "paris").body["reason"] == "test"
+        client.revoke_token("alice")

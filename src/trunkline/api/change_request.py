@@ -89,8 +89,8 @@ class ChangeRequest:
         str,
         Query(
             max_length=1100,
-            description="`harm.digest` of a plan: any other harm is refused. `harm.confirmation` compares only "
-            "the name, or the number of names",
+            description="`harm.digest` of a plan, or several with commas: any other harm is refused. "
+            "`harm.confirmation` compares only the name, or the number of names",
         ),
     ] = ""
 

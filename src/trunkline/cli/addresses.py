@@ -72,7 +72,7 @@ def read_tag(text: str) -> str:
 
 def plan_overrides(client: Client, addresses: Iterable[str], state: str, reason: str, duration: str | None) -> Plan:
     """What `put_overrides` would change. Raises the same errors as `put_overrides`."""
-    return client.plan([_override_document(name, state, reason, duration, time.time()) for name in addresses])
+    return client.plan([override_document(name, state, reason, duration, time.time()) for name in addresses])
 
 
 def put_overrides(
@@ -88,13 +88,15 @@ def put_overrides(
 ) -> ApplyResult:
     """Writes the overrides of these addresses in one revision."""
     now = client.node_time()
-    overrides = (_override_document(name, state, reason, duration, now) for name in addresses)
+    overrides = (override_document(name, state, reason, duration, now) for name in addresses)
     options = {"alert": alert, "tag": tag, "for_site": for_site}
     documents = [override.model_copy(update=options) for override in overrides]
     return apply_feature(client, documents, reason, "drains with a tag") if tag else client.apply(documents, why=reason)
 
 
-def _override_document(address: str, state: str, reason: str, duration: str | None, now: float) -> Override:
+def override_document(
+    address: str, state: str, reason: str, duration: str | None, now: float, tag: str | None = None
+) -> Override:
     """An override of an address, starting at `now`. Raises a usage error or DocumentError if an option is invalid."""
     from trunkline.documents.pool import Override  # slow to import
     from trunkline.documents.reading.read import read_document
@@ -103,7 +105,7 @@ def _override_document(address: str, state: str, reason: str, duration: str | No
         command = f"trunkline override --reason '…' {shell_arguments(address, state)}"
         raise typer.BadParameter(f"a reason is required: {command}")
     expires = None if duration is None else now + read_duration(duration)
-    fields = {"name": address, "state": state, "reason": reason, "expires": expires}
+    fields = {"name": address, "state": state, "reason": reason, "expires": expires, "tag": tag}
     return read_document(Override, fields, lambda path: f"override {address}")
 
 
@@ -335,7 +337,7 @@ def _warn_of_same_endpoint(client: Client, text: str, names: Sequence[str]) -> N
 def _require_address(client: Client, name: str) -> None:
     """Raises NotFound if there is no such address, DocumentError if none can have this name."""
     if "/" in name:  # it would change the route
-        _override_document(name, "drain", "…", None, 0.0)
+        override_document(name, "drain", "…", None, 0.0)
     try:
         client.get("address", name)
     except NotFound:

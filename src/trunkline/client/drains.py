@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Collection, Sequence
+from collections.abc import Callable, Collection, Sequence
 from dataclasses import replace
+from functools import partial
 from itertools import islice
-from typing import TYPE_CHECKING, NamedTuple
+from typing import TYPE_CHECKING, NamedTuple, TypeVar
 
 from trunkline.client.documents import DocumentClient
-from trunkline.documents.drains.drain_tags import SITE_TAG, given_tag
+from trunkline.documents.drains.drain_tags import NO_REASON_YET, SITE_TAG, given_tag
 from trunkline.errors import DocumentError, NotFound
 from trunkline.reasons.reason import Reason
 from trunkline.reasons.shell import shell_arguments, shell_word
@@ -18,10 +19,12 @@ if TYPE_CHECKING:
     from trunkline.client import Client
     from trunkline.documents.document import Document
     from trunkline.documents.maintenance import Maintenance, Occurrence
-    from trunkline.documents.pool import Drain
+    from trunkline.documents.pool import Drain, Override
     from trunkline.results.documents import ApplyResult, Plan
+    from trunkline.results.harm import Harm
     from trunkline.results.servers import SiteServers
 
+T = TypeVar("T")
 
 COMPARED_OCCURRENCES = 370
 """How many occurrences of a series are checked for an overlap with other maintenance: a year, for a daily series."""
@@ -37,22 +40,39 @@ class DrainPreview(NamedTuple):
     """Other addresses that count as drained in the plan, because their maintenance is at the same time."""
 
 
-def preview_drain(client: DocumentClient, names: Collection[str], schedule: Maintenance | None = None) -> DrainPreview:
-    """The preview of a drain of these addresses: now, or at the times of `schedule`."""
+def preview_drain(
+    client: DocumentClient, names: Collection[str], order: Override | Maintenance | None = None
+) -> DrainPreview:
+    """The preview of this drain or maintenance for each of these addresses. Without an `order`, it is that of a drain
+    that replaces no other."""
     from trunkline.documents.pool import Override  # slow to import
 
-    overlapping: list[Maintenance] = []
-    if schedule:
-        occurrences = list(islice(schedule.occurrences(client.node_time()), COMPARED_OCCURRENCES))
-        others = [planned for planned in planned_maintenance(client) if planned.name not in names]
-        overlapping = [planned for planned in others if _overlaps(planned, occurrences)]
-    drains = [Override(name=name, state="drain", reason="…") for name in names]
+    stand_in = Override(name="any", state="drain", reason=NO_REASON_YET)
+    if order is None or isinstance(order, Override):
+        return DrainPreview(client.plan(_for_each(names, order or stand_in)))
+    occurrences = list(islice(order.occurrences(client.node_time()), COMPARED_OCCURRENCES))
+    stored = planned_maintenance(client)
+    overlapping = [planned for planned in stored if planned.name not in names and _overlaps(planned, occurrences)]
     # By its reason the node recognises a drain that is only assumed, and so may be another team's.
     assumed = [Override(name=planned.name, state="drain", reason=planned.reason) for planned in overlapping]
-    plan = client.plan([*drains, *assumed])
+    plan = client.plan([*_for_each(names, stand_in), *assumed])
     if plan.harm and assumed and _harmed(plan) == _harmed(client.plan(assumed)):
         plan = replace(plan, harm=None)  # the other work does that harm alone
+    if any(planned.name in names for planned in stored):
+        harm_of_write = _send_orders(client.plan, _for_each(names, order)).harm
+        plan = replace(plan, harm=_together(plan.harm, harm_of_write))
     return DrainPreview(plan, tuple(planned.name for planned in overlapping))
+
+
+def _for_each(names: Collection[str], order: Document) -> list[Document]:
+    return [order.model_copy(update={"name": name}) for name in names]
+
+
+def _together(first: Harm | None, second: Harm | None) -> Harm | None:
+    """Both harms as one. If it is confirmed, the node accepts a write that does either."""
+    if first and second:
+        return replace(first, groups=(*first.groups, *second.groups), digest=f"{first.digest},{second.digest}")
+    return first or second
 
 
 def _harmed(plan: Plan) -> list[tuple[object, ...]]:
@@ -64,14 +84,18 @@ def _harmed(plan: Plan) -> list[tuple[object, ...]]:
 def apply_orders(
     client: DocumentClient, orders: Sequence[Document], *, why: str, expected: int | None = None
 ) -> ApplyResult:
-    """Writes drains, maintenance or silences. A node that does not know the field `for_site` gets them without it."""
+    """Writes drains, maintenance or silences."""
+    return _send_orders(partial(client.apply, why=why, expected=expected), orders)
+
+
+def _send_orders(send: Callable[[Sequence[Document]], T], orders: Sequence[Document]) -> T:
+    """A node of 37a194a3 gets the orders without the field `for_site`, because a drain must never be refused."""
     try:
-        return client.apply(orders, why=why, expected=expected)
+        return send(orders)
     except DocumentError as error:
         if not _is_about_site(error):
             raise
-    unmarked = [order.model_copy(update={"for_site": False}) for order in orders]
-    return client.apply(unmarked, why=why, expected=expected)
+    return send([order.model_copy(update={"for_site": False}) for order in orders])
 
 
 def drain_of_site(

@@ -21,6 +21,7 @@ Effect = Literal[
     "no_sign_in",
     "no_by_line",
     "no_rate_limit",
+    "no_order",
 ]
 
 LOST_SETTINGS = "settings"
@@ -38,7 +39,7 @@ class HarmedNames:
     no_host      they begin to use a flattened host that has no IP address
 
     The other effects are lost settings, and have no names: no_validation, no_location, no_updates, no_secondaries,
-    no_watch, no_alerts, no_sign_in, no_by_line and no_rate_limit.
+    no_watch, no_alerts, no_sign_in, no_by_line, no_rate_limit, and no_order for a drain or planned maintenance.
 
     The other fields:
 
@@ -77,7 +78,9 @@ class Harm:
     digest: str = ""
 
     def tells(self, warning: Reason) -> bool:
-        """Whether the sentence of a group has the fault of this warning."""
+        """Whether the sentence of a group is this warning, or has its fault."""
+        if any(group.reason == warning for group in self.groups):
+            return True
         harm_causes = [dict(group.reason.parameters).get("cause") for group in self.groups]
         causes = [each for cause in harm_causes if cause for each in dict(cause.parameters).get("reasons", [cause])]
         return warning.code == "trial_worse" and dict(warning.parameters)["cause"] in causes

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import math
 import time
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
+from functools import partial
 from typing import TYPE_CHECKING, Annotated
 
 import typer
@@ -19,6 +20,7 @@ from trunkline.cli.addresses import (
     Selection,
     Sites,
     apply_feature,
+    override_document,
     put_overrides,
     read_tag,
     select_addresses,
@@ -44,7 +46,7 @@ from trunkline.reasons.shell import shell_word
 
 if TYPE_CHECKING:
     from trunkline.documents.maintenance import Maintenance
-    from trunkline.results.documents import ApplyResult, Plan
+    from trunkline.results.documents import ApplyResult
     from trunkline.results.harm import Harm
     from trunkline.results.status import OtherDrain, OverrideStatus
 
@@ -126,14 +128,17 @@ def drain(
     selection = select_addresses(session.client, addresses, pools, sites)
     names = selection.names
     tag = tag or (SITE_TAG if sites else None)
+    why = reason if reason.strip() else "dry run"
     schedule = None
     if at is not None:
-        fields = {"name": names[0], "reason": reason.strip() or "dry run", "alert": alert, "for_site": bool(sites)}
+        fields = {"name": names[0], "reason": why.strip(), "alert": alert, "for_site": bool(sites)}
         schedule = read_schedule(fields, at, seconds, repeat, time_zone)
+    order = schedule or override_document(names[0], "drain", why, duration, session.client.node_time(), tag)
+    make_preview = partial(preview_drain, session.client, names, order)
     if dry_run:
-        _print_dry_run(session, selection, schedule)
+        _print_dry_run(session, selection, schedule, make_preview())
         return
-    with _previewed(session, selection, schedule, yes=yes, refuse=refuse_harm, is_brief=wait) as shown:
+    with _previewed(session, selection, schedule, make_preview, yes=yes, refuse=refuse_harm, is_brief=wait) as shown:
         shown_harm, shown_warnings = shown
         if schedule:
             _plan_maintenance(session, selection, schedule, shown_warnings, refuse=refuse_harm)
@@ -145,9 +150,9 @@ def drain(
         )
     print_harm(result.harm, shown_harm)
     print_warnings(result, shown_warnings)
-    replaced = {
-        change.key: earlier_overrides[change.key] for change in result.documents if change.key in earlier_overrides
-    }
+    is_told = result.harm and any(group.effect == "no_order" for group in result.harm.groups)
+    changed = () if is_told else (change.key for change in result.documents)
+    replaced = {name: earlier_overrides[name] for name in changed if name in earlier_overrides}
     present = _overrides(session.client, names) if replaced else {}
     drains = selection.grouped(_replaced_drains(replaced, present, tag))
     for line in selection.first_lines(f"this replaces the {noun} of {title} {text}" for title, (noun, text) in drains):
@@ -156,9 +161,8 @@ def drain(
     _print_drains(session, selection, result, tag, browser_seconds, wait=wait, is_single_address=is_single_address)
 
 
-def _print_dry_run(session: Session, selection: Selection, schedule: Maintenance | None) -> None:
+def _print_dry_run(session: Session, selection: Selection, schedule: Maintenance | None, preview: DrainPreview) -> None:
     names = selection.names
-    preview = preview_drain(session.client, names, schedule)
     times = f" {describe_schedule(schedule)}" if schedule else ""
     summary = f"dry run: {selection.title(names)} would be drained{times}; nothing was changed"
     print_harm(preview.plan.harm)
@@ -167,17 +171,23 @@ def _print_dry_run(session: Session, selection: Selection, schedule: Maintenance
 
 @contextmanager
 def _previewed(
-    session: Session, selection: Selection, schedule: Maintenance | None, *, yes: bool, refuse: bool, is_brief: bool
+    session: Session,
+    selection: Selection,
+    schedule: Maintenance | None,
+    make_preview: Callable[[], DrainPreview],
+    *,
+    yes: bool,
+    refuse: bool,
+    is_brief: bool,
 ) -> Iterator[tuple[Harm | None, Sequence[Problem]]]:
     """Prints what the drain changes; with --json, only its warnings. On a terminal, a harmful drain must be confirmed.
 
     Yields the harm and the warnings that were printed, to a block that writes as in `confirm_harm`. If the node cannot
     make a preview, the drain still goes ahead, unless harm is to be refused.
     """
-    names = selection.names
     try:
         with previewing(yes=yes, refuse=refuse):
-            preview = preview_drain(session.client, names, schedule)
+            preview = make_preview()
     except NotReady as error:
         if refuse:
             raise
@@ -190,11 +200,7 @@ def _previewed(
             print_error(f"warning: {warning}")
     else:
         session.print(None, _render_preview(preview, selection, schedule, is_brief=is_brief))
-
-    def make_plan() -> Plan:
-        return preview_drain(session.client, names, schedule).plan
-
-    with confirm_harm(make_plan, yes=yes, refuse=refuse, first=preview.plan) as confirmed:
+    with confirm_harm(lambda: make_preview().plan, yes=yes, refuse=refuse, first=preview.plan) as confirmed:
         if not confirmed:
             print_harm(preview.plan.harm)
         yield confirmed or preview.plan.harm, preview.plan.warnings
@@ -309,8 +315,8 @@ def _replaced_drains(
 def _write_maintenance(client: NodeClient, names: Sequence[str], schedule: Maintenance, *, refuse: bool) -> ApplyResult:
     """Plans the same maintenance for all these addresses, in one revision.
 
-    Its write changes no answer, so only a preview shows its harm. To refuse harm, the write therefore requires the
-    revision that was previewed.
+    Its write changes no answer, so only a preview shows the harm to names. To refuse harm, the write therefore
+    requires the revision that was previewed.
     """
     maintenances = [schedule.model_copy(update={"name": name}) for name in names]
     feature = "repeated maintenance" if schedule.repeat else "planned maintenance"

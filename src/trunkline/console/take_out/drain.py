@@ -5,7 +5,6 @@ from __future__ import annotations
 import time
 from collections.abc import Awaitable, Callable, Sequence
 from datetime import datetime, tzinfo
-from functools import partial
 from zoneinfo import ZoneInfo
 
 from nicegui import ui
@@ -27,7 +26,7 @@ from trunkline.console.previews.confirm import (
 from trunkline.console.previews.harm import as_previewed, confirm_harm, draw_harm
 from trunkline.console.take_out.inputs import NO_END, draw_reason, durations, input_error, submit_on_enter
 from trunkline.console.take_out.whole_servers import OUT, own_addresses, servers_of
-from trunkline.documents.drains.drain_tags import SITE_TAG
+from trunkline.documents.drains.drain_tags import NO_REASON_YET, SITE_TAG
 from trunkline.documents.maintenance import Maintenance
 from trunkline.documents.pool import Override
 from trunkline.documents.reading.read import read_document
@@ -39,6 +38,9 @@ from trunkline.results.servers import ServerStatus
 
 TYPED_END = -1
 """The value of the duration option "until a set time", for which the user types the end time."""
+
+_SITE_DRAIN = Override(name="any", state="drain", reason=NO_REASON_YET, tag=SITE_TAG)
+"""Is previewed for a site, to show whose drain it replaces. The dialog replaces no other order."""
 
 
 async def drain_address(ctx: PageContext, name: str, *others: str, whole_servers: bool = True) -> ApplyResult | None:
@@ -74,13 +76,13 @@ async def drain_site(ctx: PageContext, name: str) -> ApplyResult | None:
     """Like `drain_servers`, for a site. It says which servers are left out. Those that are out keep their drains."""
     t = ctx.t
     site = await ctx.call(ctx.client.site, name)
-    preview = await ctx.call(preview_drain, ctx.client, site.addresses)
+    preview = await ctx.call(preview_drain, ctx.client, site.addresses, _SITE_DRAIN)
 
     def draw(fields: Fields) -> Callable[[], Awaitable[ApplyResult | None]]:
         Text("p", t("Servers") + t(": ") + shorten_list([*site.servers]))
         for reason in site.left_out:
             draw_warning(t.reason(reason))
-        return partial(_DrainForm(ctx, site.addresses, (), fields, preview, whole_servers=False).write, tag=SITE_TAG)
+        return _DrainForm(ctx, site.addresses, (), fields, preview, whole_servers=False, is_site=True).write
 
     return await fill_in(ctx, t("Drain {name}", name=site_name(t, name)), t("Drain"), draw, "plan")
 
@@ -96,11 +98,13 @@ class _DrainForm:
         fields: Fields,
         preview: DrainPreview,
         whole_servers: bool,
+        is_site: bool = False,
     ) -> None:
         t = ctx.t
         self._ctx = ctx
         self._name = names[0]
         self._given = names
+        self._is_site = is_site
         self._fields = fields
         self._harm = ui.element("div").classes("drain-harm")
         Text("p", t("DNS stops answering with it. Clients that know it already can use it until the TTL expires."))
@@ -153,11 +157,12 @@ class _DrainForm:
 
     async def _update_preview(self) -> None:
         try:
-            schedule = self._read_maintenance(reason="…") if self._is_planned.value else None
+            schedule = self._read_maintenance(NO_REASON_YET) if self._is_planned.value else None
         except DocumentError:  # the user is still typing the times
             schedule = None
+        drain = _SITE_DRAIN if self._is_site and not self._is_planned.value else None
         try:
-            preview = await self._ctx.call(preview_drain, self._ctx.client, self._names, schedule)
+            preview = await self._ctx.call(preview_drain, self._ctx.client, self._names, schedule or drain)
         except TrunklineError as error:
             self._harm.clear()
             self._preview.clear()
@@ -179,38 +184,42 @@ class _DrainForm:
             draw_answers(t, preview.plan.answers, servers=preview.plan.server_titles)
             draw_later_answers(t, preview.plan)
 
-    async def write(self, *, tag: str | None = None) -> ApplyResult | None:
-        """Writes the drain or the maintenance of all chosen addresses in one revision. Returns None if the drain would
-        do harm and the user does not confirm it. A drain with a `tag` joins the others. Raises TrunklineError."""
+    async def write(self) -> ApplyResult | None:
+        """Writes the drain or the maintenance of all chosen addresses in one revision. Returns None if it would do
+        harm and the user does not confirm it. The drain of a site joins the others. Raises TrunklineError."""
         ctx = self._ctx
         reason = self._read_reason()
-        document = self._read_maintenance(reason) if self._is_planned.value else self._read_override(reason, tag)
-        if isinstance(document, Maintenance) and tag == SITE_TAG:
-            document = document.model_copy(update={"for_site": True})
+        order = self._read_maintenance(reason) if self._is_planned.value else self._read_override(reason)
         names = self._names
-        schedule = document if isinstance(document, Maintenance) else None
-        preview = await ctx.call(preview_drain, ctx.client, names, schedule)  # the one on the screen may be outdated
+        is_plain_drain = not (self._is_planned.value or self._is_site)
+        is_single = is_plain_drain and len(names) == 1
+        if self._is_planned.value or (is_plain_drain and not is_single):
+            await self._require_no_order(names, order.kind)
+        # The preview on the screen may be outdated.
+        preview = await ctx.call(preview_drain, ctx.client, names, None if is_single else order)
         if not await confirm_harm(ctx.t, preview.plan.harm, ctx.t("Drain")):
             return None
-        if len(names) == 1 and not (schedule or tag):
-            with as_previewed(preview.plan.harm):
-                return await ctx.write(ctx.client.put, document, why=reason, expected=0)
-        stored = (await ctx.call(ctx.client.list, document.kind)).body if schedule or not tag else []
+        with as_previewed(preview.plan.harm):
+            if is_single:
+                return await ctx.write(ctx.client.put, order, why=reason, expected=0)
+            orders = [order.model_copy(update={"name": name}) for name in names]
+            return await ctx.write(apply_orders, ctx.client, orders, why=reason)
+
+    async def _require_no_order(self, names: Sequence[str], kind: str) -> None:
+        """Raises DocumentError if an order of this kind would be replaced. The drain of a server's part continues."""
+        stored = (await self._ctx.call(self._ctx.client.list, kind)).body
         states = {body["name"]: body.get("state") for body in stored if body["name"] in names}
-        servers = await servers_of(ctx, [name for name, state in states.items() if state in OUT])
+        servers = await servers_of(self._ctx, [name for name, state in states.items() if state in OUT])
         wider = (server for server in servers if set(server.addresses).intersection(names) - states.keys())
         continuing = {name for server in wider for name in server.addresses if states.get(name) in OUT}
         if taken_names := tuple(name for name in states if name not in continuing):
-            code = "already_overridden" if isinstance(document, Override) else "already_planned"
+            code = "already_overridden" if kind == Override.kind else "already_planned"
             raise input_error("name", Reason(code, names=taken_names))
-        documents = [document.model_copy(update={"name": name}) for name in names]
-        with as_previewed(preview.plan.harm):
-            return await ctx.write(apply_orders, ctx.client, documents, why=reason)
 
-    def _read_override(self, reason: str, tag: str | None) -> Override:
+    def _read_override(self, reason: str) -> Override:
         expires = self._read_end(starts=round(time.time()), zone=self._ctx.t.zone)
         body = {"name": self._name, "state": "drain", "reason": reason, "expires": expires, "alert": self._alert.value}
-        return read_document(Override, {**body, "tag": tag}, locate=lambda path: "")
+        return read_document(Override, {**body, "tag": SITE_TAG if self._is_site else None}, locate=lambda path: "")
 
     def _read_maintenance(self, reason: str) -> Maintenance:
         zone_name = self._time_zone.value.strip()
@@ -222,7 +231,7 @@ class _DrainForm:
         if ends is None:
             raise input_error("duration", Reason("planned_needs_end"))
         body: Json = {"name": self._name, "reason": reason, "starts": starts.isoformat(), "ends": ends}
-        body["alert"] = self._alert.value
+        body |= {"alert": self._alert.value, "for_site": self._is_site}
         if self._repeat.value:
             body |= {"repeat": self._repeat.value, "time_zone": zone_name}
         return read_document(Maintenance, body, locate=lambda path: "")

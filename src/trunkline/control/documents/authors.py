@@ -18,12 +18,16 @@ CLOCK_TOLERANCE = 60
 """Seconds by which a client's clock may be ahead. Clients compute the end of a silence with their own clock."""
 
 
-def with_author(document: Document, config: Config, *, by: str, at: float) -> Document:
+def with_author(document: Document, config: Config, *, by: str, at: float, keeps_author: bool = False) -> Document:
     """The object as it is stored when the author `by` writes it at the time `at`, in seconds since the epoch.
 
     An object that is written again unchanged keeps its author, so that applying a file twice changes nothing. Raises
     DocumentError for an override, a maintenance or a silence that has already ended at that time.
+
+    `keeps_author` is for objects from the history: an order that returns is still its author's.
     """
+    if keeps_author and isinstance(document, Override | Maintenance):
+        by = document.by or by
     if type(document) is Override:
         return _override_with_author(document, config.overrides.get(document.name), by, at)
     if type(document) is Maintenance:

@@ -36,7 +36,7 @@ from trunkline.impact.analyses import dead_ends_of
 from trunkline.impact.changes.dead_ends import causes
 from trunkline.impact.changes.forecast import Forecast, Transition, forecast
 from trunkline.impact.changes.harm import find_harm
-from trunkline.impact.changes.safeguards import lost_safeguards
+from trunkline.impact.changes.safeguards import Safeguards, lost_safeguards
 from trunkline.impact.changes.side_effects import with_side_effects
 from trunkline.impact.load.loads import changed_loads
 from trunkline.impact.name_counts import names_of
@@ -124,7 +124,7 @@ def _plan(
         traffic=changed_loads(present.counted, first.before.state, first.after.state, present.learned),
         servers=names_by_record,
         server_of=_servers_of((name for names in names_by_record.values() for name in names.split("/")), prepared),
-        harm=find_harm(expected.transitions, lost_safeguards(prepared.before, prepared.after, present), findings),
+        harm=find_harm(expected.transitions, _lost(prepared, present), findings),
         answers_after_rollout=later_answers,
     )
 
@@ -146,17 +146,21 @@ async def try_change(node: Node, prepared: PreparedChange, trial: Trial) -> Find
 
 
 async def refuse_harm(node: Node, prepared: PreparedChange, trial: Trial, confirmed: str) -> None:
-    """Raises HarmRefused if the change does harm, unless `confirmed` is the digest or the confirmation of that harm.
+    """Raises HarmRefused if the change does harm, unless `confirmed` has the digest or the confirmation of that harm.
     The `trial` has run before. Raises NotReady before the node answers."""
     present = await with_lookups(await read_present(node), node, prepared)
     harm = await asyncio.to_thread(_harm_of, trial.with_tried_hosts(present), prepared, trial)
-    if harm and confirmed not in (harm.digest, harm.confirmation):
+    if harm and confirmed != harm.confirmation and harm.digest not in confirmed.split(","):
         raise HarmRefused(Reason("harm_refused", cause=several([group.reason for group in harm.groups])))
 
 
 def _harm_of(present: Present, prepared: PreparedChange, trial: Trial) -> Harm | None:
     present, transitions = _foresee(present, prepared)
-    return find_harm(transitions, lost_safeguards(prepared.before, prepared.after, present), trial.judge(transitions))
+    return find_harm(transitions, _lost(prepared, present), trial.judge(transitions))
+
+
+def _lost(prepared: PreparedChange, present: Present | None) -> Safeguards:
+    return {**lost_safeguards(prepared.before, prepared.after, present), **prepared.lost_orders}
 
 
 def _foresee(present: Present, prepared: PreparedChange) -> tuple[Present, Sequence[Transition]]:
@@ -178,7 +182,7 @@ async def with_consequences(
     findings = await trial.run(transitions)
 
     def describe() -> ApplyResult:
-        harm = find_harm(transitions, lost_safeguards(prepared.before, prepared.after, earlier), findings)
+        harm = find_harm(transitions, _lost(prepared, earlier), findings)
         warnings = with_side_effects(result.warnings, transitions)
         return replace(result, harm=harm, warnings=(*findings.warnings(), *warnings))
 

@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import time
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 
 from trunkline.alerts.channels import channel_problems, with_apprise_urls
 from trunkline.control.documents.authors import with_author
 from trunkline.control.documents.change import ConfigChange, Draft
 from trunkline.control.documents.former_names import warn_of_former_names
+from trunkline.control.documents.lost_orders import lost_orders
 from trunkline.control.documents.new_problems import find_new_problems
 from trunkline.control.documents.server_comparison import compare_servers
 from trunkline.control.documents.servers import listing
@@ -21,6 +22,7 @@ from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, Key
 from trunkline.documents.contact_group import ContactGroup
 from trunkline.documents.document import Document
+from trunkline.documents.drains.drain_tags import NO_REASON_YET
 from trunkline.documents.drains.overlapping_drains import with_room_for
 from trunkline.documents.drains.server_orders import inherited_orders, orders_of_deleted
 from trunkline.documents.drains.site_orders import has_site_orders, inherited_from_sites
@@ -32,7 +34,7 @@ from trunkline.documents.role import Role
 from trunkline.documents.secrets import ignoring_new_secrets, without_secrets
 from trunkline.documents.zones.serial import kept_serials, noted_deletions
 from trunkline.errors import DocumentError, Problem
-from trunkline.impact.changes.safeguards import warn_of_fewer_partners
+from trunkline.impact.changes.safeguards import Safeguards, warn_of_fewer_partners
 from trunkline.node.cluster import Cluster
 from trunkline.reasons.reason import Reason
 from trunkline.steering.memory import inherited_members
@@ -48,6 +50,7 @@ class PreparedChange:
     draft: Draft
     changed_keys: Sequence[Key]
     """The objects of the draft that differ from the stored ones."""
+    lost_orders: Safeguards = field(default_factory=dict)
 
 
 def prepare(
@@ -87,7 +90,7 @@ def prepare(
     # Rights are checked first: if the caller may not make the change, a list of its problems would only mislead.
     refuse_foreign_secrets(principal, draft.as_sent, present)
     assumed_keys = _planned_drains(changed, present) if is_plan else ()
-    judged_keys = (key for key in changed_keys if key not in assumed_keys)
+    judged_keys = [key for key in changed_keys if key not in assumed_keys]
     authorise_team(principal, present, after, judged_keys, has_whole_zones=draft.has_whole_zones)
     if draft.former_owners:
         refuse_former_keys(principal, draft.put, draft.former_owners, present)
@@ -106,7 +109,18 @@ def prepare(
         warnings += compare_servers(present, after, changed_keys, is_for_all_names=is_for_all_names)
         warnings += warn_of_fewer_partners(present, after)
         warnings += warn_of_former_names(present, after, draft.deleted)
-    return _with_active_members(PreparedChange(present, after, replace(draft, warnings=tuple(warnings)), changed_keys))
+    stand_ins = {key_of(document) for document in changed if is_plan and _is_stand_in(document)}
+    lost = lost_orders(
+        present, after, (key for key in judged_keys if key not in stand_ins), principal.name, time.time()
+    )
+    draft = replace(draft, warnings=tuple(warnings))
+    return _with_active_members(PreparedChange(present, after, draft, changed_keys, lost))
+
+
+def _is_stand_in(document: Document) -> bool:
+    """Whether a preview only asks what happens while the address is out. The real order may have a tag or start later,
+    so this drain says nothing about what it replaces."""
+    return type(document) is Override and document.reason == NO_REASON_YET and not document.tag
 
 
 def _with_active_members(prepared: PreparedChange) -> PreparedChange:
@@ -152,7 +166,8 @@ def _planned_drains(documents: Iterable[Document], present: Config) -> set[Key]:
 
 def _with_authors(draft: Draft, present: Config, principal: Principal) -> Draft:
     now = time.time()
-    put = [with_author(document, present, by=principal.name, at=now) for document in draft.put]
+    is_undo = draft.former_owners is not None
+    put = [with_author(new, present, by=principal.name, at=now, keeps_author=is_undo) for new in draft.put]
     if draft.as_sent:  # an undo restores an override as a whole
         # An override with a start time is no new order: it has been read from the node, and edited or exported.
         orders = [document for document in draft.put if type(document) is Override and not document.since]

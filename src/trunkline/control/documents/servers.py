@@ -250,7 +250,7 @@ def latest(documents: Iterable[Document]) -> list[Document]:
     return [*{(document.kind, document.key): document for document in documents}.values()]
 
 
-def listing(code: str, names: Collection[str], **parameters: str | int | Reason) -> Reason:
+def listing(code: str, names: Collection[str], **parameters: str | int | Reason | None) -> Reason:
     """A reason that has the first of the names, and counts the others."""
     named = tuple(sorted(names)[:MAX_NAMED])
     return Reason(code, names=named, more=len(names) - len(named) or None, **parameters)

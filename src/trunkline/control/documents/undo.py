@@ -93,7 +93,7 @@ def _differing(documents: Iterable[Document | None], present: Config) -> list[Do
     differing = []
     for document in with_stored_records(filter(None, documents), present):
         stored = present.documents.get(key_of(document))
-        if document != without_author(stored):
+        if without_author(document) != without_author(stored):
             differing.append(document)
     return differing
 
@@ -160,7 +160,8 @@ def _restore(change: StoredChange, written_at: float, present: Config) -> Docume
 
     A restored override gets a new start time. Nodes measure the override's duration and the expiry of caches from then.
     """
-    before, after, now = map(without_author, _versions(change, present))
+    versions = _versions(change, present)
+    before, after, now = map(without_author, versions)
     # Maintenance that has already become a drain is not restored, because it would start again at once.
     has_started = isinstance(before, Maintenance) and before.upcoming.starts <= written_at
     # A deleted address is restored without its override or silence if the override or silence has expired meanwhile.
@@ -169,14 +170,19 @@ def _restore(change: StoredChange, written_at: float, present: Config) -> Docume
     if now == before or has_started or (has_expired and change.key not in present.addresses):
         return now
     if now == after:
-        return before
+        return _to_write_again(versions.before)
     if isinstance(now, Override) and any(_has_tags(version) for version in (before, after, now)):
-        return _merge_drains(_Versions(before, after, now), now, present)
+        return _merge_drains(versions, now, present)
     merged = _merge((change.kind, change.key), _Versions(before, after, now), present)
     if isinstance(merged, Address) and isinstance(now, Address) and now.stays_disabled and merged.enabled:
         # The address and its server are both disabled, and the undo takes back only one of the two orders.
         return merged.model_copy(update={"enabled": False})
     return merged
+
+
+def _to_write_again(version: Document | None) -> Document | None:
+    """The version without its start time. An order keeps its author, who may still rely on it."""
+    return version.model_copy(update={"since": 0}) if isinstance(version, Override | Silence) else version
 
 
 def _has_tags(version: Document | None) -> bool:
@@ -198,8 +204,7 @@ def _merge_drains(versions: _Versions, override: Override, present: Config) -> O
         raise DocumentError([Problem(f"{override.kind} {override.name}", "", reason)])
     if override.state == "up":
         return override
-    merged = with_only(override, [drain for id, drain in (now | returning).items() if id not in ended])
-    return merged and merged.model_copy(update={"by": ""})
+    return with_only(override, [drain for id, drain in (now | returning).items() if id not in ended])
 
 
 def _merge(key: Key, versions: _Versions, present: Config) -> Document:

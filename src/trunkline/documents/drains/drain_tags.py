@@ -8,6 +8,9 @@ SITE_TAG = "site"
 SITE_MAINTENANCE_TAG = "site-maintenance"
 """The same for the running maintenance of a site."""
 
+NO_REASON_YET = "…"
+"""The reason of an order that is only previewed."""
+
 
 def earlier_tag(number: int) -> str:
     """The tag for a drain that was ordered without one, and continues beside a later one."""

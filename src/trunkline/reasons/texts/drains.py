@@ -110,6 +110,15 @@ TEXTS = {
         "this ends a drain of {names:, }[ and {more} more], {author}",
         "此操作会结束 {names:、}[ 及另外 {more} 台服务器] 的一次摘除，该摘除{author}",
     ),
+    "ends_maintenance": Text(
+        "this ends the next maintenance of {names:, }[ and {more} more][, planned for the whole site {site}], {author}",
+        "此操作会取消 {names:、}[ 及另外 {more} 台服务器] 的下一次维护，该维护[针对整个站点 {site}，]{author}",
+    ),
+    "ends_series": Text(
+        "this ends the repeated maintenance of {names:, }[ and {more} more][, planned for the whole site {site}], "
+        "{author}",
+        "此操作会取消 {names:、}[ 及另外 {more} 台服务器] 的周期性维护，该维护[针对整个站点 {site}，]{author}",
+    ),
     "drain_remains": Text(
         "The drain by {by} ({why}) ends with `{command}`", "{by} 的摘除（{why}）可用 `{command}` 结束"
     ),
