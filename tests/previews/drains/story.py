@@ -71,6 +71,7 @@ class Story:
         self.log: list[str] = []
         self._seed = seed
         self._random = random.Random(seed)
+        self._options = random.Random(-seed - 1)
         self._stage = stage
         self._terminals = terminals
         self._clocks = clocks
@@ -84,6 +85,7 @@ class Story:
         self._revision = 0
         self._cached_until: dict[str, float] = {}
         self._free: set[str] = set()
+        self._fault: str | None = None
 
     def play(self) -> str | None:
         """Returns the first fault."""
@@ -99,7 +101,7 @@ class Story:
             self._revision = 0
             step()
             self._note_write()
-            if fault := self._judge():
+            if fault := self._fault or self._judge():
                 return fault
         return None
 
@@ -126,6 +128,35 @@ class Story:
                 return f"{machine} is answered despite {order.reason} for its {order.scope}"
         self._model = self._model.ended(self._model.sites, lambda order: order.ends - MARGIN <= now)
         return None
+
+    def _order(self, line: str, new: Order | None = None) -> str:
+        """Like `_do`, for a command that may replace or end orders. Judges what it says and refuses.
+
+        Half of the commands are first tried with --refuse-harm. If they are refused, they are repeated without it.
+        """
+        before = self._stage.orders()
+        is_guarded = self._options.random() < 0.5
+        told = self._do(f"{line} --refuse-harm") if is_guarded else ""
+        is_refused = is_guarded and "refused because of --refuse-harm" in self.log[-1]
+        if is_refused and self._stage.orders() != before:
+            self._fault = "a refused command has changed orders"
+        if is_refused or not is_guarded:
+            told = self._do(line)
+        lost = {reason for _, reason in before - self._stage.orders()}
+        lost_orders = [order for order in self._orders if order.reason in lost]
+        harmed = [order for order in lost_orders if order.is_harmed_by(self._person, new)]
+        if is_refused and not harmed:
+            self._fault = "a harmless command is refused"
+        for order in (order for order in harmed if not self._is_due(order)):
+            if is_guarded and not is_refused:
+                self._fault = f"{order.reason} of {order.by} is lost despite --refuse-harm"
+            elif order.reason not in _lines_with("warning: this ends", told):
+                self._fault = f"{order.reason} of {order.by} is lost without a warning"
+        return told
+
+    def _is_due(self, order: Order) -> bool:
+        """Whether it may have ended by itself while a command waited."""
+        return not order.repeats and order.ends - MARGIN <= time.time()
 
     def _do(self, line: str, file: str = "") -> str:
         """The output; empty if the command has changed nothing."""
@@ -159,12 +190,13 @@ class Story:
         }
         return self._do("apply --prune --yes", json.dumps(sections))
 
-    def _new_order(self, tag: str | None, starts: float, ends: float) -> Order:
+    def _new_order(self, tag: str | None, starts: float, ends: float, *, repeats: bool = False) -> Order:
         machine = self._random.choice(sorted(self._model.sites))
         site = self._model.sites[machine]
         scope = self._random.choice(["server", "server", "pool", "site", "site"])
         target = machine if scope == "server" else f"--{scope} {site}"
-        self._orders.append(Order(scope, target, site, tag, self._person, f"work-{len(self._orders):02}", starts, ends))
+        reason = f"work-{len(self._orders):02}"
+        self._orders.append(Order(scope, target, site, tag, self._person, reason, starts, ends, repeats))
         return self._orders[-1]
 
     def _machines(self, order: Order) -> set[str]:
@@ -174,18 +206,19 @@ class Story:
         tag = self._random.choice([None, self._person])
         option = self._random.choice(["", "--for 1h", "--wait --browser-cache 0s"])
         order = self._new_order(tag, 0, time.time() + 3600 if "--for" in option else math.inf)
-        told = self._do(f"drain {order.target} --reason {order.reason} {option} {f'--tag {tag}' if tag else ''}")
+        told = self._order(f"drain {order.target} --reason {order.reason} {option} {f'--tag {tag}' if tag else ''}")
         assert told, self.log
         machines = self._machines(order)
-        replaced = _lines_with("this replaces", told)
+        replaced = _lines_with("this replaces", told) + _lines_with("this ends", told)
         self._model = self._model.ended(machines, lambda old: old.reason in replaced).ordered(order, machines)
         if "--wait" in option:
             self._free = machines
 
     def _plan(self) -> None:
         now = time.time()
-        order = self._new_order(None, now + 10_000, now + 25_000)
-        told = self._do(f"drain {order.target} --reason {order.reason} --at 10000s --for 15000s")
+        order = self._new_order(None, now + 10_000, now + 25_000, repeats=self._options.random() < 0.3)
+        option = "--repeat weekly --time-zone UTC" if order.repeats else ""
+        told = self._order(f"drain {order.target} --reason {order.reason} --at 10000s --for 15000s {option}", order)
         assert told, self.log
         if "this replaces the maintenance" in told:
             self._model = self._model.ended(self._machines(order), lambda old: old.starts > now)
@@ -205,7 +238,8 @@ class Story:
         now = time.time()
         is_planned = order.starts > now
         tag = self._random.choice([None, order.tag])
-        told = self._do(f"undrain {order.target} {f'--tag {tag}' if tag else ''} {'--planned' if is_planned else ''}")
+        options = f"{f'--tag {tag}' if tag else ''} {'--planned' if is_planned else ''}"
+        told = self._order(f"undrain {order.target} {options}")
         shown = _lines_with("ordered by", told)
 
         def is_meant(other: Order) -> bool:
@@ -256,7 +290,7 @@ class Story:
         if self._writes:
             revision, former, _ = self._random.choice(self._writes[-3:])
             if told := self._do(f"rollback {revision - 1} --yes"):
-                self._model = self._model.with_machines(former.sites, told, former)
+                self._model = self._model.with_machines(former.sites, told, self._model.last)
 
     def _pass_time(self) -> None:
         self.log.append("three hours pass")

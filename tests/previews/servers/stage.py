@@ -47,6 +47,12 @@ class Stage(stage.Stage):
     def name_at(self, ip: str) -> str | None:
         return next((address.name for address in self._node.stored.addresses.values() if address.endpoint == ip), None)
 
+    def orders(self) -> set[tuple[tuple[str, object], str]]:
+        """The reason of each drain and plan, after its address and the start of the plan's next occurrence."""
+        config = self._node.stored
+        drains = {((name, None), drain.reason) for name, stored in config.overrides.items() for drain in stored.drains}
+        return drains | {((name, plan.upcoming), plan.reason) for name, plan in config.maintenance.items()}
+
     def shares(self, name: str, version: int, line: str, draws: int) -> dict[str, float]:
         return self._resolver.shares(Question(f"{name}.example.com", TYPES[version], line), draws)
 
