@@ -55,6 +55,14 @@ def test_a_node_that_is_behind_publishes_a_death_once():
 
 
 @pytest.mark.slow
+def test_a_node_that_is_behind_publishes_a_return_once_and_no_later():
+    outage = loses_power(MOBILE).at(12, 16)
+    separately = [at for at in publications(outage, is_behind=False) if at > 28]
+    assert len(separately) >= 3
+    assert [at for at in publications(outage, is_behind=True) if at > 28] == [pytest.approx(separately[-1], abs=0.1)]
+
+
+@pytest.mark.slow
 def test_a_verdict_does_not_wait_beyond_the_promise_for_a_location_that_is_lost_while_it_counts():
     faults = loses_power(MOBILE).at(20, 60), loses_power("unicom").at(27.6, 60)
     first, *_ = publications(*faults, is_behind=True)

@@ -263,7 +263,8 @@ class HealthChecks:
         for task, verdict in verdicts.items():
             reports = [report for report in self.health.reports.get(task, {}).values() if report.expires > now]
             monitor = basis.config.monitors[task.monitor]
-            times.append(settles_at(verdict, self._settled.get(task, UNKNOWN), reports, monitor))
+            published = self._settled.get(task, UNKNOWN)
+            times.append(settles_at(verdict, published, reports, monitor, self.health.last_contact))
         until = min(times, default=now)
         if until > now:
             self._settling[name] = until
