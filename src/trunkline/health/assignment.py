@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable
-from dataclasses import dataclass, field
+from dataclasses import field
 
 from trunkline.documents.config import Config, differences, with_other_hosts
 from trunkline.documents.monitors.monitor import Monitor
@@ -15,10 +15,11 @@ from trunkline.health.health_state import ExpectedTask
 from trunkline.health.observation import Task
 from trunkline.health.outlook import OUTLOOKS
 from trunkline.health.resolution import NOTHING_RESOLVED, Resolutions
+from trunkline.health.value import value_class
 from trunkline.health.voting import Tie, Voting
 
 
-@dataclass(frozen=True, slots=True)
+@value_class
 class Assignment:
     """How to run a task: with which monitor, on which endpoint."""
 

@@ -16,6 +16,7 @@ from trunkline.documents.line_names import lines_in
 from trunkline.health.availability import Availability
 from trunkline.health.by_line import ByLine, main_lines
 from trunkline.health.status import Health, Status
+from trunkline.health.value import value_class
 from trunkline.lines.catalogue import chain
 from trunkline.reasons.catalogue import TEMPLATES
 from trunkline.reasons.causes import spares_users
@@ -41,7 +42,7 @@ class _Rank(IntEnum):
     DOWN = 3
 
 
-@dataclass(frozen=True, slots=True)
+@value_class
 class StatusRecord:
     """The status of an address or a pool since `at`, in seconds since the epoch. Comparisons ignore `at`."""
 

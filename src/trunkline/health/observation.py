@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass, field, replace
+from dataclasses import field, replace
 from typing import NamedTuple
 
 from trunkline.documents.monitors.requests import CheckCost
 from trunkline.health.outlook import Outlook
 from trunkline.health.steadiness import UNMEASURED, Steadiness
+from trunkline.health.value import value_class
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
 
@@ -53,7 +54,7 @@ def predecessors(
     return taken_over
 
 
-@dataclass(frozen=True, slots=True)
+@value_class
 class Observation:
     """The result of one check. `latency` is in seconds; None if there was no response."""
 
@@ -82,7 +83,7 @@ class Observation:
         return str(self.reason)
 
 
-@dataclass(frozen=True, slots=True)
+@value_class
 class Report:
     """The current result of one task at one location. It expires if the location stops reporting.
 

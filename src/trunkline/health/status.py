@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import field, replace
 from enum import IntEnum, StrEnum
 
 from trunkline.documents.line_names import lines_in
 from trunkline.health.by_line import ByLine, for_all_clients, for_client, main_lines
 from trunkline.health.outlook import BETTER_THAN_ERROR, Outlook
+from trunkline.health.value import value_class
 from trunkline.lines.catalogue import DEFAULT
 from trunkline.reasons.causes import fails_somewhere
 from trunkline.reasons.reason import Reason, several
@@ -40,7 +41,7 @@ class Rank(IntEnum):
 SIDELINED_RANKS = (Rank.PASSING, Rank.FAILING_OFTEN, Rank.FAILING_IN_A_ROW)
 
 
-@dataclass(frozen=True, slots=True)
+@value_class
 class Status:
     """Whether one address, pool or access domain is available, and why.
 

@@ -6,9 +6,10 @@ chosen with `tests/simulation` and `bench/failover/lost_checks.py`.
 
 from __future__ import annotations
 
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from enum import StrEnum
 
+from trunkline.health.value import value_class
 from trunkline.reasons.reason import Reason
 
 STRIKES_PER_ROW = 2.4
@@ -61,7 +62,7 @@ class Grade(StrEnum):
 _FAILING_OFTEN = (Grade.ALIKE, Grade.UNSTEADY)
 
 
-@dataclass(frozen=True, slots=True)
+@value_class
 class Steadiness:
     """What the recent checks of a task at one location show. Times are in seconds since the epoch."""
 

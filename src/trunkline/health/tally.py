@@ -13,6 +13,7 @@ from statistics import median_low
 from trunkline.health.observation import Observation
 from trunkline.health.outlook import Outlook
 from trunkline.health.steadiness import UNMEASURED, Steadiness
+from trunkline.health.value import value_class
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
 
@@ -36,7 +37,7 @@ class Rules:
     """If more time than this passes between two checks, the count of successes starts again."""
 
 
-@dataclass(frozen=True, slots=True)
+@value_class
 class Tally:
     """The state after the checks so far. Times are in seconds since the epoch.
 

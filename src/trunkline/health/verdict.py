@@ -3,17 +3,18 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import KW_ONLY, dataclass, replace
+from dataclasses import KW_ONLY, replace
 
 from trunkline.health.by_line import ByLine, for_client
 from trunkline.health.outlook import BETTER_THAN_ERROR, Outlook
 from trunkline.health.status import SIDELINED_RANKS, Rank
 from trunkline.health.tally import NOT_CHECKED
+from trunkline.health.value import value_class
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
 
 
-@dataclass(frozen=True, slots=True)
+@value_class
 class Verdict:
     """Whether a task is up, sidelined or down, and why.
 

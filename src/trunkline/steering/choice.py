@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping
-from dataclasses import dataclass, field
+from dataclasses import field
 from typing import NamedTuple
 
 from trunkline.documents.host import shown_endpoint
 from trunkline.documents.pool import Address
 from trunkline.documents.values.endpoint import endpoint_type
 from trunkline.health.status import Health, Status
+from trunkline.health.value import value_class
 from trunkline.policies.policy import Draw as Draw
 from trunkline.policies.rule import RULE_NAMES, Rule
 from trunkline.reasons.reason import Reason, several, steps
@@ -151,7 +152,7 @@ class Hold(NamedTuple):
         return self.statuses.get(address, _UP)
 
 
-@dataclass(frozen=True, slots=True)
+@value_class
 class Choice:
     """The chosen pools, how a query selects among them, and the steps of the explanation.
 

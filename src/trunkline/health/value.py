@@ -1,0 +1,17 @@
+"""Immutable classes of which a node makes thousands of instances a second."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from typing import TypeVar, dataclass_transform
+
+T = TypeVar("T")
+
+
+@dataclass_transform(frozen_default=True, field_specifiers=(field,))
+def value_class(cls: type[T]) -> type[T]:
+    """A dataclass with slots that is frozen only for the type checker.
+
+    A frozen dataclass sets each field through a function call, which would take a tenth of a large failover.
+    """
+    return dataclass(slots=True, unsafe_hash=True)(cls)
