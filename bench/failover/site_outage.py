@@ -1,7 +1,7 @@
-"""How soon all answers change when a data centre falls silent. Needs root, nft and nginx.
+"""How soon all answers change when a data centre falls silent, for all or for one carrier. Needs root, nft and nginx.
 
-Each name has its own server on each of three carriers, and the monitor of `scenario --within 30s`. With --members,
-the node also reads the reports of stand-ins, which need little CPU time. That shows the limit of the node itself.
+Each name has its own server on each of three carriers, and the monitor of `scenario --within 30s`. With --members
+or --groups, the node reads the reports of stand-ins, which need little CPU time. That shows the node's own limit.
 """
 
 from __future__ import annotations
@@ -15,7 +15,7 @@ import sys
 import tempfile
 import time
 from collections.abc import Iterable, Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import ExitStack, contextmanager
 from itertools import cycle, product
 from pathlib import Path
 from typing import Any
@@ -37,11 +37,19 @@ CARRIERS = ("mobile", "telecom", "unicom")
 PROMISE = detection_time(TIMING.interval, TIMING.timeout, TIMING.evaluation_count, TIMING.retry_interval)
 RULES_OF_LOAD = ("busy_node", "too_many_checks")
 
-SILENCE_MOBILE = """
+MOBILE_GROUP = 4242
+"""The group ID of the real agents on China Mobile, by which the rules know their packets."""
+
+RULES = """
 add table ip outage
-add chain ip outage input { type filter hook input priority 0; }
-add rule ip outage input ip daddr 127.10.0.0/16 drop
+add chain ip outage output {{ type filter hook output priority 0; }}
+add chain ip outage input {{ type filter hook input priority 0; }}
+add rule ip outage output ip daddr 127.10.0.0/16 {only} meta mark set 1
+add rule ip outage input meta mark 1 drop
 """
+
+SILENCED = {"site": "", "carrier": f"meta skgid {MOBILE_GROUP}"}
+"""For each fault: whose packets do not reach the servers on China Mobile."""
 
 NGINX = """
 daemon off; master_process off; pid nginx.pid;
@@ -61,8 +69,10 @@ MONITORS: dict[str, dict[str, Any]] = {
     "https": {"protocol": "https", "host": "www.example.com", "verify": True},
 }
 
-SETTLING_SECONDS = 6 * TIMING.interval
+SETTLING_SECONDS = 4 * TIMING.interval
 """After this time the checks of new servers are spread over their interval."""
+
+CALM_SECONDS = 3 * TIMING.interval
 
 POLL_SECONDS = 0.05
 NAMES_PER_POLL = 50
@@ -70,38 +80,79 @@ NAMES_PER_POLL = 50
 
 
 def main() -> None:
-    """Fails if a healthy server is taken out, or if a failover is late. With --members, it may be late if `doctor` has
-    warned."""
-    parser = argparse.ArgumentParser(prog="site-outage", description=__doc__)
-    parser.add_argument("--names", type=int, nargs="+", default=[1000], help="the sizes to measure")
-    parser.add_argument("--members", type=int, default=0, help="stand-ins that report too: a node, and then agents")
-    parser.add_argument("--serve", default="", help="further options for the node, as in --serve='--max-checks 1000'")
-    parser.add_argument("--protocol", choices=MONITORS, default="http", help="that of the node's checks")
-    parser.add_argument("--command", type=shlex.split, default=TRUNKLINE, help="runs another build of trunkline")
-    options = parser.parse_args()
+    """Fails if a healthy server is taken out, or if a failover is late. With other members, it may be late if `doctor`
+    has warned."""
+    options = _read_options()
     try:
         enter_new_network()
     except OSError as error:
         sys.exit(f"a network namespace cannot be created ({error.strerror}): run this as root")
     subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
-    locations = [f"member{number}" for number in range(options.members)]
     unforeseen = []
-    for count in options.names:
-        print(f"\n{count} names, {options.members} other members; {PROMISE} s are promised", flush=True)
-        with _running_node(count, locations, options) as node:
-            stand_ins = StandIns(node.client, locations)
-            with stand_ins.running():
-                figures = _measure(node, stand_ins, count)
-        addresses = count * len(CARRIERS)
-        reports = addresses * (1 + options.members) / TIMING.interval
-        record(f"{count} names", addresses=addresses, reports=reports, **figures)
-        for name, value in figures.items():
-            print_row(name.replace("_", " "), f"{value:.2f}")
-        is_foreseen = options.members and figures["gaps_of_doctor"]
-        if figures["failover_seconds"] > PROMISE and not is_foreseen:
+    for count, fault in product(options.names, options.faults):
+        print(f"\n{count} names, {options.members} other members, fault: {fault}; {PROMISE} s are promised", flush=True)
+        runs = [_run(count, fault, options) for _ in range(options.runs)]
+        for name in runs[0]:
+            print_row(name.replace("_", " "), "  ".join(f"{figures[name]:.2f}" for figures in runs))
+        worst = {name: max(figures[name] for figures in runs) for name in runs[0]}
+        subject = f"{count} names" if fault == "site" else f"{count} names, {fault}"
+        record(subject, addresses=count * len(CARRIERS), reports=_reports_per_second(count, options), **worst)
+        is_foreseen = options.members and worst["gaps_of_doctor"]
+        if worst["failover_seconds"] > PROMISE and not is_foreseen:
             unforeseen.append(count)
     if unforeseen:
         sys.exit(f"with {min(unforeseen)} names the promise is broken")
+
+
+def _read_options() -> argparse.Namespace:
+    parser = argparse.ArgumentParser(prog="site-outage", description=__doc__)
+    parser.add_argument("--names", type=int, nargs="+", default=[1000], help="the sizes to measure")
+    who = parser.add_mutually_exclusive_group()
+    who.add_argument("--members", type=int, default=0, help="stand-ins that report too: a node, and then agents")
+    who.add_argument("--groups", type=int, default=0, help="no node checks, but so many groups of three agents")
+    parser.add_argument("--real-agents", action="store_true", help="agents are processes that really check")
+    parser.add_argument("--faults", choices=SILENCED, nargs="+", default=["site"], help="each gets a new node")
+    parser.add_argument("--runs", type=int, default=1, help="prints each run, and records the worst figures")
+    parser.add_argument("--serve", default="", help="further options for the node, as in --serve='--max-checks 1000'")
+    parser.add_argument("--protocol", choices=MONITORS, default="http", help="that of the real checks")
+    parser.add_argument("--command", type=shlex.split, default=TRUNKLINE, help="runs another build of trunkline")
+    options = parser.parse_args()
+    if options.groups:
+        options.members = 1 + options.groups * len(CARRIERS)
+    if "carrier" in options.faults and options.members < 2:
+        parser.error("only an agent sees the fault of a carrier: add --groups 2, or --members 4")
+    return options
+
+
+def _reports_per_second(count: int, options: argparse.Namespace) -> float:
+    checking_locations = len(CARRIERS) if options.groups else 1 + options.members
+    return float(count * len(CARRIERS) * checking_locations / TIMING.interval)
+
+
+def _run(count: int, fault: str, options: argparse.Namespace) -> dict[str, float]:
+    locations = [f"member{number}" for number in range(options.members)]
+    agents = locations[1:]
+    on_mobile = agents[:: len(CARRIERS)]
+    real_agents = agents if options.real_agents else []
+    with _running_node(count, locations, options) as node, ExitStack() as members:
+        for agent in real_agents:
+            members.enter_context(_running_agent(node, agent, is_on_mobile=agent in on_mobile))
+        stand_ins = StandIns(node.client, [location for location in locations if location not in real_agents])
+        members.enter_context(stand_ins.running())
+        figures = _measure_calm(node, count)
+        figures["microseconds_per_report"] = 1e6 * figures["calm_cores"] / _reports_per_second(count, options)
+
+        subprocess.run(["nft", "--file", "-"], input=RULES.format(only=SILENCED[fault]), text=True, check=True)
+        endpoints = frozenset(_endpoint("mobile", number) for number in range(count))
+        stand_ins.silent = dict.fromkeys(locations if fault == "site" else on_mobile, endpoints)
+        worked_before = node.worked()
+        figures["failover_seconds"] = _seconds_until_all(node, count, are_moved=True)
+        figures["cores_in_failure"] = (node.worked() - worked_before) / figures["failover_seconds"]
+
+        subprocess.run(["nft", "delete table ip outage"], check=True)
+        stand_ins.silent = {}
+        figures["return_seconds"] = _seconds_until_all(node, count, are_moved=False)
+    return figures
 
 
 @contextmanager
@@ -125,7 +176,10 @@ def _web_servers() -> Iterator[Path]:
 def _running_node(count: int, locations: Sequence[str], options: argparse.Namespace) -> Iterator[Node]:
     with _web_servers() as folder:
         file = folder / "gtm.json"
-        file.write_text(json.dumps(_configuration(count, options.protocol) | _members(locations)))
+        configuration = _configuration(count, options.protocol) | _members(locations)
+        if options.groups:
+            _divide_checks(configuration, agents=locations[1:])
+        file.write_text(json.dumps(configuration))
         node = Node(folder / "state", options.command)
         node.options = tuple(shlex.split(options.serve))
         node.start()
@@ -137,8 +191,23 @@ def _running_node(count: int, locations: Sequence[str], options: argparse.Namesp
             node.stop()
 
 
-def _measure(node: Node, stand_ins: StandIns, count: int) -> dict[str, float]:
+@contextmanager
+def _running_agent(node: Node, location: str, *, is_on_mobile: bool) -> Iterator[None]:
+    address = ["--url", f"http://127.0.0.1:{node.http}", "--token-file", str(node.state / "token")]
+    command = [*node.command, "agent", "--location", location, *address]
+    with subprocess.Popen(command, stderr=subprocess.DEVNULL, group=MOBILE_GROUP if is_on_mobile else None) as agent:
+        try:
+            yield
+        finally:
+            agent.terminate()
+
+
+def _measure_calm(node: Node, count: int) -> dict[str, float]:
+    """`calm_load` is the busy share of the deciding thread, and `calm_cores` the CPU time of all threads."""
     time.sleep(SETTLING_SECONDS)
+    worked_before = node.worked()
+    time.sleep(CALM_SECONDS)
+    cores = (node.worked() - worked_before) / CALM_SECONDS
     with node.client() as client:
         wait_for(lambda: _load(client) > 0, "load of the node")
         gaps = [gap for gap in client.doctor(full=False).gaps if gap.id.startswith(RULES_OF_LOAD)]
@@ -146,22 +215,7 @@ def _measure(node: Node, stand_ins: StandIns, count: int) -> dict[str, float]:
         _require_passed_checks(client)
     if _moved(node, "mobile", range(count)):
         sys.exit("a server is out before the failure")
-
-    subprocess.run(["nft", "--file", "-"], input=SILENCE_MOBILE, text=True, check=True)
-    stand_ins.silent = frozenset(_endpoint("mobile", number) for number in range(count))
-    worked_before = node.worked()
-    failover = _seconds_until_all(node, count, are_moved=True)
-    cores = (node.worked() - worked_before) / failover
-
-    subprocess.run(["nft", "delete table ip outage"], check=True)
-    stand_ins.silent = frozenset()
-    return {
-        "calm_load": load,
-        "gaps_of_doctor": len(gaps),
-        "cores_in_failure": cores,
-        "failover_seconds": failover,
-        "return_seconds": _seconds_until_all(node, count, are_moved=False),
-    }
+    return {"calm_load": load, "calm_cores": cores, "gaps_of_doctor": len(gaps)}
 
 
 def _require_passed_checks(client: Client) -> None:
@@ -209,6 +263,17 @@ def _members(locations: Sequence[str]) -> dict[str, Any]:
     second_node, *agents = locations
     on_carriers = [{"name": agent, "lines": [carrier]} for agent, carrier in zip(agents, cycle(CARRIERS))]
     return {"places": [{"name": second_node}, *on_carriers], "settings": [{"name": "global", "by_line": True}]}
+
+
+def _divide_checks(configuration: dict[str, Any], agents: Sequence[str]) -> None:
+    """Gives each name its own monitor, as scenarios do, and gives the monitors to the groups of agents in turn."""
+    size = len(CARRIERS)
+    groups = cycle(agents[first : first + size] for first in range(0, len(agents), size))
+    (model,) = configuration["monitors"]
+    names = [f"web-{number}" for number in range(len(configuration["pools"]))]
+    configuration["monitors"] = [{**model, "name": name, "places": next(groups)} for name in names]
+    for position, address in enumerate(configuration["addresses"]):
+        address["monitors"] = [names[position // size]]
 
 
 def _seconds_until_all(node: Node, count: int, *, are_moved: bool) -> float:

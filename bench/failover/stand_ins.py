@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 import threading
 import time
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from random import Random
 
@@ -16,6 +16,7 @@ from trunkline.checks.agent_protocol import decode_assignments, sequence_numbers
 from trunkline.checks.check_state import CheckState
 from trunkline.checks.scheduler import rules_of
 from trunkline.client import Client
+from trunkline.documents.failover_time import JITTER
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.errors import TrunklineError
 from trunkline.health.observation import Observation
@@ -33,8 +34,8 @@ class StandIns:
     """The first of the `locations` is a second node, and the others are agents. `connect` makes a client."""
 
     def __init__(self, connect: Callable[[], Client], locations: Sequence[str]) -> None:
-        self.silent: frozenset[str] = frozenset()
-        """The endpoints that do not respond."""
+        self.silent: Mapping[str, frozenset[str]] = {}
+        """For each location: the endpoints that do not respond."""
         self._connect = connect
         self._locations = locations
         self._chance = Random(1)
@@ -87,20 +88,24 @@ class StandIns:
     async def _pretend_checks(self, state: CheckState, monitor: Monitor, link: NodeLink) -> None:
         rules = rules_of(monitor)
         due = time.monotonic() + self._chance.uniform(0, monitor.interval)
+        jitter = 0.0
         while True:
-            await asyncio.sleep(due - time.monotonic())
-            observation = await self._observe(state.endpoint, monitor)
+            await asyncio.sleep(due + jitter - time.monotonic())
+            is_silent = state.endpoint in self.silent.get(link.location, ())
+            observation = await self._observe(monitor, is_silent=is_silent)
             now = time.time()
             state.count(observation, rules, now)
             sequence = next(self._numbers[link.location])
             link.outbox.put(state.report(link.location, monitor, now, late=0.0, sequence=sequence))
             if state.is_unconfirmed and monitor.retry_interval is not None:
                 due = time.monotonic() + monitor.retry_interval
+                jitter = 0.0
             else:
                 due += monitor.interval
+                jitter = self._chance.uniform(0, JITTER * monitor.interval)
 
-    async def _observe(self, endpoint: str, monitor: Monitor) -> Observation:
-        if endpoint in self.silent:
+    async def _observe(self, monitor: Monitor, *, is_silent: bool) -> Observation:
+        if is_silent:
             await asyncio.sleep(monitor.timeout)
             return Observation(False, Reason("no_answer", seconds=monitor.timeout))
         milliseconds = self._chance.randint(1, MAX_MILLISECONDS)
