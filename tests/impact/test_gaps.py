@@ -14,7 +14,6 @@ import trustme
 
 from tests.support import given
 from tests.support.certificates import client_fields
-from trunkline.api.bodies import merge_patch
 from trunkline.cli.commands.set_fields import read_assignments
 from trunkline.console.i18n import Translator
 from trunkline.control.doctor import table_layers
@@ -22,6 +21,7 @@ from trunkline.documents.accepted_gap import AcceptedGap, name_for
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import ContactGroup
 from trunkline.documents.document import Document
+from trunkline.documents.editing.merge_patch import merge_patch
 from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.monitors.requests import CheckCost
 from trunkline.documents.node_documents import ClusterNode, FoundLines

@@ -24,6 +24,7 @@ from trunkline.control.teams.rights import require_owned
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
+from trunkline.documents.editing.merge_patch import merge_patch
 from trunkline.documents.kinds import SECTIONS
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.monitors.protocol_change import fields_for_protocol
@@ -122,7 +123,7 @@ class Resource:
             kept, lost = fields_for_protocol(stored, patch)
             if lost:
                 losses.append(Problem(source, "protocol", Reason("fields_of_former_protocol", fields=lost)))
-        data = bodies.merge_patch(kept, patch)
+        data = merge_patch(kept, patch)
         identity = {name: fields[name] for name in (("name", "type") if self.model is AccessDomain else ("name",))}
         document, warnings = self._parse_as(stored.key, identity, data)
         unknown = [Problem(source, field, Reason("nothing_to_reset")) for field in _unknown_resets(fields, patch)]
