@@ -184,7 +184,7 @@ def state_of(rows: Iterable[Row]) -> SavedState:
 
 def _fields(value: Tally | Report | Steadiness | TokenUse | HostNews) -> dict[str, Any]:
     """The fields by name, ten times as fast as dataclasses.asdict: there may be 100,000 rows."""
-    return {name: getattr(value, name) for name in value.__slots__}
+    return {name: getattr(value, name) for name in value.__dataclass_fields__}
 
 
 def _read_tally(row: Mapping[str, Any]) -> tuple[tuple[Task, str], Tally]:
@@ -198,7 +198,7 @@ def _read_report(row: Mapping[str, Any]) -> Report:
 
 def _fields_in(model: type[Tally] | type[Report], row: Mapping[str, Any]) -> dict[str, Any]:
     """The values in a row that are fields of the model. Rows of other releases may have fewer or more fields."""
-    fields = {name: row[name] for name in model.__slots__ if name in row}
+    fields = {name: row[name] for name in model.__dataclass_fields__ if name in row}
     if saved := row.get("steadiness"):
         cause = read_reason(saved["cause"], "") if saved["cause"] else None
         fields["steadiness"] = Steadiness(**{**saved, "grade": Grade(saved["grade"]), "cause": cause})
