@@ -140,3 +140,23 @@ def test_the_protocol_of_a_monitor_changes_with_one_field(
         assert (f"are removed: {lost}" in done.output) == bool(lost), done.output
     body = gtm.get("monitor", "other").body
     assert {field: body.get(field) for field in ("protocol", *after)} == {"protocol": protocol, **after}
+
+
+def test_a_pattern_changes_monitors_in_one_write_and_keeps_their_secrets(run: Run, gtm: Client) -> None:
+    secret = {"protocol": "http", "headers": {"Authorization": "Bearer hunter2"}}
+    gtm.apply({"monitors": [{"name": name, **secret} for name in ("xa", "Xb", "x?", "y")]})
+    before = gtm.list("monitor")
+
+    def slowed() -> set[str]:
+        return {monitor["name"] for monitor in gtm.list("monitor").body if monitor["interval"] == 77}
+
+    assert run("set", "monitor", "x?", "interval=77").exit_code == 0
+    assert slowed() == {"x?"}  # a name is no pattern
+    assert run("set", "monitor", "x*", "interval=77").exit_code == 0
+    assert slowed() == {"xa", "Xb", "x?"}
+    assert gtm.list("monitor").revision == before.revision + 2
+    assert run("export").stdout.count("hunter2") == 4
+
+    for arguments, code in ((["zz*", "interval=9"], 4), (["x*", "name=a"], 2), (["x*", "places=[nowhere]"], 3)):
+        assert run("set", "monitor", *arguments).exit_code == code
+    assert gtm.list("monitor").revision == before.revision + 2

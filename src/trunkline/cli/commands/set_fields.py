@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import json
 from collections.abc import Sequence
+from dataclasses import replace
+from fnmatch import fnmatchcase
 from functools import partial
 from typing import Annotated, Any
 
@@ -15,11 +17,14 @@ from trunkline.cli.kinds import full_keys, key_of, kinds_only, name_after_kind, 
 from trunkline.cli.options import AllNodes, DryRun, Reason
 from trunkline.cli.servers import single_key
 from trunkline.cli.session import Session
-from trunkline.client import Client
+from trunkline.client import Client, Fetched, Json
+from trunkline.documents.editing.merge_patch import merge_patch
 from trunkline.errors import DocumentError
 
 YAML_STARTS = ("[", "{", '"', "'")
 """A value that begins otherwise is one plain value, so that `#` and `: ` in a remark or a secret stay text."""
+
+PATTERN_CHARACTERS = frozenset("*?[")
 
 
 def set_fields(
@@ -27,7 +32,13 @@ def set_fields(
     kind: Annotated[
         str, typer.Argument(help="settings, access_domain, pool, address, monitor …", autocompletion=kinds_only)
     ],
-    name: Annotated[str, typer.Argument(help="Its name; global for the settings.", autocompletion=name_after_kind)],
+    name: Annotated[
+        str,
+        typer.Argument(
+            help="Its name; global for the settings. For monitors also a pattern: '[a-m]*'.",
+            autocompletion=name_after_kind,
+        ),
+    ],
     assignments: Annotated[
         list[str],
         typer.Argument(
@@ -64,6 +75,12 @@ def set_fields(
         edit = {"keys": _sharing_pools(client, name), **patch}
         make_plan = partial(client.plan_edit, edit)
         write = partial(client.edit_many, edit)
+    elif kind == "monitor" and (matching := _matching_monitors(client, name)):
+        if "name" in patch:
+            raise typer.BadParameter("a pattern cannot set the name: use trunkline rename")
+        sections = {"monitors": [merge_patch(monitor, patch) for monitor in matching.body]}
+        make_plan = partial(client.plan, sections)
+        write = partial(client.apply, sections, expected=matching.revision)
     else:
         key = single_key(client, kind, name, "set")
         make_plan = partial(client.plan_patch, kind, key, patch)
@@ -74,6 +91,18 @@ def set_fields(
     with confirm_harm(make_plan, yes=yes, refuse=refuse_harm) as confirmed:
         result = write(why=reason)
     print_change(session, result, wait, confirmed=confirmed)
+
+
+def _matching_monitors(client: Client, pattern: str) -> Fetched[Sequence[Json]] | None:
+    """The monitors whose names match a pattern of the shell, in any case. None if there are none, or if the text is no
+    pattern but a name."""
+    if PATTERN_CHARACTERS.isdisjoint(pattern):
+        return None
+    monitors = client.list("monitor")
+    if any(monitor["name"] == pattern for monitor in monitors.body):
+        return None
+    matching = [monitor for monitor in monitors.body if fnmatchcase(monitor["name"].lower(), pattern.lower())]
+    return replace(monitors, body=matching) if matching else None
 
 
 def _sharing_pools(client: Client, name: str) -> list[str]:
