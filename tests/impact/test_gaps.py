@@ -6,6 +6,8 @@ import shlex
 from collections.abc import Callable
 from dataclasses import replace
 from datetime import UTC, date, datetime
+from functools import reduce
+from itertools import cycle
 from pathlib import Path
 from typing import Any
 
@@ -200,7 +202,18 @@ NO_ADDRESS = Reason("alias_has_no_address", lines=("mobile",))
 PASSES_301 = facts(unexpected_statuses={Task(SERVER, MONITOR, 80): [UnexpectedStatus(MONITOR, 301, can_follow=True)]})
 PASSES_404 = facts(unexpected_statuses={Task(SERVER, MONITOR, 80): [UnexpectedStatus(MONITOR, 404)]})
 
+
+def divided(*groups) -> Plant:
+    """Gives the servers TCP monitors in place of their own: one for each group of locations."""
+    timing = {"interval": 5, "timeout": 2, "evaluation_count": 3, "avoid_unsteady": True, "failure_rate": 100}
+    monitors = [given.monitor(f"tcp{n}", places=group, **timing) for n, group in enumerate(groups)]
+    servers = zip(well_made().config.addresses, cycle(monitors))
+    plants = [put(*monitors), *(patch("address", name, monitors=[monitor.name]) for name, monitor in servers)]
+    return lambda installation: reduce(lambda result, plant: plant(result), plants, installation)
+
+
 CLOSED_BY_COMMANDS: list[tuple[str, tuple[Plant, ...]]] = [
+    ("monitor_without_group:tcp2", (divided(CARRIERS, CARRIERS, ()),)),
     (f"ns_records_differ:{ZONE}", (name_servers("192.0.2.1"),)),
     (f"ns_records_differ:{ZONE}", (name_servers("192.0.2.1", "192.0.2.1"),)),
     (f"ns_records_differ:{ZONE}", (name_servers("192.0.2.1", "192.0.2.2", "192.0.2.3"),)),
@@ -304,6 +317,7 @@ CLOSED_ELSEWHERE: list[tuple[str, tuple[Plant, ...], str]] = [
     ("busy_node:ns2/workers", (second_node_with(load=0.1, worker_loads=(0.9, 0.7)),), "more cores"),
     ("busy_node:ns2", (SOME_SERVERS, second_node_with(load=0.6)), "`trunkline share`"),
     ("carrier_without_location:unicom", (put(without=(("place", "unicom"),)),), "invite agent unicom --line unicom"),
+    ("carrier_without_location:unicom/tcp1", (divided(CARRIERS, CARRIERS[:2]),), "list it in the monitors' places"),
     ("carrier_without_node:mobile", (NODES_ON_TWO_CARRIERS,), "trunkline invite node ns3"),
     (
         f"location_decides_alone:{MONITOR}",
@@ -380,6 +394,8 @@ HARMLESS: dict[str, tuple[Plant, ...]] = {
         facts(reporting={*CARRIERS, *(f"{carrier}2" for carrier in CARRIERS)}),
     ),
     "just enough slots for a data centre": (many_names(10), facts(max_checks=6)),
+    "agents that divide the checks": (divided(CARRIERS, CARRIERS),),
+    "one monitor of two that only agents run": (divided(CARRIERS, ()),),
     "an unused address": (put(given.address("spare")),),
     "a province's location": (put(Location(name="mobile", lines=("cn_mobile_beijing",))),),
     "an address on the stated carrier, or on none": (
@@ -475,12 +491,18 @@ def test_addresses_without_any_monitor_get_a_new_one() -> None:
         ((BEHIND_NAT,), ["ns_records_differ"]),
         ((facts(nodes=(replace(NS1, upkeep=None, agents=None), NS2)),), ["agent_with_one_node", "certificate_expires"]),
         ((SOME_SERVERS, second_node_with(load=0)), ["busy_node"]),
+        ((patch("monitor", MONITOR, places=CARRIERS),), ["costly_checks"]),
         ((facts(nodes=(NS1, replace(NS2, upkeep=Upkeep(), role=NodeRole.EQUAL))),), ["no_backup"]),
     ],
 )
 def test_what_cannot_be_checked_is_said_and_is_no_gap(plants: tuple[Plant, ...], codes: list[str]) -> None:
     checkup = examined(planted(*plants))
     assert (checkup.gaps, [unchecked.code for unchecked in checkup.unchecked]) == ((), codes)
+
+
+def test_nodes_that_check_nothing_count_neither_as_locations_nor_for_their_carriers() -> None:
+    installation = planted(put(FoundLines(name="ns2", lines=("unicom",))), divided(CARRIERS[:2]))
+    assert ids(installation) == ["carrier_without_location:unicom", "few_locations"]
 
 
 def test_nodes_behind_one_address_are_one_site_with_one_ns_record() -> None:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import re
 import sys
+from collections import Counter
 from collections.abc import Collection, Iterator, Mapping, Sequence, Set
 from dataclasses import dataclass, field
 from functools import cached_property
@@ -12,6 +13,7 @@ from typing import NamedTuple
 
 from trunkline.documents.access_domain import AccessDomain, SharedSettings
 from trunkline.documents.config import Config
+from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.pool import Address, Pool
 from trunkline.errors import Problem
 from trunkline.health.delegation import Observation
@@ -131,6 +133,33 @@ class Installation:
         """The enabled addresses of `pools`, in order of name."""
         names = {reference.address for pool in self.pools for reference in pool.addresses}
         return [self.config.addresses[name] for name in sorted(names) if self.config.addresses[name].enabled]
+
+    @cached_property
+    def task_counts(self) -> Counter[str]:
+        """For each monitor in use: the number of its tasks on `addresses`."""
+        return Counter(reference.monitor for address in self.addresses for reference in address.monitors)
+
+    @cached_property
+    def monitors(self) -> list[Monitor]:
+        """The monitors of `addresses`, in order of name."""
+        return [self.config.monitors[name] for name in sorted(self.task_counts)]
+
+    @cached_property
+    def checking(self) -> frozenset[str]:
+        """The locations that run one of the `monitors`; all if there is no monitor."""
+        if self.monitors and all(monitor.places for monitor in self.monitors):
+            return frozenset(location for monitor in self.monitors for location in monitor.places)
+        return self.locations
+
+    @cached_property
+    def groups(self) -> Mapping[frozenset[str], Sequence[Monitor]]:
+        """The groups of agents that divide the `monitors`. Empty unless most monitors list only agents."""
+        agents = frozenset(self.agents)
+        divided = [monitor for monitor in self.monitors if monitor.places and agents.issuperset(monitor.places)]
+        groups: dict[frozenset[str], list[Monitor]] = {}
+        for monitor in divided:
+            groups.setdefault(frozenset(monitor.places), []).append(monitor)
+        return groups if 2 * len(divided) > len(self.monitors) else {}
 
     @cached_property
     def lines(self) -> frozenset[str]:

@@ -66,8 +66,8 @@ def agent_without_ipv6(installation: Installation) -> Findings:
 
 def few_locations(installation: Installation) -> Findings:
     """Fewer than three locations, although servers are checked. Nodes at one site count once."""
-    locations = installation.locations - installation.nodes_at_same_site
-    if len(locations) < ENOUGH_LOCATIONS and any(address.monitors for address in installation.addresses):
+    locations = installation.checking - installation.nodes_at_same_site
+    if len(locations) < ENOUGH_LOCATIONS and installation.monitors:
         taken = set(installation.locations)
         agents = []
         for _ in range(ENOUGH_LOCATIONS - len(locations)):
@@ -79,25 +79,51 @@ def few_locations(installation: Installation) -> Findings:
 
 def location_without_agent(installation: Installation) -> Findings:
     """Locations that have checks to run, but whose agent has never been in contact. They would hide other gaps."""
-    names = {reference.monitor for address in installation.addresses for reference in address.monitors}
-    monitors = [installation.config.monitors[name] for name in names]
-    for agent in installation.agents:
-        if agent not in installation.reporting and any(runs_at(monitor, agent) for monitor in monitors):
+    for agent in installation.agents if installation.monitors else ():
+        if agent not in installation.reporting and agent in installation.checking:
             summary = Reason("gap_location_without_agent", name=agent)
             yield Finding(agent, summary, Reason("close_location_without_agent"), [NeededMember("agent", agent)])
 
 
 def carrier_without_location(installation: Installation) -> Findings:
-    """Carriers that get answers of their own, but from which no location checks."""
-    covered: set[str] = set()
-    for name in installation.locations:
-        covered.update(lines_of_location(name, installation.config))
-        covered.add(_missing_carrier(name, installation))  # `location_without_line` reports that
-    for carrier in sorted(_carriers_in_use(installation) - covered):
+    """Carriers that get answers of their own, but from which no location checks, or none of a group of agents."""
+    uncovered = _uncovered_carriers(installation.checking, installation)
+    for carrier in sorted(uncovered):
         name = free_name(carrier, installation.locations) if carrier in installation.locations else carrier
         agent = NeededMember("agent", name, (carrier,))
         summary = Reason("gap_carrier_without_location", line=carrier)
-        yield Finding(carrier, summary, Reason("close_carrier_without_location"), [agent])
+        field = None if installation.checking == installation.locations else "places"
+        remedy = Reason("close_carrier_without_location", field=field)
+        yield Finding(carrier, summary, remedy, [agent])
+    for group, (first, *_) in installation.groups.items():
+        for carrier in sorted(_uncovered_carriers(group, installation) - uncovered):
+            summary = Reason("gap_carrier_without_location", line=carrier, places=first.places)
+            yield Finding(f"{carrier}/{first.name}", summary, Reason("close_carrier_without_location", field="places"))
+
+
+def _uncovered_carriers(locations: Iterable[str], installation: Installation) -> set[str]:
+    covered: set[str] = set()
+    for name in locations:
+        covered.update(lines_of_location(name, installation.config))
+        covered.add(_missing_carrier(name, installation))  # `location_without_line` reports that
+    return _carriers_in_use(installation) - covered
+
+
+def monitor_without_group(installation: Installation) -> Findings:
+    """Monitors that run at all locations, although groups of agents divide the others. Each is given to the group that
+    then has the fewest checks."""
+
+    def rate(monitor: Monitor) -> float:
+        return installation.task_counts[monitor.name] / monitor.interval
+
+    rates = {group: sum(map(rate, monitors)) for group, monitors in installation.groups.items()}
+    for monitor in installation.monitors:
+        if rates and not monitor.places:
+            group = min(rates, key=rates.__getitem__)
+            rates[group] += rate(monitor)
+            change = FieldChange(Monitor.kind, monitor.name, {"places": sorted(group)})
+            summary = Reason("gap_monitor_without_group", monitor=monitor.name)
+            yield Finding(monitor.name, summary, Reason("close_monitor_without_group"), [change])
 
 
 def location_decides_alone(installation: Installation) -> Findings:
@@ -107,8 +133,8 @@ def location_decides_alone(installation: Installation) -> Findings:
         return
     on_lines = dict(locations_by_line(installation.locations, config))
     nodes = stand_ins(config, installation.location)
-    for name in sorted({reference.monitor for address in installation.addresses for reference in address.monitors}):
-        monitor = config.monitors[name]
+    for monitor in installation.monitors:
+        name = monitor.name
         if _needless_failovers(monitor.interval, monitor.evaluation_count) <= MAX_NEEDLESS_FAILOVERS:
             continue
         running = frozenset(location for location in installation.locations if runs_at(monitor, location))

@@ -7,7 +7,9 @@ from itertools import islice
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.documents.editing.copies import CopyComparison
-from trunkline.impact.gaps.installation import Finding, Findings, Installation
+from trunkline.documents.monitors.http import WebMonitor
+from trunkline.health.assignment import runs_at
+from trunkline.impact.gaps.installation import Finding, Findings, Installation, Unknown
 from trunkline.impact.price import ServerPrice, price_notes, server_prices, tasks_by_server
 from trunkline.impact.typed_names import typed_name
 from trunkline.reasons.reason import Reason, several
@@ -38,6 +40,10 @@ def costly_checks(installation: Installation) -> Findings:
         name = dict(remedy.parameters).get("name")
         commands = [f"trunkline share --pools-of {shell_arguments(name)}"] if name else []
         yield Finding(prices[0].server, several(price_notes(prices)), remedy, commands)
+    web_monitors = (monitor for monitor in installation.monitors if isinstance(monitor, WebMonitor))
+    if unmeasured := next((monitor for monitor in web_monitors if not runs_at(monitor, installation.location)), None):
+        cause = Reason("trial_other_locations", monitor=unmeasured.name)
+        yield Unknown(several([Reason("price_traffic_unknown"), cause]))
 
 
 def _web_requests(price: ServerPrice) -> float:

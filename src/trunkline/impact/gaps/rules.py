@@ -37,6 +37,7 @@ RULES: Mapping[str, Callable[[Installation], Findings]] = {
     "split_capacity": failover.split_capacity,
     "too_many_checks": pace.too_many_checks,
     "busy_node": pace.busy_node,
+    "monitor_without_group": locations.monitor_without_group,
     "costly_checks": price.costly_checks,
     "carrier_without_location": locations.carrier_without_location,
     "location_on_other_carrier": locations.location_on_other_carrier,

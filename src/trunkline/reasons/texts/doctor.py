@@ -191,18 +191,32 @@ TEXTS = {
         "大量服务器同时故障时，节点的工作量可能翻倍，故障切换可能慢于承诺的时间",
     ),
     "close_busy_node": Text(
-        "stay below {limit} %: let names share pools with `trunkline share`, lengthen the interval of monitors, "
-        "list fewer locations or only agents in their places, or give the node at least two cores of its own",
-        "请控制在 {limit}% 以内：用 `trunkline share` 让域名共用地址池、加大监控的 interval、"
-        "在监控的 places 中减少探测点或只列出探针，或让节点独占至少两个 CPU 核心",
+        "stay below {limit} %: let names share pools with `trunkline share`, "
+        "let groups of agents divide the checks (docs/agents.md), "
+        "lengthen the interval of monitors, or give the node at least two cores of its own",
+        "请控制在 {limit}% 以内：用 `trunkline share` 让域名共用地址池、"
+        "由几组探针分担检查（docs/zh-CN/agents.md）、加大监控的 interval，或让节点独占至少两个 CPU 核心",
     ),
     "gap_carrier_without_location": Text(
-        "the line {line} has answers of its own, but no location", "线路 {line} 有单独的解析结果，但没有探测点"
+        "the line {line} has answers of its own, but no location[ among {places}]",
+        "线路 {line} 有单独的解析结果，但[ {places} 中]没有该线路的探测点",
     ),
     "because_of_carrier_without_location": Text(
         "its users keep a server that only they cannot reach", "服务器仅对该线路不可达时，其用户不会被切走"
     ),
-    "close_carrier_without_location": Text("add an agent on that carrier", "请在该运营商的网络中添加探针"),
+    "close_carrier_without_location": Text(
+        "add an agent on that carrier[, and list it in the monitors' {field}]",
+        "请在该运营商的网络中添加探针[，并将其列入监控的 {field}]",
+    ),
+    "gap_monitor_without_group": Text(
+        "the monitor {monitor} runs at all locations, although agents divide the others",
+        "其他监控已由探针分担，但监控 {monitor} 仍在所有探测点上执行",
+    ),
+    "because_of_monitor_without_group": Text(
+        "each such monitor takes time that the nodes need in a large failure",
+        "每个这样的监控都会占用节点应对大规模故障所需的时间",
+    ),
+    "close_monitor_without_group": Text("give it to one group of agents", "请将其分给一组探针"),
     "gap_location_decides_alone": Text(
         "one location decides alone for {lines:, }, and the monitor {monitor} needs only a few lost checks",
         "线路 {lines:、} 只由一个探测点判定，而监控 {monitor} 只需丢失少数几次检查就会判定故障",
