@@ -6,7 +6,7 @@ verdict combines them.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from math import inf
 
@@ -170,6 +170,11 @@ class HealthState:
         arrive because nodes pass on the reports of other locations, even after a node was suspended.
         """
         return {report.task.address for report in reports if self._add(report, now)}
+
+    def lacks_reports(self, addresses: Collection[str] = ()) -> bool:
+        """Whether a task that only other locations run has had no report; on these addresses, or else on any."""
+        unreported = (task for task, rules in self._expected.items() if not (rules.runs_here or task in self.reports))
+        return any(not addresses or task.address in addresses for task in unreported)
 
     def take_lateness(self) -> dict[str, float]:
         """For each location that has reported since the last call: by how many seconds its checks were last late."""

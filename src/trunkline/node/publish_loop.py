@@ -8,7 +8,7 @@ server back; a disk that hangs does not stop it.
 
 The first round of checks ends when every monitored address has been checked once. If an earlier process has saved its
 state, the loop does not wait for the first round, but publishes with the saved verdicts. Without a saved state, the
-loop waits for the first round.
+loop waits for the first round, and briefly for reports on the tasks that only other locations run.
 
 Documents are already in the store when they are published. If an internal error in publishing them ended the process,
 the same error would end the process again after each restart. So the node rejects such documents instead, and keeps its
@@ -53,6 +53,9 @@ FINAL_PUBLICATION_TIMEOUT = 60.0
 
 FIRST_LOOKUP_TIMEOUT = 10.0
 """The maximum seconds for which documents wait until their new hosts have been looked up."""
+
+FIRST_REPORT_TIMEOUT = 5.0
+"""The maximum seconds for which a starting node waits for other locations. They may be lost, and it must answer."""
 
 MAX_TOUCHED = 1000
 """If a publication concerns more documents than this, the status of every document counts as changed."""
@@ -409,10 +412,15 @@ class PublishLoop:
         """Waits until every monitored address has been checked once, including those of new documents. If `only` has
         names, it waits for just these addresses."""
         health = self._checks.health
+        deadline = time.monotonic() + FIRST_REPORT_TIMEOUT
         while pending := ({task for task in health.pending if task.address in only} if only else health.pending):
             if self.phase is Phase.WAITING:
                 self.reason = Reason("first_round", count=len(pending), task=str(next(iter(pending))))
             await self._next_work()
+            await self._assign_newest()
+        while health.lacks_reports(only) and time.monotonic() < deadline:
+            await is_set_within(self._work, deadline - time.monotonic())
+            self._work.clear()
             await self._assign_newest()
 
     async def _assign_newest(self) -> None:
