@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import time
 from collections import Counter
-from collections.abc import Callable, Iterator, Mapping, Set
+from collections.abc import Callable, Collection, Iterator, Mapping, Set
 from dataclasses import replace
 from operator import attrgetter
 
@@ -126,12 +126,29 @@ def address(node: Node, name: str) -> AddressStatus:
 
 
 def check_warning(node: Node, name: str) -> Reason | None:
-    """The warning about the checks of an address that pass with an unexpected status; None if there are none."""
+    """The warning about the checks of an address that have stopped, or pass with an unexpected status; None if there
+    are none."""
+    if silent := _silent_locations(node, name):
+        return Reason("locations_silent", places=tuple(sorted(silent)))
     published = node.published
     config = published.compiled.config
     tasks = tasks_of(config.addresses[name], config, published.availability.resolutions)
     passing = [task for task in tasks if reports_of_up(task, node.monitoring.health, time.time())]
     return warning_of(find_unexpected(passing, node.watches.name_record.faults, config), config)
+
+
+def _silent_locations(node: Node, name: str) -> Collection[str]:
+    """The locations of a monitor of this address, if the last reports of all have expired. Its verdict then stays."""
+    published = node.published
+    config = published.compiled.config
+    now = time.time()
+    for task in tasks_of(config.addresses[name], config, published.availability.resolutions):
+        monitor = config.monitors[task.monitor]
+        by_location = node.monitoring.health.reports.get(task, {})
+        reports = [report for report in by_location.values() if report.place in monitor.places]
+        if reports and all(report.expires <= now for report in reports):
+            return monitor.places
+    return ()
 
 
 def _other_endpoint(task: Task, endpoint: str, address: Address) -> str | None:
@@ -189,6 +206,7 @@ def access_domain(node: Node, key: str) -> DomainStatus:
     config = published.compiled.config
     domain = config.access_domains[key]
     status = node.lost_pages.domain_status(key, domain_statuses_of(published)[key])
+    older_agents = node.watches.older_agents.names
     return DomainStatus(
         name=domain.name,
         type=domain.type,
@@ -203,7 +221,9 @@ def access_domain(node: Node, key: str) -> DomainStatus:
         pools=tuple(ref.pool for ref in domain.pools),
         answers=_line_statuses(published.compiled.choices.get(key, {})),
         on_duty=active_member(domain, config),
-        failover=domain_failover(domain, config, older_agents=node.watches.older_agents.names),
+        failover=domain_failover(
+            domain, config, older_agents=older_agents, is_stale=lambda name: bool(_silent_locations(node, name))
+        ),
         team=config.team_of(domain),
         typed_names=typed_names(domain.name, config),
         left_addresses=tuple(sorted({page.address for page in node.lost_pages.left_by_domain.get(key, ())})),

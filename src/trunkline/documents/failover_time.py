@@ -5,7 +5,7 @@ It takes longer if the checking process lacks CPU time, and by the time that a r
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Set
+from collections.abc import Callable, Iterable, Iterator, Mapping, Set
 from math import ceil
 
 from trunkline.documents.access_domain import AccessDomain
@@ -94,18 +94,23 @@ def address_failover(address: Address, monitors: Mapping[str, Monitor], older_ag
 
 
 def domain_failover(
-    domain: AccessDomain, config: Config, old_ttl: int = 0, older_agents: Set[str] = frozenset()
+    domain: AccessDomain,
+    config: Config,
+    old_ttl: int = 0,
+    older_agents: Set[str] = frozenset(),
+    is_stale: Callable[[str], bool] = lambda address: False,
 ) -> Reason:
     """How soon clients of an access domain get another answer when any of its addresses fails, as a sentence.
 
     If the TTL is being changed, `old_ttl` is the TTL before the change. Caches keep their present answers that long.
+    `is_stale` says whether the checks of an address have stopped.
     """
     addresses = list(_addresses(domain, config))
     times = {address.name: address_detection_time(address, config.monitors, older_agents) for address in addresses}
     detection_times = [time for time in times.values() if time is not None]
     if not detection_times:
         return Reason("no_failover")
-    unchecked = len(times) - len(detection_times)
+    unchecked = sum(time is None or is_stale(name) for name, time in times.items())
     ttl = max(old_ttl, domain.ttl)
     new_ttl = domain.ttl if domain.ttl < ttl else None
     bound = Reason(
