@@ -147,7 +147,7 @@ def agents(reader: Reader) -> None:
     address = "addresses: [{name: beijing, endpoint: 192.0.2.1, monitors: [web]}]\n"
     address += "monitors: [{name: web, protocol: http, interval: 5, timeout: 2}]\n"
     start_node(reader, reader.page.files()[0] + address, "--https 192.0.2.1:8443 --tls-cert cert.pem --tls-key key.pem")
-    places = [{"name": group + number} for group in "ab" for number in "123"]
+    places = [{"name": f"{carrier}-{group}"} for group in "ab" for carrier in ("mobile", "telecom", "unicom")]
     monitors = [{"name": name, "protocol": "http"} for name in ("shop", "api")]
     reader.write("divided.json", json.dumps({"places": places, "monitors": monitors}))
     reader.run("trunkline apply divided.json")
