@@ -10,8 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.stories.test_joining import running_agent
-from tests.support.joining import inviting_node, own_port, run_join
+from tests.support.joining import inviting_node, joined_agent, own_port, run_join
 from tests.support.processes import CLIENTS, MOBILE, SERVERS, TELECOM, UNICOM, running_node
 from tests.support.virtual_hosts import virtual_hosts
 from tests.support.waiting import eventually
@@ -64,7 +63,7 @@ def test_groups_of_agents_check_and_nodes_only_decide(tmp_path):
         agents = {}
         for name, carrier in ((f"{carrier}-{group}", carrier) for group in "ab" for carrier in SERVERS):
             assert run_join(client.invite("agent", name, lines=[carrier]).command, tmp_path / name).returncode == 0
-            agents[name] = running.enter_context(running_agent(tmp_path / name, tmp_path / f"{name}.log"))
+            agents[name] = running.enter_context(joined_agent(tmp_path / name, tmp_path / f"{name}.log"))
 
         for command in re.findall(r"^trunkline set monitor .*", GUIDE.read_text(), re.MULTILINE):
             assert "1 changed" in run(first, command)

@@ -11,9 +11,8 @@ from pathlib import Path
 import pytest
 
 from tests.stories.agent_process import RefusingServer
-from tests.support.forked import ForkedProcess
-from tests.support.joining import inviting_node, own_port, run_join
-from tests.support.processes import GTM, Node, environment, running_node
+from tests.support.joining import inviting_node, joined_agent, own_port, run_join
+from tests.support.processes import GTM, Node, running_node
 from tests.support.waiting import TIMEOUT, eventually
 from trunkline.client import Client
 from trunkline.documents.reading.read import read_texts
@@ -37,17 +36,6 @@ access_domains:
   - {{name: {GTM}, type: A, enabled: true, pools: [servers]}}
 """
 """Only the agent checks the first server, so each change of the answer shows that its reports arrive."""
-
-
-@contextmanager
-def running_agent(state: Path, log: Path) -> Iterator[ForkedProcess]:
-    with log.open("a") as file:
-        process = ForkedProcess(["agent", "--state", str(state)], environment(), file.fileno(), file.fileno())
-    try:
-        yield process
-    finally:
-        process.kill()
-        process.wait(TIMEOUT)
 
 
 def roles_at(client: Client) -> dict[str, str]:
@@ -94,7 +82,7 @@ def test_nodes_are_added_and_replaced_without_touching_the_agent(tmp_path: Path)
             client.apply([entry.document for entry in read_texts([("gtm.yaml", text)])])
         first_urls = urls_of_agent(agent_state)
 
-        with running_agent(agent_state, agent_log):
+        with joined_agent(agent_state, agent_log):
             ns2 = stack.enter_context(joined_node(ns1, "ns2", tmp_path / "ns2"))
             eventually(lambda: urls_of_agent(agent_state) > first_urls)
             eventually(lambda: "still runs" in ns1.run("invite", "node", "ns2").stderr)
@@ -109,13 +97,13 @@ def test_nodes_are_added_and_replaced_without_touching_the_agent(tmp_path: Path)
             new_ns1 = stack.enter_context(joined_node(ns2, "ns1", tmp_path / "new-ns1"))
             eventually(lambda: urls_of_agent(agent_state), lambda urls: len(urls - first_urls) == len(urls) == 2)
 
-        with running_agent(agent_state, agent_log):
+        with joined_agent(agent_state, agent_log):
             fail_over_and_back(server, ns2, new_ns1)
             with ns2.client() as client:
                 client.patch("monitor", "web", {"places": []})
                 client.delete("place", "beijing")
             eventually(lambda: "the agent was removed" in agent_log.read_text())
-        with running_agent(agent_state, agent_log) as agent:
+        with joined_agent(agent_state, agent_log) as agent:
             assert agent.wait(TIMEOUT) == 6
 
         remove_the_primary_and_invite_it_again(ns2, new_ns1)

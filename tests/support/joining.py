@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import subprocess
-from contextlib import AbstractContextManager
+from collections.abc import Iterator
+from contextlib import AbstractContextManager, contextmanager
 from pathlib import Path
 
-from tests.support.forked import run
+from tests.support.forked import ForkedProcess, run
 from tests.support.ports import free_port
 from tests.support.processes import Node, environment, running_node
 from tests.support.waiting import TIMEOUT
@@ -27,3 +28,15 @@ def run_join(invitation: str, state: Path, *options: str, **variables: str) -> s
 def own_port() -> list[str]:
     """The option that gives a joining node another HTTPS port than the primary, which runs on the same machine."""
     return ["--https", f"127.0.0.1:{free_port()}"]
+
+
+@contextmanager
+def joined_agent(state: Path, log: Path) -> Iterator[ForkedProcess]:
+    """Runs the agent that has joined with this state folder."""
+    with log.open("a") as file:
+        process = ForkedProcess(["agent", "--state", str(state)], environment(), file.fileno(), file.fileno())
+    try:
+        yield process
+    finally:
+        process.kill()
+        process.wait(TIMEOUT)
