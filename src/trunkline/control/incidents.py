@@ -17,7 +17,8 @@ from trunkline.errors import BadRequest, NotFound, StoreUnreadable
 from trunkline.impact.history.availability import WINDOW, UnknownTime, availability_of
 from trunkline.impact.history.grouping import ID_FORMAT
 from trunkline.impact.history.incident import Incident
-from trunkline.impact.history.summary import common_spans, described
+from trunkline.impact.history.summary import described
+from trunkline.impact.history.timelines import common_spans
 from trunkline.impact.problems.effects import ANY
 from trunkline.node.disabled_times import Past, past_of
 from trunkline.node.events.gaps import watched_lines

@@ -11,7 +11,7 @@ from trunkline.documents.regions import (
 from trunkline.health.by_line import category_of
 from trunkline.impact.history.failures import Interruption
 from trunkline.impact.history.incident import Incident
-from trunkline.impact.history.summary import (
+from trunkline.impact.history.timelines import (
     Span,
     common_spans,
     possible_spans,

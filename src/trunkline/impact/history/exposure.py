@@ -25,6 +25,13 @@ from trunkline.documents.regions import (
 from trunkline.health.by_line import category_of, main_lines
 from trunkline.health.status import Health, Rank, Status, lines_of_statuses
 from trunkline.impact.changes.dead_ends import DeadEnds
+from trunkline.impact.history.failing import (
+    Statuses,
+    further_parts,
+    has_failure,
+    is_down_for,
+    is_failing,
+)
 from trunkline.impact.name_counts import names_of
 from trunkline.impact.problems.effects import ANY, keys_by_choices, widest_lines
 from trunkline.impact.problems.left_pages import LeftPage, left_pages_of
@@ -41,9 +48,6 @@ from trunkline.steering.left import LEFT
 
 MAX_TIMELINES = 8
 """If a name has more lines than this, an outage for all users is not shown for each of them."""
-
-Statuses = Mapping[str, Status]
-"""The status of addresses by name."""
 
 
 class Audience(NamedTuple):
@@ -89,13 +93,6 @@ class Exposure(NamedTuple):
     lost_keys: Sequence[str] = ()
 
 
-class Part(NamedTuple):
-    """An address as the users on a line see it. With an `ip`, only that IP address of a flattened host."""
-
-    line: str
-    ip: str = ""
-
-
 class _Effect(NamedTuple):
     """Users have no service from the access domains with these keys."""
 
@@ -114,52 +111,10 @@ class _Members:
             self.by_name.setdefault(address.name, []).append(address)
 
 
-def is_failing(name: str, state: EngineState) -> bool:
-    """Whether an address is in use, and the checks find it down at least for one line, record type or IP address."""
-    status = state.current.addresses.get(name)
-    return status is not None and status.health is not Health.OK and _fails(status) and is_in_use(name, state.config)
-
-
-def is_kept(name: str, state: EngineState) -> bool:
-    """Whether a failing address may be in answers: the brake or an operator keeps it, or it is only unsteady."""
-    is_held = state.held is not None and name in state.held.statuses
-    return (
-        is_held
-        or state.current.addresses[name].is_unsteady_somewhere
-        or _is_kept_by_operator(state.availability.addresses.get(name))
-    )
-
-
-def cut_lines(status: Status) -> tuple[str, ...]:
-    """The carriers or regions that cannot reach an address which others reach."""
-    return main_lines([line for line in status.down_lines if line != DEFAULT]) if status.is_split else ()
-
-
-def is_worse(before: Status | None, now: Status) -> bool:
-    """Whether an address that fails now has begun to fail, or fails for further lines or IP addresses."""
-    return before is not now and (before is None or not _fails(before) or bool(further_parts(before, now)))
-
-
-def further_parts(before: Status | None, now: Status) -> frozenset[Part]:
-    """What has begun to fail of an address that failed in part before. Empty if it did not."""
-    if before is None or not _fails(before):
-        return frozenset()
-    statuses = [before, now, *(of_ip for _, of_ip in (*before.down_ips, *now.down_ips))]
-    lines = {DEFAULT, *(code for status in statuses for code, _ in status.lines)}
-    parts = (Part(line, ip) for line in lines for ip in ("", *dict(now.down_ips)))
-    return frozenset(part for part in parts if fails_in(now, part) and not fails_in(before, part))
-
-
 def recovered_lines(before: Status, now: Status) -> set[str]:
     """The lines for which an address is up again, and the wider ones under which their users may be reported."""
     clients = (chain(*lines_in(line)) for line, ip in further_parts(now, before) if not ip)
     return {line for client in clients for line in (*client[:-1], _line_of(client, ()))}
-
-
-def fails_in(status: Status, part: Part) -> bool:
-    """Whether this part of an address is down."""
-    of_part = dict(status.down_ips).get(part.ip) if part.ip else status
-    return of_part is not None and _is_down(of_part, chain(*lines_in(part.line)))
 
 
 def caught_users(
@@ -181,7 +136,7 @@ def caught_users(
     if unnoticed:
         known = {name: known[name] for name in failed.keys() - unnoticed if name in known}
     failing = {name: status.tolerating(Rank.PASSING) for name, status in failed.items()}
-    sidelined = {name for name in failed if not (_fails(failing[name]) or is_failing(name, before))}
+    sidelined = {name for name in failed if not (has_failure(failing[name]) or is_failing(name, before))}
     failing |= {name: failed[name] for name in sidelined - answered_among(sidelined, now)}
     return _exposures(_as_proven(_given_failing(groups, before, "failover", failing, known), proofs), before)
 
@@ -218,14 +173,6 @@ def answered_among(addresses: Collection[str], state: EngineState) -> set[str]:
         address for choices in all_choices for choice in distinct_choices(choices) for address in _addresses(choice)
     )
     return {address.name for address in answered}.intersection(addresses)
-
-
-def has_relapsed(before: Status | None, now: Status) -> bool:
-    """Whether an address that was sidelined while it passed its checks, and so may have had users, fails again."""
-    if before is None or not before.tolerated:
-        return False
-    passing = now.tolerating(Rank.PASSING)
-    return _fails(passing) and is_worse(before.tolerating(Rank.PASSING), passing)
 
 
 def unserved_users(
@@ -285,26 +232,6 @@ def _without_page(keys: Iterable[str], lost: LostPages, state: EngineState) -> I
         failing = Status(Health.EXCEPTIONAL, available=False, reason=lost.by_address[name].reason)
         for effect in _given_failing(_by_choices(hurt, state), state, "failing", {name: failing}, known={}):
             yield effect if is_useless else effect._replace(audience=effect.audience._replace(is_partial=True))
-
-
-def _fails(status: Status) -> bool:
-    is_down_for_line = status.lines and status.down_lines  # few have lines, and this runs for every address
-    return status.health is Health.EXCEPTIONAL or bool(is_down_for_line or status.down_ips or status.types)
-
-
-def is_in_use(address: str, config: Config) -> bool:
-    """Whether an address is enabled, and in a pool of some name."""
-    pools = config.pools_of_address.get(address, ())
-    return config.addresses[address].enabled and any(pool in config.domains_of_pool for pool in pools)
-
-
-def _is_down(status: Status, client: Sequence[str]) -> bool:
-    return status.on(client).health is Health.EXCEPTIONAL
-
-
-def _is_kept_by_operator(status: Status | None) -> bool:
-    statuses = [status, *(on_line for _, on_line in status.lines)] if status else []
-    return any(on_line.available and on_line.health is Health.EXCEPTIONAL for on_line in statuses)
 
 
 def _without_server(outage: Outage, state: EngineState) -> list[_Effect]:
@@ -520,6 +447,6 @@ def _failed_records(addresses: Iterable[ChosenAddress], status: Status | None, t
     if status is None:
         return set()
     records = {record for address in addresses for record in address.answered}
-    if _is_down(status.of_type(type_), client):
+    if is_down_for(status.of_type(type_), client):
         return records
-    return records & {ip for ip, of_ip in status.down_ips if _is_down(of_ip, client)}
+    return records & {ip for ip, of_ip in status.down_ips if is_down_for(of_ip, client)}

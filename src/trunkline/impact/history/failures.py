@@ -16,7 +16,8 @@ from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.regions import territories
 from trunkline.health.counting import DELIVERY_TIME
 from trunkline.health.observation import Report
-from trunkline.impact.history.exposure import Audience, Part, Statuses
+from trunkline.impact.history.exposure import Audience
+from trunkline.impact.history.failing import Part, Statuses
 from trunkline.impact.history.partial import partial_failure
 from trunkline.impact.problems.effects import ANY
 from trunkline.reasons.reason import Reason

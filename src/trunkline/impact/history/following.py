@@ -19,7 +19,8 @@ from trunkline.health.dead_endpoints import DeadEndpoints
 from trunkline.health.status import Rank, Status
 from trunkline.impact.analyses import dead_ends_of
 from trunkline.impact.changes.dead_ends import DeadEnds
-from trunkline.impact.history.exposure import Exposure, is_failing, is_in_use, is_kept, unserved_users
+from trunkline.impact.history.exposure import Exposure, unserved_users
+from trunkline.impact.history.failing import is_failing, is_in_use, is_kept
 from trunkline.impact.name_counts import names_of
 from trunkline.impact.problems.lost_pages import NO_LOST_PAGES, LostPages
 from trunkline.impact.problems.proof import proofs_of, proves_more

@@ -10,7 +10,8 @@ from trunkline.documents.config import Key
 from trunkline.impact.history.exposure import Exposure
 from trunkline.impact.history.failures import Failure, Interruption
 from trunkline.impact.history.incident import Incident
-from trunkline.impact.history.summary import described, last_outage_length, outage_in_words, users_in_words
+from trunkline.impact.history.summary import described, outage_in_words, users_in_words
+from trunkline.impact.history.timelines import last_outage_length
 from trunkline.impact.history.tracker import IncidentTracker
 from trunkline.impact.typed_names import Naming, with_subject
 from trunkline.reasons.durations import rounded_duration

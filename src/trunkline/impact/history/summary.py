@@ -1,24 +1,29 @@
-"""Sums up the failures of an incident: who had no service, when, and for how long."""
+"""Sums up the failures of an incident: who had no service, and why."""
 
 from __future__ import annotations
 
 import math
-from bisect import bisect_right
 from collections import Counter
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import replace
 from functools import lru_cache
 from heapq import nsmallest
 
 from trunkline.documents.config import Config
-from trunkline.documents.line_summary import summarise_lines, summarise_regions
-from trunkline.documents.regions import Covered, subregions, territories
+from trunkline.documents.line_summary import summarise_lines
+from trunkline.documents.regions import subregions
 from trunkline.documents.regions import within as within_region
 from trunkline.documents.sites import CHINA
 from trunkline.health.by_line import category_of
 from trunkline.impact.history.exposure import Audience
 from trunkline.impact.history.failures import Failure, Interruption
 from trunkline.impact.history.incident import Incident, last_end
+from trunkline.impact.history.timelines import (
+    outage_spans,
+    seconds_without_service,
+    timelines_of,
+    total_length,
+)
 from trunkline.impact.problems.effects import ANY
 from trunkline.impact.problems.faults import Faults
 from trunkline.impact.problems.server_problems import first_names
@@ -27,12 +32,9 @@ from trunkline.lines.catalogue import DEFAULT, LARGE_CARRIERS, Category
 from trunkline.reasons.reason import Reason, several
 from trunkline.results.incidents import (
     LEVELS,
-    Bounds,
     Cause,
     LoggedIncident,
-    Period,
     ReportGap,
-    Timeline,
     at_least,
     length_of,
 )
@@ -40,17 +42,12 @@ from trunkline.results.incidents import (
 MAX_LISTED = 20
 """The number of causes and gaps that are listed for an incident."""
 
-MAX_PERIODS = 200
-"""The number of periods that are listed for a line."""
 
 MAX_NAMED_LINES = 5
 """The number of lines that a sentence names."""
 
-TOTAL_OUTAGE = Audience("down", ANY)
 
 ALL_USERS = Reason("all_users")
-
-Span = tuple[float, float]
 
 
 def described(incident: Incident, gaps: Iterable[ReportGap], now: float, naming: Naming) -> LoggedIncident | None:
@@ -63,7 +60,7 @@ def described(incident: Incident, gaps: Iterable[ReportGap], now: float, naming:
     repeats = max(Counter(failure.cause for failure in failures if not failure.is_continued).values(), default=1)
     renamed = incident.under_present_names(naming.config)
     shown = naming.shown(frozenset(period.names for period in interruptions))
-    timelines = _timelines(interruptions, now)
+    timelines = timelines_of(interruptions, now)
     partial = incident.worst_partial_failure
     summary = _summary(interruptions, now, naming, has_upper_bound=not partial)
     if partial and incident.failed_percent:
@@ -112,48 +109,6 @@ def _about_checks(code: str, partial: Failure, **parameters: object) -> Reason:
     """A sentence with the share of failed checks, and how many locations have seen them."""
     failing = partial.failing_locations or None
     return Reason(code, percent=partial.failed_percent, failing=failing, count=partial.locations or None, **parameters)
-
-
-def outage_spans(interruptions: Iterable[Interruption], now: float) -> list[Span]:
-    """When names had no working server: from the first failed check until the node found a server up."""
-    return _joined(
-        (period.began.high, period.cleared or now) for period in interruptions if period.audience.level == "down"
-    )
-
-
-def seconds_without_service(interruptions: Sequence[Interruption], since: float, until: float, now: float) -> Bounds:
-    """How long these interruptions lasted between two times. Time in which several overlap counts once."""
-    proven = (period for period in interruptions if not period.audience.is_unproven)
-    certain = ((period.began.high, period.ended.low if period.ended else now) for period in proven)
-    possible = possible_spans(interruptions, now)
-    return Bounds(total_length(within(certain, since, until)), total_length(within(possible, since, until)))
-
-
-def possible_spans(interruptions: Iterable[Interruption], now: float) -> list[Span]:
-    """When users may have had no service."""
-    return [(period.began.low, period.ended.high if period.ended else now) for period in interruptions]
-
-
-def within(spans: Iterable[Span], since: float, until: float) -> list[Span]:
-    """The parts of the spans between two times, joined and sorted."""
-    return _joined((max(start, since), min(end, until)) for start, end in spans)
-
-
-def common_spans(spans: Sequence[Span], others: Sequence[Span]) -> list[Span]:
-    """The times that are in both lists."""
-    return [part for other in others for part in within(spans, *other)]
-
-
-def total_length(spans: Iterable[Span]) -> float:
-    """The seconds in spans that do not overlap."""
-    return sum(end - start for start, end in spans)
-
-
-def last_outage_length(interruptions: Sequence[Interruption], now: float) -> Reason:
-    """For how long users had no service in the last time without a working server."""
-    since = max((start for start, _ in outage_spans(interruptions, now)), default=now)
-    last = [period for period in interruptions if period.audience.level == "down" and period.began.high >= since]
-    return length_of(seconds_without_service(last, 0.0, math.inf, now))
 
 
 def users_in_words(audiences: Iterable[Audience]) -> Reason:
@@ -252,7 +207,7 @@ def _summary(interruptions: Sequence[Interruption], now: float, naming: Naming, 
     if not proven:
         return with_subject("effect_unknown", *subject(interruptions))
     if has_upper_bound:
-        longest = max((timeline.seconds for timeline in _timelines(proven, now)), key=lambda seconds: seconds.high)
+        longest = max((timeline.seconds for timeline in timelines_of(proven, now)), key=lambda seconds: seconds.high)
         periods = worst if is_down else proven
         summary = about("was_down" if is_down else "had_no_service_for", periods, length=length_of(longest))
         has_all_names = subject(proven)[1] == subject(interruptions)[1]
@@ -261,106 +216,9 @@ def _summary(interruptions: Sequence[Interruption], now: float, naming: Naming, 
     certain = [period for period in worst if seconds_without_service([period], 0.0, math.inf, now).low >= 1]
     if not certain:
         return with_subject("may_have_failed", *subject(interruptions))
-    least = min(timeline.seconds.low for timeline in _timelines(certain, now))
+    least = min(timeline.seconds.low for timeline in timelines_of(certain, now))
     summary = about("was_down" if is_down else "had_no_service_for", certain, length=at_least(least))
     return Reason("others_may_have_failed", summary=summary)
-
-
-def _timelines(interruptions: Sequence[Interruption], now: float) -> tuple[Timeline, ...]:
-    """A timeline for each line. What concerned all users comes first, and is part of each of the others too."""
-    by_line: dict[str, list[Interruption]] = {}
-    regional: dict[Covered, list[Interruption]] = {}
-    for period in _with_widened_outages(interruptions):
-        if regions := period.audience.regions:
-            regional.setdefault(regions, []).append(period)
-        else:
-            by_line.setdefault(period.audience.line, []).append(period)
-    of_all_users = by_line.get(ANY, [])
-    for line in by_line.keys() - {ANY}:
-        by_line[line] += of_all_users
-    timelines = [_timeline(line, periods, now) for line, periods in by_line.items()]
-    timelines += _regional_timelines(regional, of_all_users, now)
-    timelines.sort(key=lambda timeline: (timeline.line != ANY, timeline.line == DEFAULT, timeline.line))
-    return tuple(timelines)
-
-
-def _timeline(line: str, interruptions: Sequence[Interruption], now: float) -> Timeline:
-    return Timeline(line, seconds_without_service(interruptions, 0.0, math.inf, now), _periods(interruptions))
-
-
-def _regional_timelines(
-    interruptions: Mapping[Covered, Sequence[Interruption]], of_all_users: Sequence[Interruption], now: float
-) -> Iterator[Timeline]:
-    """Splits territories that overlap, so that each region is in one timeline, with all its periods and no others.
-    Regions with the same periods get a common summary."""
-    by_territories: dict[tuple[Covered, ...], set[str]] = {}
-    for region in frozenset[str]().union(*interruptions):
-        containing = tuple(covered for covered in interruptions if region in covered)
-        by_territories.setdefault(containing, set()).add(region)
-    by_timeline: dict[Timeline, Covered] = {}
-    for containing, regions in by_territories.items():
-        periods = [period for covered in containing for period in interruptions[covered]]
-        timeline = _timeline(DEFAULT, [*periods, *of_all_users], now)
-        by_timeline[timeline] = by_timeline.get(timeline, frozenset()) | regions
-    for timeline, covered in by_timeline.items():
-        for territory in territories(covered):
-            yield replace(timeline, line=territory.line, regions=summarise_regions(covered))
-
-
-def _with_widened_outages(interruptions: Sequence[Interruption]) -> list[Interruption]:
-    """Widens the bounds of each outage for all users, so that they contain that outage as each line has seen it.
-
-    Locations notice its beginning and its end one after the other. That says nothing about the users on their lines.
-    """
-    outages = [period for period in interruptions if _is_total_outage(period)]
-    others = [period for period in interruptions if not _is_total_outage(period)]
-    outages.sort(key=lambda outage: outage.began.low)
-    beginnings = [outage.began.low for outage in outages]
-    widened = list(outages)
-    for period in others:
-        index = bisect_right(beginnings, period.began.high) - 1
-        if index >= 0 and _ends_with(period, outages[index]):
-            widened[index] = _widened(widened[index], period)
-    return [*widened, *others]
-
-
-def _is_total_outage(period: Interruption) -> bool:
-    return period.audience._replace(is_unproven=False) == TOTAL_OUTAGE
-
-
-def _ends_with(period: Interruption, outage: Interruption) -> bool:
-    """Whether a period was over when all locations had had time to notice the end of the outage."""
-    if outage.cleared is None or outage.ended is None:
-        return True
-    time_to_notice = outage.cleared - outage.ended.low
-    return period.cleared is not None and period.cleared <= outage.cleared + time_to_notice
-
-
-def _widened(outage: Interruption, period: Interruption) -> Interruption:
-    began = Bounds(min(outage.began.low, period.began.low), outage.began.high)
-    ended = outage.ended
-    if ended and period.ended:
-        ended = Bounds(ended.low, max(ended.high, period.ended.high))
-    return replace(outage, began=began, ended=ended)
-
-
-def _periods(interruptions: Iterable[Interruption]) -> tuple[Period, ...]:
-    """The last periods of one line. Those of the same level that certainly overlap are joined."""
-    periods: list[Period] = []
-    last_index: dict[tuple[str, bool, bool], int] = {}
-    for period in sorted(interruptions, key=lambda period: period.began.high):
-        level = period.audience.level
-        is_partial = period.audience.is_partial
-        is_unproven = period.audience.is_unproven
-        index = last_index.get((level, is_partial, is_unproven))
-        last = periods[index] if index is not None else None
-        if index is not None and last and (last.ended is None or period.began.high <= last.ended.low):
-            began = Bounds(min(last.began.low, period.began.low), last.began.high)
-            periods[index] = Period(level, is_partial, began, last_end([last.ended, period.ended]), is_unproven)
-        else:
-            last_index[level, is_partial, is_unproven] = len(periods)
-            periods.append(Period(level, is_partial, period.began, period.ended, is_unproven))
-    return tuple(periods[-MAX_PERIODS:])
 
 
 def _causes(failures: Sequence[Failure]) -> tuple[Cause, ...]:
@@ -412,14 +270,3 @@ def _server_causes(incident: Incident, config: Config) -> tuple[Cause, ...]:
         beside_titles = tuple(_titles_of(beside, config))
         causes.append(replace(cause, beside=beside, title=title, count=len(names), beside_titles=beside_titles))
     return tuple(causes)
-
-
-def _joined(spans: Iterable[Span]) -> list[Span]:
-    """Joins the spans that overlap, and sorts them."""
-    joined: list[Span] = []
-    for start, end in sorted(span for span in spans if span[0] <= span[1]):
-        if joined and start <= joined[-1][1]:
-            joined[-1] = joined[-1][0], max(end, joined[-1][1])
-        else:
-            joined.append((start, end))
-    return joined

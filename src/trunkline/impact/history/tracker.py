@@ -18,19 +18,8 @@ from trunkline.documents.kind_names import ACCESS_DOMAIN_TYPES
 from trunkline.health.availability import NO_ENABLED_ADDRESS
 from trunkline.health.counting import DELIVERY_TIME
 from trunkline.health.web.shared_names import ROUND_SECONDS
-from trunkline.impact.history.exposure import (
-    Audience,
-    Exposure,
-    Statuses,
-    caught_users,
-    cut_lines,
-    fails_in,
-    further_parts,
-    has_relapsed,
-    is_worse,
-    recovered_lines,
-    users_of_pages,
-)
+from trunkline.impact.history.exposure import Audience, Exposure, caught_users, recovered_lines, users_of_pages
+from trunkline.impact.history.failing import Statuses, cut_lines, fails_in, further_parts, has_relapsed, is_worse
 from trunkline.impact.history.failures import (
     Failure,
     FailureId,

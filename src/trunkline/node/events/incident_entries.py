@@ -18,7 +18,8 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import asdict
 from typing import Any
 
-from trunkline.impact.history.exposure import Audience, Part
+from trunkline.impact.history.exposure import Audience
+from trunkline.impact.history.failing import Part
 from trunkline.impact.history.failures import Failure, Interruption
 from trunkline.reasons import durations
 from trunkline.reasons.reason import read_reason

@@ -1,0 +1,180 @@
+"""Finds out when, and for how long, the users on each line had no service."""
+
+from __future__ import annotations
+
+import math
+from bisect import bisect_right
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
+
+from trunkline.documents.line_summary import summarise_regions
+from trunkline.documents.regions import Covered, territories
+from trunkline.impact.history.exposure import Audience
+from trunkline.impact.history.failures import Interruption
+from trunkline.impact.history.incident import last_end
+from trunkline.impact.problems.effects import ANY
+from trunkline.lines.catalogue import DEFAULT
+from trunkline.reasons.reason import Reason
+from trunkline.results.incidents import (
+    Bounds,
+    Period,
+    Timeline,
+    length_of,
+)
+
+MAX_PERIODS = 200
+"""The number of periods that are listed for a line."""
+
+TOTAL_OUTAGE = Audience("down", ANY)
+
+Span = tuple[float, float]
+
+
+def outage_spans(interruptions: Iterable[Interruption], now: float) -> list[Span]:
+    """When names had no working server: from the first failed check until the node found a server up."""
+    return _joined(
+        (period.began.high, period.cleared or now) for period in interruptions if period.audience.level == "down"
+    )
+
+
+def seconds_without_service(interruptions: Sequence[Interruption], since: float, until: float, now: float) -> Bounds:
+    """How long these interruptions lasted between two times. Time in which several overlap counts once."""
+    proven = (period for period in interruptions if not period.audience.is_unproven)
+    certain = ((period.began.high, period.ended.low if period.ended else now) for period in proven)
+    possible = possible_spans(interruptions, now)
+    return Bounds(total_length(within(certain, since, until)), total_length(within(possible, since, until)))
+
+
+def possible_spans(interruptions: Iterable[Interruption], now: float) -> list[Span]:
+    """When users may have had no service."""
+    return [(period.began.low, period.ended.high if period.ended else now) for period in interruptions]
+
+
+def within(spans: Iterable[Span], since: float, until: float) -> list[Span]:
+    """The parts of the spans between two times, joined and sorted."""
+    return _joined((max(start, since), min(end, until)) for start, end in spans)
+
+
+def common_spans(spans: Sequence[Span], others: Sequence[Span]) -> list[Span]:
+    """The times that are in both lists."""
+    return [part for other in others for part in within(spans, *other)]
+
+
+def total_length(spans: Iterable[Span]) -> float:
+    """The seconds in spans that do not overlap."""
+    return sum(end - start for start, end in spans)
+
+
+def last_outage_length(interruptions: Sequence[Interruption], now: float) -> Reason:
+    """For how long users had no service in the last time without a working server."""
+    since = max((start for start, _ in outage_spans(interruptions, now)), default=now)
+    last = [period for period in interruptions if period.audience.level == "down" and period.began.high >= since]
+    return length_of(seconds_without_service(last, 0.0, math.inf, now))
+
+
+def timelines_of(interruptions: Sequence[Interruption], now: float) -> tuple[Timeline, ...]:
+    """A timeline for each line. What concerned all users comes first, and is part of each of the others too."""
+    by_line: dict[str, list[Interruption]] = {}
+    regional: dict[Covered, list[Interruption]] = {}
+    for period in _with_widened_outages(interruptions):
+        if regions := period.audience.regions:
+            regional.setdefault(regions, []).append(period)
+        else:
+            by_line.setdefault(period.audience.line, []).append(period)
+    of_all_users = by_line.get(ANY, [])
+    for line in by_line.keys() - {ANY}:
+        by_line[line] += of_all_users
+    timelines = [_timeline(line, periods, now) for line, periods in by_line.items()]
+    timelines += _regional_timelines(regional, of_all_users, now)
+    timelines.sort(key=lambda timeline: (timeline.line != ANY, timeline.line == DEFAULT, timeline.line))
+    return tuple(timelines)
+
+
+def _timeline(line: str, interruptions: Sequence[Interruption], now: float) -> Timeline:
+    return Timeline(line, seconds_without_service(interruptions, 0.0, math.inf, now), _periods(interruptions))
+
+
+def _regional_timelines(
+    interruptions: Mapping[Covered, Sequence[Interruption]], of_all_users: Sequence[Interruption], now: float
+) -> Iterator[Timeline]:
+    """Splits territories that overlap, so that each region is in one timeline, with all its periods and no others.
+    Regions with the same periods get a common summary."""
+    by_territories: dict[tuple[Covered, ...], set[str]] = {}
+    for region in frozenset[str]().union(*interruptions):
+        containing = tuple(covered for covered in interruptions if region in covered)
+        by_territories.setdefault(containing, set()).add(region)
+    by_timeline: dict[Timeline, Covered] = {}
+    for containing, regions in by_territories.items():
+        periods = [period for covered in containing for period in interruptions[covered]]
+        timeline = _timeline(DEFAULT, [*periods, *of_all_users], now)
+        by_timeline[timeline] = by_timeline.get(timeline, frozenset()) | regions
+    for timeline, covered in by_timeline.items():
+        for territory in territories(covered):
+            yield replace(timeline, line=territory.line, regions=summarise_regions(covered))
+
+
+def _with_widened_outages(interruptions: Sequence[Interruption]) -> list[Interruption]:
+    """Widens the bounds of each outage for all users, so that they contain that outage as each line has seen it.
+
+    Locations notice its beginning and its end one after the other. That says nothing about the users on their lines.
+    """
+    outages = [period for period in interruptions if _is_total_outage(period)]
+    others = [period for period in interruptions if not _is_total_outage(period)]
+    outages.sort(key=lambda outage: outage.began.low)
+    beginnings = [outage.began.low for outage in outages]
+    widened = list(outages)
+    for period in others:
+        index = bisect_right(beginnings, period.began.high) - 1
+        if index >= 0 and _ends_with(period, outages[index]):
+            widened[index] = _widened(widened[index], period)
+    return [*widened, *others]
+
+
+def _is_total_outage(period: Interruption) -> bool:
+    return period.audience._replace(is_unproven=False) == TOTAL_OUTAGE
+
+
+def _ends_with(period: Interruption, outage: Interruption) -> bool:
+    """Whether a period was over when all locations had had time to notice the end of the outage."""
+    if outage.cleared is None or outage.ended is None:
+        return True
+    time_to_notice = outage.cleared - outage.ended.low
+    return period.cleared is not None and period.cleared <= outage.cleared + time_to_notice
+
+
+def _widened(outage: Interruption, period: Interruption) -> Interruption:
+    began = Bounds(min(outage.began.low, period.began.low), outage.began.high)
+    ended = outage.ended
+    if ended and period.ended:
+        ended = Bounds(ended.low, max(ended.high, period.ended.high))
+    return replace(outage, began=began, ended=ended)
+
+
+def _periods(interruptions: Iterable[Interruption]) -> tuple[Period, ...]:
+    """The last periods of one line. Those of the same level that certainly overlap are joined."""
+    periods: list[Period] = []
+    last_index: dict[tuple[str, bool, bool], int] = {}
+    for period in sorted(interruptions, key=lambda period: period.began.high):
+        level = period.audience.level
+        is_partial = period.audience.is_partial
+        is_unproven = period.audience.is_unproven
+        index = last_index.get((level, is_partial, is_unproven))
+        last = periods[index] if index is not None else None
+        if index is not None and last and (last.ended is None or period.began.high <= last.ended.low):
+            began = Bounds(min(last.began.low, period.began.low), last.began.high)
+            periods[index] = Period(level, is_partial, began, last_end([last.ended, period.ended]), is_unproven)
+        else:
+            last_index[level, is_partial, is_unproven] = len(periods)
+            periods.append(Period(level, is_partial, period.began, period.ended, is_unproven))
+    return tuple(periods[-MAX_PERIODS:])
+
+
+def _joined(spans: Iterable[Span]) -> list[Span]:
+    """Joins the spans that overlap, and sorts them."""
+    joined: list[Span] = []
+    for start, end in sorted(span for span in spans if span[0] <= span[1]):
+        if joined and start <= joined[-1][1]:
+            joined[-1] = joined[-1][0], max(end, joined[-1][1])
+        else:
+            joined.append((start, end))
+    return joined
