@@ -85,11 +85,6 @@ class Incident:
         return _lines_in(self.interruptions)
 
     @cached_property
-    def down_names(self) -> frozenset[str]:
-        """The names that have no working server for some users now."""
-        return _names_in(self._outages)
-
-    @cached_property
     def down_lines(self) -> tuple[str, ...]:
         """The lines whose users have no working server now."""
         return _lines_in(self._outages)
