@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import dataclasses
+
 import pytest
 
 from trunkline.cli.commands.drill import Moved, Situation, changed_answers, failed_since, refusal, situation_of
@@ -60,6 +62,13 @@ def test_a_drill_starts_only_if_enough_servers_remain(case: str) -> None:
     refused = refusal("a", now, minimum)
     assert (refused is None) == (expected is None)
     assert (expected or "") in str(refused or "")
+
+
+def test_the_hint_names_the_machine_only_if_all_its_addresses_have_overrides() -> None:
+    whole = situation("abc", override=OVERRIDE)
+    part = dataclasses.replace(whole, endpoints={"a": "ip-a", "d": "ip-d"})
+    hints = [str(refusal("hk-1", now, 1, typed="hk-1")).rpartition(": ")[2] for now in (whole, part)]
+    assert hints == ["trunkline undrain hk-1", "trunkline undrain a"]
 
 
 @pytest.mark.parametrize(

@@ -119,7 +119,7 @@ def drill(
     session.client.get("address", names[0])  # raises NotFound
     server = name_of("address", names[0]) if len(names) == 1 else address
     before = _read_situation(session.client, names)
-    if objection := refusal(server, before, min_remaining):
+    if objection := refusal(server, before, min_remaining, typed=address):
         raise Conflict(Reason("drill_not_started", cause=objection))
     if before.ttl > seconds:
         print_error(f"the largest TTL is {before.ttl} s: clients with a cached answer may not move within {duration}")
@@ -258,13 +258,16 @@ def situation_of(
     )
 
 
-def refusal(server: str, situation: Situation, minimum: int) -> Reason | None:
+def refusal(server: str, situation: Situation, minimum: int, typed: str = "") -> Reason | None:
     """Why the drill must not start; None if it may.
 
-    `minimum` is the number of other available addresses that each access domain must keep.
+    `minimum` is the number of other available addresses that each access domain must keep. `typed` is the argument
+    with which the user has selected the addresses.
     """
     if situation.overridden:
-        return Reason("drill_has_override", name=server, arguments=shell_arguments(*situation.overridden))
+        is_whole = typed and len(situation.overridden) == len(situation.endpoints)
+        arguments = shell_arguments(typed) if is_whole else shell_arguments(*situation.overridden)
+        return Reason("drill_has_override", name=server, arguments=arguments)
     if situation.available.isdisjoint(situation.endpoints):
         return Reason("drill_unavailable", name=server)
     if all(map(set(situation.endpoints.values()).isdisjoint, situation.answers.values())):
