@@ -31,7 +31,7 @@ SERVERS = {
     r"python -m http.server ": "Serving HTTP",
     r"python \S+/carrier_queries.py": "sending",
     r"ip netns exec web python ": "listening",
-    r"python \S+/web_server.py": "listening",
+    r"python \S+/(web_server|without_subnets).py": "listening",
 }
 """Commands that keep running, and what they print when they have started, both as patterns."""
 

@@ -20,6 +20,9 @@ from tests.guides.lost_nodes import lose_all_nodes_and_restore, recipe
 from tests.guides.pages import PAGES, ROOT
 from tests.guides.reader import STATE, Reader
 from tests.support.processes import CLIENTS, example
+from trunkline.client.decode import decode
+from trunkline.console.doctor_card import unknown_ways_in
+from trunkline.results.doctor import Checkup
 
 Story = Callable[[Reader], None]
 STORIES: dict[str, Story] = {}
@@ -316,6 +319,18 @@ def going_live(reader: Reader) -> None:
     for name in ("www", "shop", "api"):
         query = f"dig @198.51.100.1 {name}.gtm.example.com {record_type} +subnet={CLIENTS['unicom']}/24 +short"
         reader.wait_for(query, f"{network}3")
+    require_no_checklist(reader)
+    reader.run(f"python {ROOT}/tests/guides/without_subnets.py 198.51.100.54 198.51.100.53")
+    reader.run("trunkline set zone gtm.example.com parent_server=198.51.100.54")
+    reader.wait_for("trunkline doctor", "ignores client subnets")
+    require_no_checklist(reader)
+
+
+def require_no_checklist(reader: Reader) -> None:
+    """Home has no card of gaps or steps for what the node reports now."""
+    output = reader.run(f'{CURL} "http://127.0.0.1:8300/v1/doctor?full=false"').output
+    checkup = decode(output.encode(), Checkup)
+    assert (checkup.gaps, checkup.accepted, unknown_ways_in(checkup)) == ((), (), ())
 
 
 def server_networks(reader: Reader) -> list[tuple[str, str]]:
