@@ -73,7 +73,7 @@ def test_a_machine_is_silenced_drained_put_back_changed_joined_and_removed(open_
         assert (client.server("a-2").shares, client.server("a-2").name_count) == ((10,), 20)
         with one_write("Remove …", "Apply"):
             pass
-        assert "a-1" not in [server.name for server in client.servers()]
+        eventually(lambda: "a-1" not in [server.name for server in client.servers()])
 
 
 def test_servers_with_one_address_are_named_added_and_removed_from_the_list(open_page, console):
