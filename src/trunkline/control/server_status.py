@@ -74,6 +74,7 @@ def server_statuses(
             orders=_orders(addresses, config),
             teams=tuple(sorted({address.team for address in server.addresses if address.team})),
             site=site.name if site else None,
+            used_addresses=tuple(sorted(server.types)),
         )
 
     return tuple(map(status_of, sorted(servers, key=lambda server: server.name)))

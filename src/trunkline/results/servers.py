@@ -89,7 +89,7 @@ class ServerStatus:
 
     `names` are the first 100 of the `name_count` names that lead to it, as users type them. `rate` is its queries per
     second at all nodes. `shares` are the different per cents that it has in pools with weights. `site` is the
-    full English name of its site, if its pools tell one.
+    full English name of its site, if its pools tell one. `used_addresses` are those that a name leads to.
     """
 
     name: str
@@ -105,6 +105,7 @@ class ServerStatus:
     orders: tuple[ServerOrder, ...] = ()
     teams: tuple[str, ...] = ()
     site: str | None = None
+    used_addresses: tuple[str, ...] = ()
 
     @property
     def word(self) -> str:
