@@ -199,7 +199,7 @@ def _company() -> Iterator[tuple[str, str, Site]]:
         site_with_agents(setup, client) as site,
     ):
         for code in WAY_IN:  # Home would show the steps before going live
-            client.accept_gap(code, why="an example")
+            client.accept_gap(code, why="Only an example")
         with _queries(client, setup.dns_port):
             yield url, token, site
 

@@ -21,7 +21,7 @@ def test_failover_and_recovery_of_a_line_are_shown(open_page: Open, console: Tut
     expect(card(page, "Lines", "China Unicom")).to_contain_text("Failed over")
     expect(card(page, "Lines", "China Unicom")).to_contain_text("127.1.1.1")
     expect(card(page, "Lines", "China Telecom")).to_contain_text("Normal")
-    expect(card(page, "Monitors", "web")).to_contain_text("2/3")
+    expect(card(page, "Monitors", "web")).to_contain_text("2 of 3 up")
     console.tutorial.servers["unicom"].resume()
     expect(card(page, "Lines", "China Unicom")).to_contain_text("127.3.3.3")
     expect(card(page, "Addresses", "server-unicom")).to_contain_text("Up")

@@ -17,8 +17,9 @@ from tests.console.steps import IS_AS_WIDE_AS_THE_WINDOW, PHONE
 from tests.console.translated_steps import in_english
 from trunkline.console.charts import Curve, Mark, round_up, time_chart
 from trunkline.console.i18n import Translator, zone_of
-from trunkline.console.series_panels import failures, first_range, line_curves, name_curves, uptime_strip
+from trunkline.console.series_panels import checks_of, failures, first_range, line_curves, name_curves, uptime_strip
 from trunkline.reasons.reason import Reason
+from trunkline.reasons.titles import TitleTable
 from trunkline.results.logs import LoggedStatus
 from trunkline.results.series import Day, Series, SeriesKind
 
@@ -59,10 +60,27 @@ def test_failures_are_marked_but_not_the_steps_of_a_recovery(states: str, marked
         health = {"up": "ok", "partly": "ok_alert", "down": "exceptional"}[state]
         reason = Reason("up_for", lines=("mobile",)) if state == "partly" else Reason("text", text=state)
         status = {"health": health, "available": state != "down", "enabled": True, "because": "", "reason": reason}
-        return LoggedStatus(number=at, at=at, kind="address", key="a", **status)
+        return LoggedStatus(number=at, at=60 * at, kind="address", key="a", **status)
 
     log = [entry(at, state) for at, state in enumerate(states.split())]
-    assert [mark.at for mark in failures(log[::-1], T)] == marked
+    assert [mark.at / 60 for mark in failures(log[::-1], T)] == marked
+
+
+def test_the_addresses_of_a_machine_that_fail_together_share_a_mark() -> None:
+    titles = TitleTable({"a": "hk-1 (a)", "b": "hk-1 (b)"}, {"a": "hk-1", "b": "hk-1"})
+    down = {"health": "exceptional", "available": False, "enabled": True, "because": ""}
+    log = [
+        LoggedStatus(number=at, at=at, kind="address", key=key, reason=Reason("text", text="refused"), **down)
+        for at, key in ((3, "b"), (2, "c"), (1, "a"))
+    ]
+    marks = failures(log, Translator(titles=lambda: titles))
+    assert [(mark.at, mark.text) for mark in marks] == [(1, "hk-1 (2 addresses) down: refused"), (2, "c down: refused")]
+
+
+def test_a_server_has_one_percentage_for_all_its_addresses() -> None:
+    uptimes = {"a": (1.0, 1.0, 1.0), "b": (None, 1.0, 0.0)}
+    day = Day(0.0, 3600, tuple(Series(SeriesKind.ADDRESS_UPTIME, key, values) for key, values in uptimes.items()))
+    assert re.findall(r"[\d.]+ %", checks_of(T, day)) == ["83.33 %"]
 
 
 def test_lines_beyond_the_colours_are_added_up_and_unused_ones_left_out() -> None:
@@ -95,7 +113,7 @@ def test_a_chart_has_its_numbers_and_events_as_text() -> None:
     marks = [Mark(600.0 + index, f"event <{index}>") for index in range(7)]
     markup = time_chart(T, DAY, [Curve("<b>", values)], [*marks, Mark(-1.0, "earlier")], lambda value: f"{value:g}/s")
     shown = re.sub(r"<[^>]+>", " ", markup)
-    assert "average 1.41667/s, maximum 5/s at 00:50" in shown
+    assert "average 1.41667/s, maximum 5/s at 00:50–00:55" in shown
     assert "&lt;b&gt;" in shown
     assert "event &lt;6&gt;" in shown
     assert "… and 2 more" in shown

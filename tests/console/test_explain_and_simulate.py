@@ -51,7 +51,7 @@ def test_the_explanation_connects_only_selected_pools_and_addresses() -> None:
         ("Other", NOT_SELECTED),
     ]
     assert [(address.title, address.state) for address in addresses] == [("a", UNAVAILABLE), ("b", SELECTED)]
-    assert (answer.title, answer.facts) == ("192.0.2.2", ("TTL 60", "ECS /12"))
+    assert (answer.title, answer.facts) == ("192.0.2.2", ("TTL 60 s", "ECS /12"))
     green = {
         (edge.start[1], edge.end[1])
         for edges in explain_graph(Translator(), EXPLAINED).edges

@@ -97,7 +97,7 @@ def add_further_names(page, client):
 
 def give_own_checks(page):
     expect(page.locator(".sharing")).to_contain_text(t("{count} names share these pools and their checks.", count=20))
-    button(page, t("Own checks …")).click()
+    button(page, t("Give it its own checks …")).click()
     button(page, t("Preview")).click()
     expect(preview(page, t).locator(".price")).to_be_in_viewport()
     agree(page, t)

@@ -11,7 +11,7 @@ from playwright.sync_api import expect
 from tests.console.conftest import Open
 from tests.console.console_server import TutorialConsole
 from trunkline.client import Client
-from trunkline.console.event_markup import SIGNS, differences
+from trunkline.console.event_markup import differences
 from trunkline.console.i18n import CHINESE, KINDS, Translator
 from trunkline.documents.kind_names import SECTION_OF
 from trunkline.documents.monitors.monitor import Location
@@ -48,8 +48,8 @@ def test_every_kind_of_document_has_a_name() -> None:
 
 
 @pytest.mark.translation
-def test_kinds_and_signs_are_translated() -> None:
-    assert [text for text in (*KINDS.values(), *SIGNS) if text not in CHINESE] == []
+def test_kinds_and_changes_are_translated() -> None:
+    assert [text for text in (*KINDS.values(), "created", "changed", "deleted") if text not in CHINESE] == []
 
 
 def test_a_revision_is_restored_unless_someone_wrote_meanwhile(open_page: Open, console: TutorialConsole) -> None:

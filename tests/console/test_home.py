@@ -18,8 +18,9 @@ from trunkline.console.problem_title import titled_failure, titled_summary
 from trunkline.console.servers.board import row_markup, up_text
 from trunkline.node.problem_list import ProblemLister, ProblemSources
 from trunkline.reasons.reason import Reason, several, text
+from trunkline.reasons.titles import TitleTable
 from trunkline.results import problem_kinds as kinds
-from trunkline.results.documents import RecordedChange
+from trunkline.results.documents import ChangeGroup, ChangeKind, RecordedChange
 from trunkline.results.incidents import Bounds, Period, Timeline
 from trunkline.results.problems import ProblemList
 from trunkline.results.servers import STATE_WORDS, ServerGroups, ServerRow
@@ -40,8 +41,8 @@ def test_a_drain_that_moved_users_stays_visible_during_an_overload(worst: kinds.
 @pytest.mark.parametrize(
     ("language", "sentence"),
     [
-        ("en", "created Pool A, Pool B; deleted Pool D; changed Contact ops; drained a; ended the override of b"),
-        ("zh", "新建了地址池 A，地址池 B；删除了地址池 D；修改了联系人 ops；摘除了 a；解除了 b 的强制状态"),
+        ("en", "created pool A, pool B; deleted pool D; changed contact ops; drained a; ended the override of b"),
+        ("zh", "新建：地址池 A，地址池 B；删除：地址池 D；修改：联系人 ops；摘除：a；解除强制状态：b"),
     ],
 )
 def test_recent_changes_say_what_was_done(language: str, sentence: str) -> None:
@@ -54,6 +55,25 @@ def test_recent_changes_say_what_was_done(language: str, sentence: str) -> None:
         RecordedChange(kind="override", key="b", before={"state": "drain"}, after=None),
     ]
     assert describe_changes(Translator(language), changes) == sentence
+
+
+@pytest.mark.parametrize(
+    ("left_out", "sentence"),
+    [
+        (9, "created monitor web, 8 pools; deleted 2 addresses"),
+        (10, "created monitor web, 8 pools; deleted 2 addresses …"),
+    ],
+)
+def test_a_large_write_is_counted(left_out: int, sentence: str) -> None:
+    changes = [RecordedChange("monitor", "web", None, {}), RecordedChange("pool", "A", None, {})]
+    groups = [ChangeGroup("pool", ChangeKind.CREATED, 8), ChangeGroup("address", ChangeKind.DELETED, 2)]
+    assert describe_changes(Translator(), changes, groups, left_out) == sentence
+
+
+def test_a_drain_names_each_machine_once() -> None:
+    titles = TitleTable({"a": "hk-1 (a)", "b": "hk-1 (b)", "c": "bj-1"}, {"a": "hk-1", "b": "hk-1"})
+    changes = [RecordedChange("override", name, None, {"state": "drain"}) for name in "abc"]
+    assert describe_changes(Translator(titles=lambda: titles), changes) == "drained hk-1 (2 addresses), bj-1"
 
 
 @pytest.mark.translation

@@ -24,7 +24,7 @@ def test_a_card_leads_to_the_events_of_its_machine(browser, tmp_path):
             client.apply([monitor, dead, spare, *steered])
             eventually(lambda: client.log("alerts", key="www 1"))
             Console(url).open_page_as(page, "/", (state / "token").read_text().strip())
-            expect(page.locator(".recent")).to_contain_text("Address hk-1")
+            expect(page.locator(".recent")).to_contain_text("address hk-1")
             details = page.locator(".problem-details").filter(has_text="hk-1")
             details.get_by_text("Details").click()
             expect(details.get_by_role("listitem").get_by_role("link", name="hk-1")).to_be_visible()

@@ -57,7 +57,7 @@ def test_a_monitor_has_the_state_of_its_checks(health: str, checks: int, succeed
     [
         (AddressStatus("one", "192.0.2.1", True, "ok", True, "", text(""), ()), "192.0.2.1"),
         (PoolStatus("one", "IPv4", True, "sequence", "ok", True, "", text(""), ()), "IPv4 · Sequence"),
-        (MonitorStatus("one", "https", 8443, 10.0, "ok", 1, 1, 0, NO_REFERRERS), "https:8443 · every 10 s"),
+        (MonitorStatus("one", "https", 8443, 10.0, "ok", 1, 1, 0, NO_REFERRERS), "HTTPS, port 8443 · every 10 s"),
     ],
 )
 def test_lists_show_the_settings_that_matter_most(row: ObjectStatus, shown: str) -> None:

@@ -30,7 +30,7 @@ def test_a_probe_queries_every_line_and_marks_changed_answers(open_page: Open, c
     page = open_page("/probe?name=gtm.example.com")
     for line, answer in (("China Mobile", "127.1.1.1"), ("China Telecom", "127.2.2.2"), ("China Unicom", "127.3.3.3")):
         expect(row(page, line)).to_contain_text(answer)
-    expect(row(page, "Default")).to_contain_text("default line → Global → server-mobile")
+    expect(row(page, "Default")).to_contain_text("Default line → Global → server-mobile")
     console.tutorial.servers["unicom"].pause()
     expect(row(page, "China Unicom")).to_contain_text("was 127.3.3.3")
     expect(row(page, "China Unicom")).to_contain_text("127.1.1.1")

@@ -213,7 +213,10 @@ def _legend(curves: Sequence[Curve], notes: Sequence[str]) -> Markup:
 
 def _average_and_maximum(t: Translator, axis: Axis, curve: Curve, with_unit: Formatter) -> str:
     maximum, peak_step = max((value or 0.0, step) for step, value in enumerate(curve.values))
-    peak_time = format_time(t, axis.start + peak_step * axis.step, axis.time_format)
+    peak_start = axis.start + peak_step * axis.step
+    peak_time = format_time(t, peak_start, axis.time_format)
+    if axis.step > MINUTE:
+        peak_time += "–" + format_time(t, peak_start + axis.step, "%H:%M")
     known_values = [value for value in curve.values if value is not None]
     average = with_unit(sum(known_values) / len(known_values)) if known_values else "–"
     return t(
@@ -223,7 +226,8 @@ def _average_and_maximum(t: Translator, axis: Axis, curve: Curve, with_unit: For
 
 def _events(t: Translator, axis: Axis, marks: Sequence[Mark]) -> Markup:
     newest = sorted(marks, key=lambda mark: mark.at, reverse=True)[:MAX_LISTED_MARKS]
-    rows = [item(span(format_time(t, mark.at, axis.time_format), "chart-when"), span(mark.text)) for mark in newest]
+    with_seconds = f"{axis.time_format}:%S"
+    rows = [item(span(format_time(t, mark.at, with_seconds), "chart-when"), span(mark.text)) for mark in newest]
     if left_out := len(marks) - len(newest):
         rows.append(item(span(t("… and {count} more", count=left_out)), classes="quiet"))
     return html_tag("ul", {"class": "chart-events"}, *rows) if rows else Markup()

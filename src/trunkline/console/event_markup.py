@@ -10,6 +10,7 @@ from itertools import product
 
 from trunkline.console.i18n import KINDS, Translator
 from trunkline.console.labels.field_names import translated_change
+from trunkline.console.new_domain import scenario_inputs
 from trunkline.console.parts.formatting import document_title, domain_list, kind_name, object_path, shorten_list
 from trunkline.console.parts.markup import Markup, html_tag, join_markup, span
 from trunkline.console.parts.relative_time import format_time
@@ -29,6 +30,8 @@ from trunkline.documents.editing.differences import body_changes, new_value_text
 from trunkline.documents.field_change import FieldChange
 from trunkline.documents.kind_names import SECTION_OF, plural_of
 from trunkline.reasons.reason import Reason
+from trunkline.reasons.stored_changes import read_change_reason
+from trunkline.reasons.titles import GAP
 from trunkline.results.documents import ChangeGroup, HistoryEntry, RecordedChange, Renaming
 from trunkline.results.logs import ChangedAnswers, LoggedAlert, LoggedDelivery, LoggedMoment, LoggedStatus
 
@@ -48,7 +51,8 @@ TIME_FIELDS = {
 }
 """(kind, field) of the fields whose values are times."""
 
-SIGNS = {"created": "+", "changed": "~", "deleted": "−"}
+KEYED_BY_CODE = (GAP, "cookie_secret")
+"""The kinds whose keys are codes for programs, which only the details show."""
 
 CRITICAL = State("down", "cancel", "Critical")
 WARNING = State("partly", "error", "Warning")
@@ -62,12 +66,19 @@ OVERRIDES = {"drain": DRAINED, "down": FORCED_DOWN, "up": FORCED_UP}
 
 def alert(row: LoggedAlert, deliveries: Sequence[LoggedDelivery], t: Translator) -> Markup:
     """An alert, with the result of each channel."""
-    first_line, *other_lines = t.reason(row.reason).split("\n")
+    first_line, *other_lines = t.sentence(row.reason).split("\n")
     link = object_path(row.kind, row.key) if row.kind != "node" else "/"
-    title = html_tag("a", {"class": "name", "href": link}, t.reason(row.title_reason))
+    headline, *causes = map(t.sentence, _title_parts(row.title_reason))
+    title = html_tag("a", {"class": "name", "href": link}, headline)
     details = _expandable(t("Details"), *map(_text_line, other_lines)) if other_lines else ""
     delivery = delivery_lines(t, row, deliveries)
-    return _entry(t, row.at, _alert_state(row), title, _text_line(first_line), details, *delivery)
+    return _entry(t, row.at, _alert_state(row), title, *map(_text_line, [*causes, first_line]), details, *delivery)
+
+
+def _title_parts(title: Reason) -> list[Reason]:
+    """The effect on users and its cause, if the title has both."""
+    parameters = dict(title.parameters)
+    return [parameters["headline"], parameters["title"]] if title.code == "users_first" else [title]
 
 
 def flapping(
@@ -128,7 +139,7 @@ def answers(row: LoggedMoment, t: Translator) -> Markup:
     else:
         title = t("Answers changed for {count} access domains", count=row.count)
     lines = [
-        html_tag("div", {}, changed_answers(t, change, row), _text_line(t.reason(change.reason), "quiet"))
+        html_tag("div", {}, changed_answers(t, change, row), _text_line(t.sentence(change.reason), "quiet"))
         for change in row.changes
     ]
     return _entry(t, row.at, ANSWERS, span(title, "name"), *_first_lines(t, lines, row.left_out))
@@ -136,8 +147,8 @@ def answers(row: LoggedMoment, t: Translator) -> Markup:
 
 def changed_answers(t: Translator, change: ChangedAnswers, moment: LoggedMoment) -> Markup:
     """One change of answers: its access domains, its line, and the answers before and after. Home shows this too."""
-    before = shorten_list(change.before) or "–"
-    after = shorten_list(change.after) or "–"
+    before = shorten_list(change.before) or t("no records")
+    after = shorten_list(change.after) or t("no records")
     or_more = "" if moment.is_complete else t(" or more")
     suffix = f"{or_more} · {t.clients(change.line, change.regions)}: {before} → {after}"
     return domain_list(t, change.access_domains, suffix, change.count)
@@ -153,19 +164,33 @@ def health(row: LoggedStatus, t: Translator) -> Markup:
         notes.append(t("held by the brake"))
     title = document_title(t, row.kind, row.machine or row.key)
     link = html_tag("a", {"class": "name", "href": object_path(row.kind, row.key)}, title)
-    return _entry(t, row.at, state, link, *(f" · {note}" for note in notes), _text_line(t.reason(row.reason), "quiet"))
+    return _entry(
+        t, row.at, state, link, *(f" · {note}" for note in notes), _text_line(t.sentence(row.reason), "quiet")
+    )
 
 
 def write(row: HistoryEntry, t: Translator) -> Markup:
     """A write to the configuration: its reason, its author, its revision, and the fields that it changed."""
-    reason = span(t.change_reason(row.why), "name") if row.why else span(t("no reason given"), "quiet")
+    reason = span(write_reason(t, row.why), "name") if row.why else span(t("No reason given"), "quiet")
     author = span(f" · {row.by} · {t('Revision {n}', n=row.revision)}", "quiet")
     changes = [_change(t, change) for change in row.changes]
     if row.renamed:
         renaming = _expandable(renaming_text(t, row.renamed), *_first_lines(t, changes, row.left_out))
         return _entry(t, row.at, WRITE, reason, author, renaming)
-    groups = [_text_line(_group_text(t, group), "change-group") for group in row.groups]
+    groups = [_text_line(_group_text(t, group), "quiet change-group") for group in row.groups]
     return _entry(t, row.at, WRITE, reason, author, *groups, *_first_lines(t, changes, row.left_out))
+
+
+def write_reason(t: Translator, stored_text: str) -> str:
+    """The reason of a write as a title. Reasons that users typed stay as they are."""
+    reason = read_change_reason(stored_text)
+    if reason is None:
+        return stored_text
+    name = dict(reason.parameters).get("name")
+    if reason.code == "change_scenario" and name in scenario_inputs.TEXTS:
+        title, _ = scenario_inputs.TEXTS[name]
+        return t("New access domain") if name == "custom" else t("Scenario: {title}", title=t(title))
+    return t.sentence(reason)
 
 
 def _group_text(t: Translator, group: ChangeGroup) -> str:
@@ -186,8 +211,8 @@ def _change(t: Translator, change: RecordedChange) -> Markup:
     body = change.after or change.before or {}
     state = OVERRIDES.get(body.get("state", "")) if change.kind == "override" else None
     state_label = f" · {t(state.label)}" if state else ""
-    title = f"{document_title(t, change.kind, change.title or change.key)}{state_label} · {t(kind)}"
-    sign = html_tag("span", {"class": f"sign {kind}", "aria-hidden": "true"}, SIGNS[kind])
+    full_title = document_title(t, change.kind, change.title or change.key)
+    title = kind_name(t, change.kind) if change.kind in KEYED_BY_CODE else full_title
     fields = []
     for field, before, after in differences(change, t):
         values_text = before or after
@@ -196,7 +221,8 @@ def _change(t: Translator, change: RecordedChange) -> Markup:
         fields.append(_text_line(join_markup(span(f"{field}: ", "quiet"), span(values_text, "answer"))))
     if not fields:
         fields.append(_text_line(t("The history does not show its content."), "quiet"))
-    return _expandable(join_markup(sign, title), *fields)
+    code = _text_line(full_title) if title != full_title else ""
+    return _expandable(f"{title}{state_label} · {t(kind)}", code, *fields)
 
 
 def _as_local_time(t: Translator, value: str) -> str:

@@ -151,7 +151,7 @@ def draw_frame(ctx: PageContext, page: Page, pages: Sequence[Page]) -> tuple[ui.
     with ui.element("div").classes("content").props("id=content tabindex=-1") as content:
         notice_area = MarkupElement("div", classes="notices").props("role=status aria-live=polite")
         worst_problem = WorstProblem(ctx)
-        if ctx.path:
+        if ctx.path or any(page.path in other.parts.values() for other in pages if other is not page):
             with Text("p", classes="quiet kind"):
                 _draw_kind(t, page, pages)
         if not page.has_own_heading:
@@ -170,9 +170,9 @@ def manual_url(project_urls: Sequence[str], language: str) -> str:
 
 
 def _draw_kind(t: Translator, page: Page, pages: Sequence[Page]) -> None:
-    """Draws the kind of the page's object. It links to the list of such objects, if there is a list."""
+    """Draws the kind of the page's object, or a link to its list or to the page that has it as a part."""
     for list_page in pages:
-        if list_page is not page and list_page.contains(page):
+        if list_page is not page and (list_page.contains(page) or page.path in list_page.parts.values()):
             ui.link(t(list_page.title), list_page.path)
             return
     Text("span", t(page.title))

@@ -70,7 +70,7 @@ def draw_checks(t: Translator, id: DocumentId, section: ui.element) -> Callable[
     def line_cells(health: LineHealth) -> tuple[str | Cell, ...]:
         # The first column names the line already, so the reason is shown without its "for LINE".
         reason = dict(health.reason.parameters)["cause"] if health.reason.code == "for_line" else health.reason
-        return Cell(span(t.line(health.line)), tag="th"), chip(t, line_health_state(health)), t.reason(reason)
+        return Cell(span(t.line(health.line)), tag="th"), chip(t, line_health_state(health)), t.sentence(reason)
 
     with section.set_visibility(False), ui.element("div").classes("by-line") as by_line:
         Text("h3", t("Health by line"))
@@ -102,7 +102,7 @@ def _draw_table(t: Translator) -> Callable[[Sequence[Result]], None]:
         since = (
             "" if report.since is None or task_state(report) in (UNSTEADY, CHECK_FAILED) else duration(t, report.since)
         )
-        return Cell(title, tag="th"), chip(t, task_state(report)), with_note(t.reason(report.result), since)
+        return Cell(title, tag="th"), chip(t, task_state(report)), with_note(t.sentence(report.result), since)
 
     Text("h3", t("Checks"))
     rows = TableRows[object, Result](draw_table((t("Check and location"), t("State"), t("Last result"))), cells)
@@ -231,7 +231,7 @@ def periods(t: Translator, log: Sequence[LoggedStatus], now: float) -> tuple[Per
     """The status log of an address as periods. Both the log and the periods have the newest first."""
     ends = [now, *(entry.at for entry in log)]  # each period ends when the next newer one begins
     return tuple(
-        Period(state_of(entry), entry.at, end, t.reason(entry.reason)) for entry, end in zip(log, ends, strict=False)
+        Period(state_of(entry), entry.at, end, t.sentence(entry.reason)) for entry, end in zip(log, ends, strict=False)
     )
 
 

@@ -56,7 +56,7 @@ ANY_LINE = "any"
 PROGRAMS = ("trunkline", "etcd", "dnstap")
 """Names that have no capital at the start of a sentence either."""
 
-_FIRST_WORD = re.compile(r"[a-z]+(?=[,:]? |$)")
+_FIRST_WORD = re.compile(r"[a-z]+(?=[,:;]? |$)")
 
 _LOCALE_MODULES = [import_module(module.name) for module in iter_modules(locale_zh.__path__, f"{locale_zh.__name__}.")]
 
@@ -68,9 +68,10 @@ CHINESE: Mapping[str, str] = {
 ENGLISH_REASONS = {
     **TEMPLATES,
     "choose_prefix": "choose another prefix for the names",
+    "change_folder_token_and_secret": "initial token and cookie secret",
 }
 """The English templates of reasons. `choose_prefix` gets another text, because its usual text mentions a command-line
-option, and the console has an input field instead."""
+option, and the console has an input field instead. The history stores the usual text of the first change."""
 
 REASONS: Mapping[str, Mapping[str, str]] = {"en": ENGLISH_REASONS, "zh": CHINESE_TEMPLATES}
 """Language → reason code → template."""
@@ -119,6 +120,10 @@ class Translator:
     def name(self, kind: str, key: str) -> str:
         """The name of an object. An address has that of its machine."""
         return self.titles().of_object(kind, key)
+
+    def machine(self, address: str) -> str:
+        """The name of an address where it is clear which part of its machine is meant, as in a pool."""
+        return self.titles().server_name(address)
 
     def location(self, name: str) -> str:
         """The name of a location. A single node's own location is named `here` unless the user chose a name."""

@@ -17,7 +17,7 @@ from trunkline.console.console_state import STATUS_TYPES, ConsoleState, Document
 from trunkline.console.drafts.draft import USER_KINDS, Draft, members, parse_document, values_of
 from trunkline.console.drafts.session import DraftSession, Update
 from trunkline.console.drafts.summary import past_fields
-from trunkline.console.event_markup import change_kind, renaming_text
+from trunkline.console.event_markup import change_kind, renaming_text, write_reason
 from trunkline.console.forms.escapes import with_escapes
 from trunkline.console.forms.related import RelatedDocuments, failover_time
 from trunkline.console.health import draw_checks, draw_health_history, draw_monitor_checks
@@ -228,8 +228,8 @@ def reason_text(t: Translator, row: ObjectStatus) -> str:
         return ""
     if isinstance(row, AddressStatus) and (row.flapping or row.overload):
         reasons = row.flapping, row.overload, None if state_of(row) is OVERLOADED else row.reason
-        return t.reason(several([reason for reason in reasons if reason]))
-    return t.reason(row.reason)
+        return t.sentence(several([reason for reason in reasons if reason]))
+    return t.sentence(row.reason)
 
 
 def main_settings(t: Translator, kind: str, body: Values) -> Iterator[tuple[str, str]]:
@@ -298,7 +298,7 @@ def _draw_revision(session: DraftSession, id: DocumentId, row: HistoryEntry, new
     with ui.element("li"):
         MarkupElement("div", span(f"{row.revision} · {row.by} · "), ago(t, row.at), span(f" · {summary}"))
         if row.why and not (row.renamed and read_change_reason(row.why)):
-            Text("div", t.change_reason(row.why), "quiet")
+            Text("div", write_reason(t, row.why), "quiet")
         if before and after and session.may_change(id):
             restore = partial(_restore, session, id, before, newest)
             ui.button(t("Restore previous version"), icon="undo", on_click=restore).props("flat dense size=sm")

@@ -47,6 +47,9 @@ MAX_WRITES = 5
 SERVERS_LIFETIME = 30.0
 """Seconds for which the servers and the query rate are reused while the node reports no change."""
 
+MAX_DESCRIBED = 8
+"""How many changes of each of these writes are read: enough for the addresses of a server."""
+
 MAX_CHANGES = 3
 """How many changed documents are read for each write in the history. The others are only counted."""
 
@@ -215,7 +218,7 @@ class RecentActivityReader:
                     self._table_version = table_version
             if revision != self._revision:
                 after = self._revision if revision > self._revision else 0  # a restore may lower the revision
-                newer = filter(is_by_user, recent_writes(self._client, MAX_CHANGES, after))
+                newer = filter(is_by_user, recent_writes(self._client, MAX_DESCRIBED, after))
                 known = (write for write in self._recent.writes if write.revision <= after)
                 self._recent = replace(self._recent, writes=tuple(islice(chain(newer, known), MAX_WRITES)))
                 self._revision = revision

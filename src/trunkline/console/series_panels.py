@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Sequence
 from functools import partial
 from itertools import groupby
+from statistics import fmean
 
 from nicegui import ui
 
@@ -15,9 +16,9 @@ from trunkline.console.console_state import DocumentId
 from trunkline.console.drafts.session import DraftSession
 from trunkline.console.i18n import Translator
 from trunkline.console.page import PageContext
-from trunkline.console.parts.formatting import shorten_list, uptime_share
+from trunkline.console.parts.formatting import addresses_by_machine, shorten_list, uptime_share
 from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, join_markup
-from trunkline.console.parts.relative_time import HOUR
+from trunkline.console.parts.relative_time import HOUR, MINUTE
 from trunkline.console.parts.state import DOWN, DOWN_FOR_SOME, State, state_of
 from trunkline.console.parts.widgets import Text, named, title_row
 from trunkline.console.traffic import current_rate_markup
@@ -36,7 +37,7 @@ MAX_CURVES = 6
 """The maximum number of curves in a chart. If there are more client lines, the last curve sums up the smaller ones."""
 
 MAX_SERIES = 100
-"""The maximum number of client lines that are read for a chart."""
+"""The maximum number of client lines or addresses that are read for a chart."""
 
 MAX_EVENTS = 200
 """The maximum number of log entries that are read for a chart."""
@@ -168,14 +169,14 @@ def draw_present_traffic(ctx: PageContext, id: DocumentId) -> None:
 
 def draw_uptime(session: DraftSession, id: DocumentId) -> None:
     """Draws the latency and the uptime of an address, combined over all monitors and locations."""
-    draw_uptime_of(session.ctx, id.key)
+    draw_uptime_of(session.ctx, [id.key])
 
 
-def draw_uptime_of(ctx: PageContext, address: str, suffix: str = "") -> None:
-    """Like `draw_uptime`, with a `suffix` after the title."""
+def draw_uptime_of(ctx: PageContext, addresses: Sequence[str]) -> None:
+    """Like `draw_uptime`, with the mean of these addresses."""
     t = ctx.t
-    read = partial(ctx.client.series, [SeriesKind.ADDRESS_LATENCY, SeriesKind.ADDRESS_UPTIME], [address])
-    heading = _heading(t("Latency and uptime") + suffix)
+    read = partial(ctx.client.series, [SeriesKind.ADDRESS_LATENCY, SeriesKind.ADDRESS_UPTIME], addresses[:MAX_SERIES])
+    heading = _heading(t("Latency and uptime"))
     RangedChart(ctx, heading, read, partial(checks_of, t), empty_text=t("No checks were counted yet."))
 
 
@@ -237,17 +238,23 @@ def node_curves(local: Values | None, total: Values, t: Translator) -> list[Curv
 
 
 def checks_of(t: Translator, day: Day) -> Markup:
-    """The chart of an address's latency, and the strip of its uptime."""
-    values_by_kind = {series.kind: series.values for series in day.series}
-    latency_seconds = values_by_kind.get(SeriesKind.ADDRESS_LATENCY, ())
+    """The chart of the addresses' mean latency, and the strip of their uptime."""
+    latency_seconds = _means(day, SeriesKind.ADDRESS_LATENCY)
     latency = [None if seconds is None else 1000 * seconds for seconds in latency_seconds]
     parts = []
     if any(value is not None for value in latency):
         curve = Curve(t("Latency"), latency)
         parts.append(time_chart(t, day, [curve], marks=[], with_unit=partial(_in_milliseconds, t)))
-    if uptime := values_by_kind.get(SeriesKind.ADDRESS_UPTIME):
+    if uptime := _means(day, SeriesKind.ADDRESS_UPTIME):
         parts += uptime_strip(t, uptime, day.step)
     return join_markup(*parts)
+
+
+def _means(day: Day, kind: SeriesKind) -> Values:
+    """The mean of the series of this kind for each step; None for a step in which none has a value."""
+    steps = zip(*(series.values for series in day.series if series.kind is kind), strict=True)
+    measured = ([value for value in values if value is not None] for values in steps)
+    return [fmean(values) if values else None for values in measured]
 
 
 def line_curves(all_series: Sequence[Series], t: Translator) -> list[Curve]:
@@ -296,20 +303,33 @@ def _sums(curves: Sequence[Values]) -> Values:
 
 
 def failures(log: Sequence[LoggedStatus], t: Translator) -> list[Mark]:
-    """A mark for each address that went down, for all lines or for some. `log` has the newest entry first.
+    """A mark for each machine that went down, for all lines or for some. `log` has the newest entry first.
 
-    An address that recovers for one line after the other is partly down meanwhile, which is no new failure.
+    Failures of one machine within a minute share a mark. An address that recovers for one line after the other is
+    partly down meanwhile, which is no new failure.
     """
-    marks = []
+    bursts: list[list[LoggedStatus]] = []
+    last_bursts: dict[str, list[LoggedStatus]] = {}
     last_states: dict[str, State] = {}
     for entry in reversed(log):
         state = state_of(entry)
         last_state = last_states.get(entry.key)
         last_states[entry.key] = state
         if state in _FAILURE_TEXTS and last_state not in (state, DOWN):
-            name = t.name("address", entry.key)
-            marks.append(Mark(entry.at, t(_FAILURE_TEXTS[state], name=name, why=t.reason(entry.reason))))
-    return marks
+            machine = t.machine(entry.key)
+            if machine not in last_bursts or entry.at - last_bursts[machine][0].at >= MINUTE:
+                last_bursts[machine] = []
+                bursts.append(last_bursts[machine])
+            last_bursts[machine].append(entry)
+    return [_failure_mark(t, burst) for burst in bursts]
+
+
+def _failure_mark(t: Translator, burst: Sequence[LoggedStatus]) -> Mark:
+    """The mark for failures of one machine, oldest first. It has the worst state, and the last reason for that."""
+    worst = [entry for entry in burst if state_of(entry) is DOWN] or burst
+    (name,) = addresses_by_machine(t, {entry.key for entry in worst})
+    text = _FAILURE_TEXTS[state_of(worst[-1])]
+    return Mark(worst[0].at, t(text, name=name, why=t.reason(worst[-1].reason)))
 
 
 def changes(log: Iterable[LoggedSwitch], t: Translator) -> list[Mark]:
@@ -317,7 +337,7 @@ def changes(log: Iterable[LoggedSwitch], t: Translator) -> list[Mark]:
     marks = []
     for group in group_answers(row for row in log if row.before).groups:
         row = group.row
-        change = f"{shorten_list(row.before)} → {shorten_list(row.after) or '–'}"
+        change = f"{shorten_list(row.before)} → {shorten_list(row.after) or t('no records')}"
         marks.append(Mark(row.at, f"{t.clients(row.line, row.regions)}: {change}"))
     return marks
 

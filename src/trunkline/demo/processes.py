@@ -64,7 +64,7 @@ class ExampleSetup:
             options += ["--console", f"127.0.0.1:{self.console_port}"]
         self.run_node([*self.program, "serve", "--state", str(self.state), *options])
         self._wait_until_ready()
-        self.trunkline("apply", str(self._documents()), "--reason", "the carrier-failover example")
+        self.trunkline("apply", str(self._documents()), "--reason", "The carrier-failover example")
         if self.console_port is not None:
             _wait_for_port("127.0.0.1", self.console_port)
 

@@ -28,7 +28,7 @@ from trunkline.console.parts.state import (
 )
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.document import Document
-from trunkline.documents.monitors.monitor import Monitor, PortMonitor
+from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.pool import Address, Pool
 from trunkline.policies import find_policy
 from trunkline.reasons.causes import DEAD_ENDS
@@ -125,7 +125,7 @@ def _build_graph(t: Translator, state: ConsoleState, id: DocumentId, draft: Draf
                 addresses[address] = card(address)
                 address_edges.append(Edge(pool, address, addresses[address].state))
     monitor_edges = tuple(edge for address in addresses for edge in _monitor_edges(state, address))
-    monitors = _monitor_cards(state, monitor_edges, draft)
+    monitors = _monitor_cards(t, state, monitor_edges, draft)
     line_edges = tuple(Edge(line.id, id, line.state) for line in lines)
     pool_edges = tuple(Edge(id, pool.id, pool.state) for pool in pools.values())
     return Graph(
@@ -166,8 +166,8 @@ def _line_card(t: Translator, row: LineStatus, domain: DomainStatus, dead_ends: 
     title = _line_title(t, row, domain)
     facts = _share_rows(t, row) or row.answer or ("—",)
     if domain.reason.codes & DEAD_ENDS and (not domain.available or dead_ends.issuperset(row.answer)):
-        return Card(id, title, ALL_DOWN, facts, t.reason(domain.reason))
-    return Card(id, title, line_state(row), facts, t.reason(row.reason), has_shares=bool(row.shares))
+        return Card(id, title, ALL_DOWN, facts, t.sentence(domain.reason))
+    return Card(id, title, line_state(row), facts, t.sentence(row.reason), has_shares=bool(row.shares))
 
 
 def _line_title(t: Translator, row: LineStatus, domain: DomainStatus) -> str:
@@ -196,7 +196,7 @@ def _card(t: Translator, document: Document, facts: tuple[str, ...], state: Cons
     if row is None or isinstance(row, MonitorStatus):
         return Card(id, title, UNKNOWN, facts, drafted=drafted)
     notes = (row.flapping, row.overload, row.check_warning) if isinstance(row, AddressStatus) else ()
-    reason = t.reason(several([*filter(None, notes), row.reason]))
+    reason = t.sentence(several([*filter(None, notes), row.reason]))
     if not isinstance(row, AddressStatus) and row.on_duty:
         reason = t("{why}; active: {name}", why=reason, name=row.on_duty)
     failover = t.reason(row.failover) if isinstance(row, DomainStatus) and row.failover else ""
@@ -215,7 +215,7 @@ def _facts(t: Translator, document: Document, domain: AccessDomain) -> tuple[str
         if len(document.addresses) > 1:
             facts.append(policy_name(t, document.policy, sticky=document.sticky))
         return tuple(facts)
-    return domain.type, policy_name(t, domain.policy, sticky=domain.sticky), f"{domain.ttl} s"
+    return policy_name(t, domain.policy, sticky=domain.sticky), "TTL " + t("{seconds} s", seconds=domain.ttl)
 
 
 def _monitor_edges(state: ConsoleState, address: DocumentId) -> list[Edge]:
@@ -225,22 +225,21 @@ def _monitor_edges(state: ConsoleState, address: DocumentId) -> list[Edge]:
     return [Edge(address, DocumentId("monitor", task.monitor), task_state(task)) for task in tasks]
 
 
-def _monitor_cards(state: ConsoleState, checks: Iterable[Edge], draft: Draft) -> tuple[Card, ...]:
+def _monitor_cards(t: Translator, state: ConsoleState, checks: Iterable[Edge], draft: Draft) -> tuple[Card, ...]:
     states_by_monitor: dict[DocumentId, list[State]] = {}
     for check in checks:
         states_by_monitor.setdefault(check.end, []).append(check.state)
-    return tuple(_monitor_card(state, id, states, id in draft.changes) for id, states in states_by_monitor.items())
+    return tuple(_monitor_card(t, state, id, states, id in draft.changes) for id, states in states_by_monitor.items())
 
 
-def _monitor_card(state: ConsoleState, id: DocumentId, states: list[State], drafted: bool) -> Card:
+def _monitor_card(t: Translator, state: ConsoleState, id: DocumentId, states: list[State], drafted: bool) -> Card:
     """The card of a monitor. `states` has the state of each of its checks in this graph.
 
     The card shows how many of these checks are up.
     """
     monitor = state.documents.get(id)
     protocol = monitor.protocol if isinstance(monitor, Monitor) else ""
-    port = f":{monitor.port}" if isinstance(monitor, PortMonitor) and monitor.port else ""
-    facts = protocol + port, f"{states.count(UP)}/{len(states)}"
+    facts = protocol.upper(), t("{up} of {count} up", up=states.count(UP), count=len(states))
     return Card(id, id.key, _monitor_state(states), facts, drafted=drafted)
 
 

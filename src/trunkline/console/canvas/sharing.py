@@ -34,7 +34,7 @@ class SharingLine:
         self._monitors: list[Monitor] = []
         with ui.element("div").classes("row sharing").set_visibility(False) as self._row:
             self._text = MarkupElement("p")
-            self._unshare = self._draw_button(ctx.t("Own checks …"), self._draw_unshare_form)
+            self._unshare = self._draw_button(ctx.t("Give it its own checks …"), self._draw_unshare_form)
             self._share = self._draw_button(ctx.t("Share pools …"), self._draw_share_form)
         self._suggested_name = ""
 

@@ -73,7 +73,7 @@ class ExplainView:
             self._client = ui.input(t("Client IP address"), value=query.get("from", ""))
             self._at = ui.input(
                 t("Time, empty for now ({zone})", zone=time_zone_name(t)), value=local_time(t, query.get("at", ""))
-            ).props("type=datetime-local stack-label step=1")
+            ).props("type=datetime-local step=1")
             for field in (self._client, self._at):
                 field.props("outlined dense autocomplete=off").on("keydown.enter", request)
             ui.button(t("Explain"), icon="help_center", on_click=request)
@@ -135,7 +135,7 @@ class ExplainView:
         self._set_result_visible(True)
 
     def _draw_row(self, step: str, card: Card) -> None:
-        title = join_markup(span(card.title), html_tag("div", {"class": "answer quiet"}, " · ".join(card.facts)))
+        title = join_markup(span(card.title), html_tag("div", {"class": "quiet block"}, " · ".join(card.facts)))
         draw_row(Cell(step, "quiet"), Cell(title, tag="th"), chip(self._t, card.state), card.reason)
 
     def _select_card(self, id: DocumentId) -> None:
@@ -184,14 +184,15 @@ def _line_card(t: Translator, explanation: Explanation, line: str) -> Card:
 
 def _domain_card(t: Translator, explanation: Explanation) -> Card:
     """The card of the access domain, or of the zone if its own records answer."""
-    reason = t.reason(explanation.reason)
+    reason = t.sentence(explanation.reason)
     key = explanation.access_domain
     if key is None:
         id = DocumentId("zone", explanation.name)
         answering_name = explanation.chain[-1]
         return Card(id, answering_name, ANSWERED, facts=(explanation.type,), reason=reason)
     policy = policy_name(t, explanation.policy or "")
-    return Card(DocumentId("access_domain", key), key, SELECTED, facts=(policy,), reason=reason)
+    name, _, _ = key.rpartition("/")
+    return Card(DocumentId("access_domain", key), name, SELECTED, facts=(policy,), reason=reason)
 
 
 def _alias_cards(t: Translator, explanation: Explanation) -> dict[str, Card]:
@@ -219,11 +220,11 @@ def _answer_card(t: Translator, explanation: Explanation) -> Card:
     """The card of the answer. Its title is the first record, or the response code if there are no records."""
     title, *facts = explanation.answer or (explanation.rcode,)
     if explanation.ttl is not None:
-        facts.append(f"TTL {explanation.ttl}")
+        facts.append("TTL " + t("{seconds} s", seconds=explanation.ttl))
     if explanation.scope is not None:
         facts.append(f"ECS /{explanation.scope}")
     state = ANSWERED if explanation.answer else REFUSED
-    return Card(DocumentId("answer", explanation.name), title, state, tuple(facts), t.reason(explanation.reason))
+    return Card(DocumentId("answer", explanation.name), title, state, tuple(facts), t.sentence(explanation.reason))
 
 
 def _member_card(t: Translator, kind: str, member: Considered, is_chosen: bool, facts: tuple[str, ...]) -> Card:
@@ -234,7 +235,8 @@ def _member_card(t: Translator, kind: str, member: Considered, is_chosen: bool, 
     else:
         state = UNAVAILABLE
     reason = several([member.reason, member.check_warning]) if member.check_warning else member.reason
-    return Card(DocumentId(kind, member.name), t.name(kind, member.name), state, facts, t.reason(reason))
+    title = t.machine(member.name) if kind == "address" else member.name
+    return Card(DocumentId(kind, member.name), title, state, facts, t.sentence(reason))
 
 
 def _address_edge(pool: Considered, address: Card) -> Edge:

@@ -1,12 +1,13 @@
-"""A list of incidents, with one line for each."""
+"""A list of incidents, with one row for each."""
 
 from __future__ import annotations
 
 from urllib.parse import quote
 
 from trunkline.console.i18n import Translator
-from trunkline.console.parts.markup import Markup, html_tag, item, span
-from trunkline.console.parts.relative_time import ago
+from trunkline.console.parts.data_table import Cell
+from trunkline.console.parts.markup import html_tag
+from trunkline.console.parts.relative_time import format_time
 from trunkline.console.parts.state import DOWN, FAILED_OVER, FAILING, State, chip
 from trunkline.results.incidents import LoggedIncident
 
@@ -27,11 +28,11 @@ def incident_state(incident: LoggedIncident) -> State:
     return next((state for level, state in _STATES.items() if level in lasting), FAILED_OVER)
 
 
-def incident_row(t: Translator, incident: LoggedIncident) -> Markup:
-    """An item of a list with the class `incident-list`."""
-    link = html_tag("a", {"href": f"/incidents/{quote(incident.id, safe='')}"}, t.reason(incident.summary_reason))
+def incident_cells(t: Translator, incident: LoggedIncident) -> list[str | Cell]:
+    """Its summary, state, cause and start."""
+    link = html_tag("a", {"href": f"/incidents/{quote(incident.id, safe='')}"}, t.sentence(incident.summary_reason))
     named = [t.name(cause.kind, cause.name) for cause in incident.causes[:MAX_NAMED_CAUSES]]
     more = f" +{incident.cause_count - len(named)}" if incident.cause_count > len(named) else ""
-    cause = t.reason(incident.cause_reason) if incident.cause_reason and len(named) > 1 else ", ".join(named) + more
-    facts = html_tag("span", {"class": "quiet block"}, ago(t, incident.began.high), " · ", cause)
-    return item(span(chip(t, incident_state(incident))), html_tag("div", {}, link, facts))
+    cause = t.sentence(incident.cause_reason) if incident.cause_reason and len(named) > 1 else ", ".join(named) + more
+    began = Cell(format_time(t, incident.began.high), "began")
+    return [Cell(link, tag="th"), chip(t, incident_state(incident)), cause, began]

@@ -57,7 +57,7 @@ class PeriodControls:
         labels = {"recent": usual, **{month: month for month in self._months}}
         with ui.element("div").classes("row period"):
             self._select = ui.select(labels, label=t("Period"), value="recent", on_change=lambda: on_change())
-            ui.button(t("Download CSV"), on_click=on_page(self._download)).props("flat")
+            ui.button(t("Download CSV"), on_click=on_page(self._download)).props("outline")
 
     @property
     def period(self) -> Period:

@@ -7,5 +7,6 @@ WORDS = {
     "Last change": "最近一次变更",
     "Dismiss": "关闭提示",
     "{changes} on {count} {kinds}": "{count} 个{kinds}：{changes}",
+    "{count} {kinds}": "{count} 个{kinds}",
     "{count} {kinds} {what}": "{count} 个{kinds}：{what}",
 }

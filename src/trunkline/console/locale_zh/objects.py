@@ -37,6 +37,8 @@ WORDS = {
     "It can be deleted when nothing refers to it any more. Remove it first from:": "没有被其他对象引用时才能删除。请先从以下对象中移除：",
     "Policy": "负载均衡策略",
     "Protocol": "协议",
+    "{protocol}, port {port}": "{protocol}，端口 {port}",
+    "{objects} in all": "共 {objects}",
     "every {seconds} s": "每 {seconds} 秒",
     "Page": "页面",
     "Open its page": "打开详情页",

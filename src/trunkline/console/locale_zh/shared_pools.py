@@ -20,7 +20,7 @@ WORDS = {
     "Add further names": "添加更多域名",
     "Add IPv6 to the other names on these pools ({count})": "为共用这些地址池的其他 {count} 个域名添加 IPv6",
     "This name has only IPv4. To add IPv6, enter its servers' IPv6 addresses in the same order.": "该域名目前只有 IPv4。如需添加 IPv6，请按相同顺序填写各服务器的 IPv6 地址。",
-    "Own checks …": "独立检查…",
+    "Give it its own checks …": "改用独立检查…",
     "Share pools …": "共用地址池…",
     "No other name uses these pools.": "没有其他域名使用这些地址池。",
     "{count} names share these pools and their checks.": "{count} 个域名共用这些地址池及其检查。",

@@ -26,7 +26,7 @@ from trunkline.console.new_domain.hosted_zone import ProviderRecords
 from trunkline.console.object_sections import draw_history
 from trunkline.console.page import Page, PageContext
 from trunkline.console.parts.formatting import OBJECT_PATHS, kind_name, object_path
-from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, span
+from trunkline.console.parts.markup import Markup, MarkupElement, html_tag
 from trunkline.console.parts.state import chip
 from trunkline.console.parts.widgets import Text, icon_button, named, panel
 from trunkline.console.series_panels import draw_present_traffic, draw_queries_of
@@ -38,15 +38,16 @@ from trunkline.results.status import DomainStatus, LineStatus
 
 async def build(ctx: PageContext) -> None:
     """Builds the page; later changes update it in place."""
+    public_names = Text("p", classes="quiet public-name")
     with ui.element("div").classes("row between"):
-        _draw_links(ctx)
-        name_facts = MarkupElement("div", classes="row name-of-domain")
+        with _draw_links(ctx):
+            other_types = MarkupElement("span")
         edit = ui.button(ctx.t("Edit"), icon="edit").props("outline").set_visibility(_may_change(ctx))
     draw_owner_note(ctx, ctx.state.name_owners.team_of(ctx.path["name"]))
     sharing = SharingLine(ctx, ctx.path["name"])
     sites = SitePanel(ctx, may_change=_may_change(ctx))
     with ui.element("div").classes("canvas-page") as element:
-        canvas = Canvas(ctx, element, name_facts, sharing, sites)
+        canvas = Canvas(ctx, element, public_names, other_types, sharing, sites)
     draw_queries_of(ctx, f"{ctx.path['name']}/{ctx.path['type']}")
     AvailabilityPanel(ctx, ctx.path["name"])
     with panel(ctx.t("Send users to it")) as records:
@@ -60,34 +61,47 @@ def _may_change(ctx: PageContext) -> bool:
     return ctx.may_change("access_domain") and ctx.owns_name(ctx.path["name"])
 
 
-def _draw_links(ctx: PageContext) -> None:
+def _draw_links(ctx: PageContext) -> ui.element:
     """Links to other pages about this access domain."""
     t = ctx.t
     parameters = {"name": ctx.path["name"], "type": ctx.path["type"]}
-    with named(ui.element("nav"), t("Related pages")).classes("row related-links"):
+    with named(ui.element("nav"), t("Related pages")).classes("row related-links") as links:
         ui.link(t("Probe"), page_url("/probe", parameters))
         ui.link(t("Explain"), explanation_url(parameters))
         ui.link(t("Events"), page_url("/events", {"sought": "/".join(parameters.values())}))
+    return links
 
 
-def _name_facts(t: Translator, state: ConsoleState, id: DocumentId) -> Iterator[Markup]:
-    """Links to the other record types of the name, and the names that users type."""
+def _other_types(t: Translator, state: ConsoleState, id: DocumentId) -> Iterator[Markup]:
+    """Links to the other record types of the name."""
     for other in id.other_types():
         if other in state.documents:
             yield html_tag("a", {"href": object_path(*other)}, t("Show {type}", type=other.key.rpartition("/")[2]))
+
+
+def _public_names(t: Translator, state: ConsoleState, id: DocumentId) -> str:
+    """The names that users type; empty if that is the name of the access domain."""
     row = state.rows.get(id)
     if isinstance(row, DomainStatus) and set(row.typed_names) - {row.name}:
-        yield span(t("Public name: {names}", names=", ".join(map(unicode_name, row.typed_names))), "quiet")
+        return t("Public name: {names}", names=", ".join(map(unicode_name, row.typed_names)))
+    return ""
 
 
 class Canvas:
     """The graph of an access domain and the panel for the selected card. It draws itself into the current element."""
 
     def __init__(
-        self, ctx: PageContext, element: ui.element, name_facts: MarkupElement, sharing: SharingLine, sites: SitePanel
+        self,
+        ctx: PageContext,
+        element: ui.element,
+        public_names: Text,
+        other_types: MarkupElement,
+        sharing: SharingLine,
+        sites: SitePanel,
     ) -> None:
         self._ctx = ctx
-        self._name_facts = name_facts
+        self._public_names = public_names
+        self._other_types = other_types
         self._sharing = sharing
         self._sites = sites
         self._element = element
@@ -118,7 +132,8 @@ class Canvas:
 
     def _redraw(self) -> None:
         state = self.session.state
-        self._name_facts.show(*_name_facts(self._ctx.t, state, self.id))
+        self._public_names.set_text(_public_names(self._ctx.t, state, self.id))
+        self._other_types.show(*_other_types(self._ctx.t, state, self.id))
         self._sharing.show(state, self.id)
         self._sites.show(state, self.id)
         graph = build_graph(self._ctx.t, state, self.id, self.session.draft)

@@ -136,7 +136,10 @@ class _DomainTable:
         """The filters of the latest request."""
         self._shown_filters: Mapping[str, Json] = {}
         """The filters of the rows that are shown."""
-        self._filters = _Filters(ctx, lambda: self.pages.restart())
+        with ui.element("div").classes("domain-head"):
+            self._filters = _Filters(ctx, lambda: self.pages.restart())
+            if self._may_write:
+                ui.button(t("New access domain"), icon="add", on_click=lambda: ui.navigate.to(NEW_DOMAIN_PATH))
         self._draw_bar()
         numbers = t("TTL"), t("Queries/s")
         body = draw_table((t("Domain name"), t("State"), t("Pools"), *numbers), "objects selectable", numbers=numbers)
@@ -162,8 +165,6 @@ class _DomainTable:
                 for label, action in actions.items():
                     button = ui.button(label, on_click=partial(self._run, action)).props("outline dense")
                     self._buttons.append(button.set_visibility(False))
-                new_button = ui.button(t("New access domain"), icon="add").props("dense")
-                new_button.on_click(lambda: ui.navigate.to(NEW_DOMAIN_PATH))
 
     def _query(self) -> Mapping[str, Json]:
         self._requested_filters = self._filters.for_api()
@@ -254,7 +255,7 @@ class _DomainTable:
             title.show(_title(t, rows))
             state.show(_state(t, rows))
             pools.show(_pool_links(list(dict.fromkeys(pool for row in rows for pool in row.pools))))
-            ttl.set_text(" / ".join(dict.fromkeys(str(row.ttl) for row in rows)))
+            ttl.set_text(" / ".join(dict.fromkeys(t("{seconds} s", seconds=row.ttl) for row in rows)))
             rates = [row.queries_per_second for row in rows if row.queries_per_second is not None]
             rate.set_text(rate_text(sum(rates)) if rates else "–")
             if checkbox:
@@ -291,7 +292,7 @@ def _state(t: Translator, rows: NameRow) -> Markup:
         state = state_of(row)
         record_type = "" if is_uniform else span(f" {row.type}", "quiet")
         cause = row.changed_within_pools or row
-        reason = "" if state in (UP, DISABLED) else t.reason(cause.reason)
+        reason = "" if state in (UP, DISABLED) else t.sentence(cause.reason)
         parts.append(html_tag("div", {}, chip(t, state), record_type, span(reason, "quiet block why")))
     return join_markup(*parts)
 
@@ -299,10 +300,10 @@ def _state(t: Translator, rows: NameRow) -> Markup:
 def _pool_links(pools: Sequence[str]) -> Markup:
     if not pools:
         return span("–", "quiet")
-    first, *others = (html_tag("a", {"href": object_path("pool", name)}, name) for name in pools[:MAX_LISTED])
-    if len(pools) > MAX_LISTED:
-        others.append(span(f"+{len(pools) - MAX_LISTED}", "quiet"))
-    return join_markup(first, *(join_markup(", ", part) for part in others))
+    *first_links, last = (html_tag("a", {"href": object_path("pool", name)}, name) for name in pools[:MAX_LISTED])
+    more = span(f" +{len(pools) - MAX_LISTED}", "quiet") if len(pools) > MAX_LISTED else ""
+    parts = (join_markup(span(join_markup(link, ","), "unbroken"), " ") for link in first_links)
+    return join_markup(*parts, span(last, "unbroken"), more)
 
 
 PAGE = Page(

@@ -65,7 +65,7 @@ async def build(ctx: PageContext) -> None:
     draw_planned(ctx)
     with ui.element("div").classes("row between event-sections"):
         section_links(t("Kinds of events"), "/events?log=", {name: t(title) for name, title in SECTIONS.items()}, log)
-        with ui.element("div").classes("row"):
+        with ui.element("div").classes("row links"):
             ui.link(t("Incidents"), "/incidents")
             if ctx.may_change("contact_group"):
                 ui.link(t("Alert contacts"), "/contacts")
@@ -96,7 +96,7 @@ class _Timeline:
 
     def _draw_time(self, label: str, time_in_url: str) -> ui.input:
         field = ui.input(label, value=local_time(self._t, time_in_url), on_change=self._restart)
-        return field.props("type=datetime-local stack-label step=1 debounce=100")
+        return field.props("type=datetime-local step=1 debounce=100")
 
     def _show_last_hour(self) -> None:
         self._since.value = local_time(self._t, utc_time(time.time() - HOUR))

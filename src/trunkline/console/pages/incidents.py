@@ -6,6 +6,7 @@ import math
 import time
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
+from functools import partial
 
 from nicegui import ui
 
@@ -14,11 +15,12 @@ from trunkline.client.incident_report import course_of, merged_timelines, report
 from trunkline.console import event_markup
 from trunkline.console.diagnostics.query_form import page_url
 from trunkline.console.i18n import LANGUAGES, Translator
-from trunkline.console.incidents.listing import UPDATE_INTERVAL, incident_row, incident_state
+from trunkline.console.incidents.listing import UPDATE_INTERVAL, incident_cells, incident_state
 from trunkline.console.incidents.periods import CSV_TIME, SECONDS_TITLES, PeriodControls, Row
 from trunkline.console.incidents.timelines import timelines
 from trunkline.console.page import Page, PageContext
 from trunkline.console.parts import widgets
+from trunkline.console.parts.data_table import TableRows, draw_table
 from trunkline.console.parts.formatting import document_title, line_users, object_path
 from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, item, span
 from trunkline.console.parts.refresh import RefreshTask
@@ -50,7 +52,8 @@ class _IncidentList(RefreshTask):
             if self._name:
                 Text("h2", self._name)
             self._controls = PeriodControls(ctx, ctx.t("Any time"), self.request, "incidents", self._read_rows)
-            self._list = MarkupElement("ol", classes="incident-list")
+            body = draw_table([*map(ctx.t, ("Incident", "State", "Causes", "Start"))], "objects incident-list")
+            self._list = TableRows[str, LoggedIncident](body, partial(incident_cells, ctx.t))
             self._note = Text("p", "", "quiet")
             self._more = ui.button(ctx.t("Older incidents"), on_click=self._show_more).props("flat")
         self._more.set_visibility(False)
@@ -62,7 +65,7 @@ class _IncidentList(RefreshTask):
         except TrunklineError as error:
             self._note.set_text(t.refusal(error))
             return
-        self._list.show(*(incident_row(t, incident) for incident in incidents))
+        self._list.show({incident.id: incident for incident in incidents})
         self._note.set_text("" if incidents else t("This node has seen no failure that affected users."))
         self._more.set_visibility(len(incidents) == self._limit < MAX_LISTED)
 
@@ -144,7 +147,7 @@ class _IncidentPage(RefreshTask):
         ctx = self._ctx
         t = ctx.t
         incident = self._incident = await ctx.call(ctx.client.logged_incident, self._incident.id)
-        self._summary.show(chip(t, incident_state(incident)), span(t.reason(incident.summary_reason)))
+        self._summary.show(chip(t, incident_state(incident)), span(t.sentence(incident.summary_reason)))
         self._timelines.show(timelines(t, incident, time.time()))
         causes = [_cause(t, cause) for cause in incident.shown_causes]
         self._causes.show(*causes, *_more(t, incident.further_causes, "li"))
@@ -177,7 +180,7 @@ def _cause(t: Translator, cause: Cause) -> Markup:
     link = html_tag("a", {"href": object_path(cause.kind, cause.name)}, title)
     names = ", ".join(cause.shown_beside)
     beside = t("Out of service already: {names}", names=names) if names else ""
-    return item(link, span(t.reason(cause.reason), "quiet block"), span(beside, "quiet block") if beside else "")
+    return item(link, span(t.sentence(cause.reason), "quiet block"), span(beside, "quiet block") if beside else "")
 
 
 def _more(t: Translator, count: int, tag: str) -> Iterable[Markup]:

@@ -17,13 +17,14 @@ from trunkline.console.drafts.session import DraftSession, Update
 from trunkline.console.forms.dialog import open_form
 from trunkline.console.health import latencies, location_names, milliseconds, unsteady_note, worst_result
 from trunkline.console.hosts import endpoint_of
-from trunkline.console.i18n import Translator
+from trunkline.console.i18n import Translator, capitalized
 from trunkline.console.labels.layout import NEW_LABELS
 from trunkline.console.object_sections import SECTIONS, reason_text
 from trunkline.console.page import Group, Page, PageContext
 from trunkline.console.parts.data_table import Cell, StatusPager, TableRows, draw_table
 from trunkline.console.parts.formatting import (
     OBJECT_PATHS,
+    counted,
     display_name,
     object_path,
     percent_failed,
@@ -221,7 +222,7 @@ def _override_note(t: Translator, override: OverrideStatus | None) -> Iterator[M
             done = expired if override.is_complete else t("otherwise drained")
             yield html_tag("strong", {}, countdown(countdown_text, override.drained_at + BROWSER_CACHE, done))
     if override and override.expires:
-        yield span(t("ends at {when}", when=format_time(t, override.expires)), "block")
+        yield span(capitalized(t("ends at {when}", when=format_time(t, override.expires))), "block")
     for drain in override.others if override else ():
         yield span(t("Also drained by {by}: {why}", by=drain.by, why=drain.reason), "block")
 
@@ -340,7 +341,8 @@ class ObjectTable:
             titles.append("")
         draw_buttons = partial(draw_drain_buttons, self._ctx) if may_drain else lambda name: None
         with self._table.clear():
-            self._rows = TableRows[str, ObjectStatus](draw_table(titles, "objects"), self._cells, draw=draw_buttons)
+            body = draw_table(titles, "objects", numbers=[t("Queries/s")])
+            self._rows = TableRows[str, ObjectStatus](body, self._cells, draw=draw_buttons)
 
     def _cells(self, row: ObjectStatus) -> list[str | Cell]:
         t = self._t
@@ -357,7 +359,7 @@ class ObjectTable:
             Cell(self._location_cell(row, location), title=t.location(location)) for location in self._locations or ()
         ]
         if self._kind != "monitor":
-            cells.append(self._rate(row.name))
+            cells.append(Cell(self._rate(row.name), "number"))
         cells.append(Cell(_referrer_links(t, self._kind, row), title=t("Used by")))
         return cells
 
@@ -376,15 +378,16 @@ class ObjectTable:
 
 
 def _referrer_links(t: Translator, kind: str, row: ObjectStatus) -> Markup:
-    """Links to the first few documents that use the object, followed by `+N` if N more documents use it."""
+    """Links to the first few documents that use the object, and the number of all if there are more."""
     referrer_kind = USER_KINDS[kind]
     referrers = NO_REFERRERS if isinstance(row, DomainStatus) else row.referrers
-    parts = [
-        html_tag("a", {"class": "item", "href": object_path(referrer_kind, key)}, display_name(t, referrer_kind, key))
-        for key in referrers.some
-    ]
-    if left_out := referrers.count - len(parts):
-        parts.append(span(f"+{left_out}", "quiet item"))
+    paths: dict[str, str] = {}
+    for key in referrers.some:
+        title = t.machine(key) if referrer_kind == "address" else display_name(t, referrer_kind, key)
+        paths.setdefault(title, object_path(referrer_kind, key))
+    parts = [html_tag("a", {"class": "item", "href": path}, title) for title, path in paths.items()]
+    if referrers.count > len(parts):
+        parts.append(span(t("{objects} in all", objects=counted(t, referrer_kind, referrers.count)), "quiet item"))
     return join_markup(*parts) or span("–", "quiet")
 
 
@@ -393,8 +396,9 @@ def summary(t: Translator, row: ObjectStatus) -> str:
     if isinstance(row, AddressStatus):
         return endpoint_of(row)
     if isinstance(row, MonitorStatus):
-        port = f":{row.port}" if row.port else ""
-        return f"{row.protocol}{port} · " + t("every {seconds} s", seconds=f"{row.interval:g}")
+        protocol = row.protocol.upper()
+        check = t("{protocol}, port {port}", protocol=protocol, port=row.port) if row.port else protocol
+        return f"{check} · " + t("every {seconds} s", seconds=f"{row.interval:g}")
     return f"{row.type} · {policy_name(t, row.policy, sticky=row.sticky)}"
 
 

@@ -76,9 +76,9 @@ class _Probe:
         ctx = self._ctx
         t = self._t
         with ui.tabs().props("align=left no-caps") as tabs:
-            by_line = ui.tab("lines", t("By line"), icon="table_rows")
-            by_region = ui.tab("places", t("By region"), icon="grid_on")
-            explain = ui.tab(EXPLAIN_VIEW, t("Explain"), icon="help_center")
+            by_line = ui.tab("lines", t("By line"))
+            by_region = ui.tab("places", t("By region"))
+            explain = ui.tab(EXPLAIN_VIEW, t("Explain"))
         requested_view = ctx.query.get("view")
         initial_view = requested_view if requested_view in ("places", EXPLAIN_VIEW) else "lines"
         self._views = ui.tab_panels(tabs, value=initial_view).classes("panel views").props("keep-alive")
@@ -227,7 +227,7 @@ class LineTable:
             Cell(title, tag="th"),
             Cell("" if len(rows) > 1 else row.asker, "mono", title=t("Client")),
             Cell(answer, "answer-cell"),
-            Cell(join_markup(t.reason(row.reason), " ", _explain_link(t, question, row)), "because"),
+            Cell(join_markup(t.sentence(row.reason), " ", _explain_link(t, question, row)), "because"),
             Cell("" if row.ttl is None else str(row.ttl), "number", title=t("TTL")),
             Cell("" if row.scope is None or len(scopes) > 1 else f"/{row.scope}", "number", title=t("ECS scope")),
             Cell("" if max_milliseconds is None else f"{max_milliseconds:.1f}", "number", title=t("ms")),

@@ -27,9 +27,9 @@ from trunkline.console.take_out.planned import draw_planned
 from trunkline.console.take_out.whole_servers import servers_of
 from trunkline.errors import NotFound
 from trunkline.results.servers import ServerOrder, ServerStatus
+from trunkline.results.traffic import rate_text
 
 MAX_ADDRESSES = 100
-MAX_CHARTS = 2
 
 ORDERS = {"drain": "Drained", "down": "Forced down", "up": "Forced up", "silence": "Silenced"}
 """Maintenance has a panel of its own."""
@@ -54,9 +54,9 @@ class ServerPage(RefreshTask):
                 self._state = MarkupElement("div")
                 self._buttons = ui.element("div").classes("row object-actions")
             self._show_planned = draw_planned(ctx, lambda name: name in self._all_addresses)
-            for name in charted:
+            if charted:
                 with ui.element("section").classes("panel"):
-                    draw_uptime_of(ctx, name, " · " + t.name("address", name))
+                    draw_uptime_of(ctx, charted)
             with panel(t("Names")):
                 self._names = MarkupElement("ul", classes="server-parts")
             with panel(t("Addresses")):
@@ -78,7 +78,7 @@ class ServerPage(RefreshTask):
         t = ctx.t
         self._all_addresses = server.addresses
         self._title.set_text(server.name)
-        figures = {t("IP addresses"): ", ".join(server.endpoints), t("Queries/s"): f"{server.rate:,.1f}"}
+        figures = {t("IP addresses"): ", ".join(server.endpoints), t("Queries/s"): rate_text(server.rate)}
         if server.shares:
             figures[t("Share of its pools' users (%)")] = ", ".join(map(str, server.shares))
         orders = (_order_note(t, order, server) for order in server.orders if order.kind in ORDERS)
@@ -139,7 +139,7 @@ async def build(ctx: PageContext, *, is_whole: bool) -> None:
     if server and server.addresses == (address,):
         await _build_only_address(ctx, server)
     elif is_whole:
-        page = ServerPage(ctx, server.addresses[:MAX_CHARTS] if server else ())
+        page = ServerPage(ctx, (server.used_addresses or server.addresses) if server else ())
         ctx.run_every(LOADS_INTERVAL, page.run_once)
         await page.follow(ctx)
     else:

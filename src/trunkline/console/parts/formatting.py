@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from urllib.parse import quote, unquote
 
 from trunkline.console.i18n import KINDS, Translator
 from trunkline.console.parts.markup import Markup, html_tag, item, span
+from trunkline.documents.kind_names import plural_of
 from trunkline.documents.sites import find_site
 from trunkline.reasons.reason import Reason
 
@@ -77,6 +78,23 @@ def shorten_list(items: Sequence[object]) -> str:
 def address_list(t: Translator, names: Sequence[str]) -> str:
     """The first addresses, by their machines."""
     return shorten_list([t.name("address", name) for name in names])
+
+
+def addresses_by_machine(t: Translator, names: Iterable[str]) -> list[str]:
+    """One text for each machine: the name of the address, or a count such as `hk-1 (4 addresses)`."""
+    by_machine: dict[str, list[str]] = {}
+    for name in names:
+        by_machine.setdefault(t.machine(name), []).append(name)
+    return [
+        t("{name} ({count} addresses)", name=machine, count=len(alike)) if alike[1:] else t.name("address", alike[0])
+        for machine, alike in by_machine.items()
+    ]
+
+
+def counted(t: Translator, kind: str, count: int) -> str:
+    """`8 pools`."""
+    kinds = plural_of(kind) if t.language == "en" else kind_name(t, kind)
+    return t("{count} {kinds}", count=f"{count:,}", kinds=kinds)
 
 
 NEW_DOMAIN_PATH = "/domains/new"

@@ -18,6 +18,6 @@ def draw_price(ctx: PageContext, read: Callable[[], Price]) -> RefreshTask:
     async def fill() -> None:
         price = await ctx.call(read)
         if not paragraph.is_deleted:
-            paragraph.set_text(ctx.t.reason(several(price.reasons)) if price.reasons else "")
+            paragraph.set_text(ctx.t.sentence(several(price.reasons)) if price.reasons else "")
 
     return RefreshTask(fill)

@@ -129,7 +129,7 @@ def _draw_totals(t: Translator, plan: Plan) -> None:
     if counts:
         Text("p", t("Objects: {counts}", counts=t(", ").join(counts)))
     for timing in dict.fromkeys(change.timing for change in plan.documents if change.timing):
-        Text("p", t.reason(timing), "quiet")
+        Text("p", t.sentence(timing), "quiet")
 
 
 def _draw_groups(t: Translator, groups: Groups) -> None:
@@ -139,7 +139,7 @@ def _draw_groups(t: Translator, groups: Groups) -> None:
         else:
             MarkupElement("div", domain_list(t, keys, f" · {t(change_kind)}"), classes="plan-group")
         if timing:
-            Text("p", t.reason(timing), "quiet")
+            Text("p", t.sentence(timing), "quiet")
         if lines:
             MarkupElement("ul", *map(item, lines), classes="plan-fields mono")
 

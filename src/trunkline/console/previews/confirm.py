@@ -171,7 +171,7 @@ def _draw_changes(t: Translator, plan: Plan) -> None:
     draw_records(t, plan.zones)
     draw_documents(t, plan)
     if plan.price.reasons:
-        Text("p", t.reason(several(plan.price.reasons)), "price")
+        Text("p", t.sentence(several(plan.price.reasons)), "price")
     if plan.answers or not plan.zones:
         draw_answers(t, plan.answers, servers=plan.server_titles)
     draw_changed_loads(t, plan.traffic)
@@ -263,4 +263,4 @@ def draw_answer_rows(
         after = answer_text(group.row, after=True, servers=servers, language=t.reason) or t("no records")
         domains = domain_list(t, group.access_domains)
         line = t.clients(group.row.line, group.row.regions)
-        draw_row(domains, line, Cell(before, "answer"), Cell(after, "answer"), t.reason(group.row.reason))
+        draw_row(domains, line, Cell(before, "answer"), Cell(after, "answer"), t.sentence(group.row.reason))

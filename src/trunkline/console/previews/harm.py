@@ -19,7 +19,7 @@ MAX_EXAMPLES = 3
 def draw_harm(t: Translator, harm: Harm | None) -> None:
     """Draws a warning for each kind of harm. As examples, it lists the harmed names that get the most queries."""
     for group in harm.groups if harm else ():
-        parts = [html_tag("strong", {}, t.reason(group.reason))]
+        parts = [html_tag("strong", {}, t.sentence(group.reason))]
         if group.count > 1:
             ellipsis = " …" if len(group.examples) > MAX_EXAMPLES else ""
             parts.append(span(t(", ").join(group.examples[:MAX_EXAMPLES]) + ellipsis, "block"))

@@ -32,7 +32,7 @@ def server_state(server: ServerStatus) -> State:
 
 def state_markup(ctx: PageContext, server: ServerStatus) -> Markup:
     """The state with its reason."""
-    return join_markup(chip(ctx.t, server_state(server)), span(ctx.t.reason(server.reason), "quiet block why"))
+    return join_markup(chip(ctx.t, server_state(server)), span(ctx.t.sentence(server.reason), "quiet block why"))
 
 
 def _drain_actions(ctx: PageContext, server: ServerStatus) -> Iterator[tuple[str, str, Action]]:

@@ -35,9 +35,8 @@ class ServerBoard(RefreshTask):
             with ui.element("div").classes("row board-title"):
                 Text("h2", t("Servers"))
                 self._figures = Text("span", classes="quiet")
-                Text("a", t("All incidents")).props("href=/incidents")
-            titles = span(t("Serves now"), "served"), span(t("Checks, last 24 hours"), "day")
-            MarkupElement("div", *titles, classes="quiet board-columns")
+            titles = t("Site or carrier"), t("Server"), t("State"), t("Serves now"), t("Checks, last 24 hours")
+            MarkupElement("div", *map(span, titles), span(t("Uptime"), "number"), classes="quiet board-columns")
             self._groups = Rows[tuple[str, str], ServerGroup](ui.element("div"), lambda key: self._draw_group(*key))
             self._more = ui.link("", "/addresses")
         ctx.run_every(SERVERS_LIFETIME, self.run_once)

@@ -58,7 +58,8 @@ class ServerTable(RefreshTask):
     def _draw(self) -> ListPager[ServerStatus]:
         t = self._ctx.t
         with self._box:
-            body = draw_table([t("Server"), t("State"), t("Queries/s"), t("Names"), ""], "objects servers")
+            titles = t("Server"), t("State"), t("Queries/s"), t("Names"), ""
+            body = draw_table(titles, "objects servers", numbers=[t("Queries/s")])
             rows = TableRows[str, ServerStatus](body, self._cells, draw=self._draw_buttons)
             return ListPager(t, lambda servers: rows.show({server.name: server for server in servers}))
 
@@ -72,7 +73,7 @@ class ServerTable(RefreshTask):
         return [
             Cell(with_note(link, ", ".join(server.endpoints) + site), tag="th"),
             state_markup(self._ctx, server),
-            rate_markup(t, Load(server.name, server.rate)),
+            Cell(rate_markup(t, Load(server.name, server.rate)), "number"),
             Cell(t.reason(names) if server.names else "–", title=t("Names")),
         ]
 

@@ -37,7 +37,7 @@ from trunkline.results.documents import ApplyResult, Plan
 from trunkline.results.servers import ServerStatus
 
 TYPED_END = -1
-"""The value of the duration option "until a set time", for which the user types the end time."""
+"""The value of the duration option "Until a set time", for which the user types the end time."""
 
 _SITE_DRAIN = Override(name="any", state="drain", reason=NO_REASON_YET, tag=SITE_TAG)
 """Is previewed for a site, to show whose drain it replaces. The dialog replaces no other order."""
@@ -112,7 +112,7 @@ class _DrainForm:
         with ui.element("div").classes("drain-inputs"):
             self._is_planned = ui.select({False: t("Now"), True: t("Later")}, value=False, label=t("Start"))
             self._starts = self._draw_time("starts", t("From"))
-            options = {NO_END: t("until it is put back"), **durations(t), TYPED_END: t("until a set time")}
+            options = {NO_END: t("Until it is put back"), **durations(t), TYPED_END: t("Until a set time")}
             self._duration = fields.add("duration", ui.select(options, value=NO_END, label=t("Duration")))
             self._ends = self._draw_time("ends", t("Until"))
             repeats = {"": t("Only once"), "daily": t("Daily"), "weekly": t("Weekly")}
@@ -141,7 +141,7 @@ class _DrainForm:
         self._whole_server.value = whole_servers and is_named
 
     def _draw_time(self, field: str, label: str) -> ui.input:
-        time_input = self._fields.text(field, label).props("type=datetime-local stack-label")
+        time_input = self._fields.text(field, label).props("type=datetime-local")
         submit_on_enter(time_input, self._fields)
         return time_input
 
