@@ -82,14 +82,14 @@ def command_line_of(source: Path, node: NodeProcess) -> Iterator[CommandLine]:
 
 
 @contextmanager
-def node_of(source: Path, state: Path) -> Iterator[NodeProcess]:
+def node_of(source: Path, state: Path, *options: str) -> Iterator[NodeProcess]:
     class OtherNode(Node):
         def _begin(self, arguments: list[str], log: int) -> subprocess.Popen[bytes]:
             program = [sys.executable, "-m", "trunkline", *arguments]
             return subprocess.Popen(program, env=_environment(source), stdout=log, stderr=log)
 
     (state / "lines").mkdir(parents=True)  # so it begins without the layer of provinces
-    node = OtherNode(state)
+    node = OtherNode(state, *options)
     try:
         eventually(node.is_ready)
         yield NodeProcess(f"http://{node.host}:{node.http}", f"{node.host}:{node.dns}", state)

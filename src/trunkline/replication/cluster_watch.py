@@ -17,6 +17,7 @@ from trunkline.replication.members import Members
 from trunkline.replication.membership import announce_schema, withdraw_schemas
 from trunkline.replication.replicated_store import ReplicatedStore
 from trunkline.replication.same_name import can_connect
+from trunkline.replication.schema import PREVIOUS_RELEASE
 from trunkline.replication.weak_links import agents_with_one_node, has_checked_since, nodes_without_url
 from trunkline.results.nodes import Member, NodeRole, RolloutState
 from trunkline.results.problem_types import (
@@ -30,6 +31,7 @@ from trunkline.results.problem_types import (
     RUNS_TWICE,
     SECOND_PRIMARY,
     SERIALS_DIFFER,
+    TOO_OLD,
     UNREACHABLE,
     URL_FAILS,
     ProblemType,
@@ -64,6 +66,8 @@ REPORT_AGENT_AFTER = 60.0
 REPORT_LAG_AFTER = 10.0
 """Seconds for which a reachable node may answer from an older revision."""
 
+REPORT_RELEASE_AFTER = 10.0
+"""Seconds for which a reachable node may seem too old. One that has just joined has not stored its schema yet."""
 
 PROBLEM_TYPES = (
     UNREACHABLE,
@@ -73,6 +77,7 @@ PROBLEM_TYPES = (
     RUNS_TWICE,
     SECOND_PRIMARY,
     SERIALS_DIFFER,
+    TOO_OLD,
     CLOCKS,
     ROLLOUT,
     NO_URL,
@@ -135,6 +140,7 @@ class ClusterWatch:
                 self._report(RUNS_TWICE, self._members.names_used_twice(), "nodes_run_twice")
                 self._report(SECOND_PRIMARY, self._members.primaries(), "two_primaries")
                 self._report(SERIALS_DIFFER, self._members.with_other_serials(), "serials_differ")
+                self._report_old_nodes()
                 self._report_clocks()
                 self._note_problems_of_others()
                 self._report_weak_links()
@@ -323,6 +329,17 @@ class ClusterWatch:
                 dependent_agents.append(agent)
         reason = Reason(AGENTS_WITH_ONE_NODE.code, places=tuple(dependent_agents))
         self._node.problems.note(AGENTS_WITH_ONE_NODE, reason if dependent_agents else None)
+
+    def _report_old_nodes(self) -> None:
+        """Reports the nodes of releases before the previous one. An unreachable node is a problem already."""
+        too_old = self._members.schemas.too_old()
+        names = []
+        for member in self._members.others():
+            is_old = member.reachable and member.name in too_old
+            if self._lasts(TOO_OLD, member.name, REPORT_RELEASE_AFTER, exists=is_old):
+                names.append(member.name)
+        reason = Reason(TOO_OLD.code, nodes=tuple(names), release=PREVIOUS_RELEASE)
+        self._node.problems.note(TOO_OLD, reason if names else None)
 
     def _report_clocks(self) -> None:
         """Reports clocks that differ. Every node does so, because no node knows which clock is right."""

@@ -19,6 +19,7 @@ from trunkline.reasons.reason import Reason
 from trunkline.replication.schema import (
     LAST_UNANNOUNCED_VERSION,
     OLDEST_VERSION,
+    PREVIOUS_FEATURES,
     Schema,
     SchemaGap,
     Unreadable,
@@ -89,6 +90,10 @@ class NodeSchemas:
     def lacking(self, feature: str) -> tuple[str, ...]:
         """The nodes without a feature, including those that cannot be reached."""
         return tuple(name for name, schema in self._differing_schemas().items() if feature not in schema.features)
+
+    def too_old(self) -> set[str]:
+        """The nodes of releases before the previous one. A node whose schema is unknown counts too."""
+        return {name for feature in PREVIOUS_FEATURES for name in self.lacking(feature)}
 
     def supports(self, name: str, feature: str) -> bool:
         """Whether the node `name` is listed in the configuration and has this feature."""

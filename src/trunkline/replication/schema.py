@@ -52,7 +52,13 @@ ACTIVE_MEMBERS = "active_members"
 STATE_LINES = "state_lines"
 """The feature of nodes that know where the states in a line table are."""
 
-FEATURES = (DIFFS, ALIAS_RECORDS, DEMAND, RELAYED_REPORTS, ACTIVE_MEMBERS, OUTLOOKS, STATE_LINES, FAILING_PAGES)
+PREVIOUS_RELEASE = "5df64785"
+"""The oldest release whose nodes work together with this one. It is `FROM` in packaging/Makefile."""
+
+PREVIOUS_FEATURES = (DIFFS, ALIAS_RECORDS, DEMAND, RELAYED_REPORTS, ACTIVE_MEMBERS, OUTLOOKS, STATE_LINES)
+"""The features of PREVIOUS_RELEASE. A node that lacks one of them is reported as too old."""
+
+FEATURES = (*PREVIOUS_FEATURES, FAILING_PAGES)
 """The features of messages between nodes that this release understands and some earlier releases lack."""
 
 OLDEST_VERSION = "0.1.0"

@@ -228,6 +228,9 @@ SECOND_PRIMARY = ProblemType("second_primary", kinds.NODE)
 SERIALS_DIFFER = ProblemType("serials_differ", kinds.NODE)
 """Nodes give a zone different serials."""
 
+TOO_OLD = ProblemType("node_too_old", kinds.NOTICE, shared=True)
+"""Other nodes run a release before the previous one."""
+
 MEMBERS_SPLIT = ProblemType("active_members_differed", kinds.NODE, alert_delay=0.0)
 """Nodes that were apart have answered with different members of a non-preemptive list."""
 

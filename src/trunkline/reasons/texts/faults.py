@@ -69,6 +69,7 @@ TEXTS = {
     "fault_agents_with_one_node": Text("agents report to only one node", "探测点只向一个节点上报"),
     "fault_node_differs": Text("node[ {nodes:, }] gives different answers", "节点[ {nodes:、} ]的解析结果不一致"),
     "fault_node_lags": Text("node[ {nodes:, }] has an older configuration", "节点[ {nodes:、} ]的配置落后"),
+    "fault_node_too_old": Text("node[ {nodes:, }] needs an upgrade", "节点[ {nodes:、} ]需要升级"),
     "fault_node_runs_twice": Text("several processes use the name of one node", "多个进程使用同一个节点名称"),
     "fault_node_name_taken": Text("two nodes have the same name", "两个节点名称相同"),
     "fault_second_primary": Text("there are several primaries", "存在多个主节点"),

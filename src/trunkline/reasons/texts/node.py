@@ -244,6 +244,12 @@ TEXTS = {
         "servers may ignore its changes: upgrade it",
         "节点 {nodes:、} 运行较旧的版本，其应答的区域序列号与本节点不同，辅助服务器可能忽略该节点的变更：请升级该节点",
     ),
+    "node_too_old": Text(
+        "node {nodes:, } runs a release before {release}, so its answers can differ, and changes that it cannot read "
+        "are refused: upgrade it to the release of the other nodes now",
+        "节点 {nodes:、} 的软件版本早于 {release}，其解析结果可能不同，它无法读取的变更也会被拒绝："
+        "请立即将其升级到其他节点的版本",
+    ),
     "needs_upgrade": Text(
         "{cause} | upgrade all nodes first; if {name} is gone for good, run `trunkline nodes remove {name}`",
         "{cause} | 请先升级所有节点；如果 {name} 已永久下线，请运行 `trunkline nodes remove {name}`",
