@@ -6,7 +6,6 @@ import time
 from collections import Counter
 from collections.abc import AsyncIterator, Iterable
 from contextlib import asynccontextmanager
-from dataclasses import replace
 from itertools import product
 from pathlib import Path
 from random import Random
@@ -71,10 +70,6 @@ def shares_for_compare(harness: NodeHarness, explanation: Explanation) -> dict[s
     return {record.data: share for record, share in expected.shares.items()}
 
 
-def from_older_node(explanation: Explanation) -> Explanation:
-    return replace(explanation, records=None)
-
-
 def with_empty_host(**pool_fields: Any) -> list[Document]:
     members = [{"address": "empty", "weight": 100}, "origin"]
     return [
@@ -109,7 +104,6 @@ async def test_compare_accepts_every_address_that_spill_over_gives_to_a_line(tmp
         await agree_on(harness, Demand(rates))
         explanation = explain(harness.node, NAME, MOBILE)
         assert shares_for_compare(harness, explanation) == {"192.0.2.2": None, "192.0.2.3": None}
-        assert shares_for_compare(harness, from_older_node(explanation)) == {"192.0.2.2": None, "192.0.2.3": None}
 
 
 @pytest.mark.parametrize(
@@ -122,7 +116,7 @@ async def test_compare_accepts_every_address_that_spill_over_gives_to_a_line(tmp
         (["Flattened"], "sequence", {"198.51.100.1": 0.8, "198.51.100.2": 0.8, "192.0.2.2": 0.2}),
     ],
 )
-async def test_each_record_has_its_probability_also_from_an_older_node(
+async def test_each_record_has_its_probability(
     tmp_path: Path, pools: list[str], policy: str, expected: dict[str, float]
 ) -> None:
     documents = [
@@ -140,7 +134,6 @@ async def test_each_record_has_its_probability_also_from_an_older_node(
         explanation = explain(harness.node, NAME, TELECOM)
         assert probabilities(explanation) == expected
         assert shares_for_compare(harness, explanation) == expected
-        assert shares_for_compare(harness, from_older_node(explanation)) == expected
 
 
 SEEDS = range(8)

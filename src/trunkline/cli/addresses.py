@@ -16,7 +16,7 @@ from trunkline.cli.errors import print_error
 from trunkline.cli.harm import print_harm, print_undo
 from trunkline.cli.hints import hint
 from trunkline.cli.kinds import LIKE_ENDPOINT, full_key, names_of
-from trunkline.cli.node_client import NodeClient, NodeTooOld
+from trunkline.cli.node_client import NodeClient
 from trunkline.cli.options import DURATION_EXAMPLES, read_duration
 from trunkline.cli.output import Output, count, first_names, with_count
 from trunkline.cli.spaced_names import address_names
@@ -24,12 +24,11 @@ from trunkline.cli.titles import name_of
 from trunkline.client import Client
 from trunkline.client.drains import apply_orders
 from trunkline.documents.values.ip_text import is_address
-from trunkline.errors import DocumentError, NotFound, NotReady, Problem, TrunklineError
-from trunkline.reasons.reason import reason_of, text
+from trunkline.errors import DocumentError, NotFound, NotReady, TrunklineError
+from trunkline.reasons.reason import reason_of
 from trunkline.reasons.shell import shell_arguments, shell_word
 
 if TYPE_CHECKING:
-    from trunkline.documents.document import Document
     from trunkline.documents.pool import Override
     from trunkline.results.documents import ApplyResult, Plan
     from trunkline.results.servers import ServerStatus, SiteServers
@@ -91,7 +90,7 @@ def put_overrides(
     overrides = (override_document(name, state, reason, duration, now) for name in addresses)
     options = {"alert": alert, "tag": tag, "for_site": for_site}
     documents = [override.model_copy(update=options) for override in overrides]
-    return apply_feature(client, documents, reason, "drains with a tag") if tag else client.apply(documents, why=reason)
+    return apply_orders(client, documents, why=reason)
 
 
 def override_document(
@@ -109,27 +108,12 @@ def override_document(
     return read_document(Override, fields, lambda path: f"override {address}")
 
 
-def apply_feature(
-    client: Client, documents: Sequence[Document], reason: str, feature: str, expected: int | None = None
-) -> ApplyResult:
-    """Writes documents that a command has made. If the node does not know their section or a field, the error says
-    that the node is too old for `feature`."""
-    try:
-        return apply_orders(client, documents, why=reason, expected=expected)
-    except DocumentError as error:
-        messages = (problem.message for problem in error.problems)
-        if not any(message.startswith(("unknown section", "unknown field")) for message in messages):
-            raise
-        too_old = text(f"the node is too old for {feature}", "upgrade it")
-        raise DocumentError([Problem("", "", too_old)]) from None
-
-
-def delete_each(client: NodeClient, kind: str, names: Sequence[str], reason: str) -> ApplyResult:
-    """Deletes the overrides, maintenance or silences of these addresses. Raises NotFound if none of them has one."""
+def delete_overrides(client: NodeClient, names: Sequence[str], reason: str) -> ApplyResult:
+    """Deletes the overrides of these addresses. Raises NotFound if none of them has one."""
     results: list[ApplyResult] = []
     for number, name in enumerate(names, 1):
         try:
-            results.append(client.delete(kind, name, why=reason))
+            results.append(client.delete("override", name, why=reason))
         except NotFound:
             is_last = number == len(names)
             if is_last and not results:
@@ -146,11 +130,9 @@ def delete_each(client: NodeClient, kind: str, names: Sequence[str], reason: str
 def statuses_of(client: Client, names: Sequence[str]) -> Mapping[str, AddressStatus]:
     """The status of these addresses, by name."""
     if len(names) > 1:
-        with suppress(NodeTooOld):
-            return {row.name: row for row in client.address_statuses(names)}
-    filters = {"contains": names[0]} if len(names) == 1 else {}
-    wanted_names = set(names)
-    return {row.name: row for row in client.statuses("address", **filters) if row.name in wanted_names}
+        return {row.name: row for row in client.address_statuses(names)}
+    rows = (row for name in names for row in client.statuses("address", contains=name))
+    return {row.name: row for row in rows if row.name in names}
 
 
 def title_of(names: Sequence[str]) -> str:
@@ -266,7 +248,7 @@ def select_addresses(
     words = list(names or ())
     servers: Sequence[ServerStatus] = ()
     if pools or sites or len(words) > MAX_LISTED or any(is_address(word) or "/" in word for word in words):
-        with suppress(NodeTooOld, NotReady):
+        with suppress(NotReady):
             servers = client.servers()
     known = _known_names(client, servers) if words or pools else {}
     names_by_text = {}

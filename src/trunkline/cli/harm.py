@@ -66,7 +66,7 @@ def confirm_harm(
                 confirmed = harm
                 harm = make_plan().harm
             is_previewed = True
-    with refusing_harm(confirmed, is_previewed=True) if is_previewed else nullcontext():
+    with refusing_harm(confirmed) if is_previewed else nullcontext():
         yield confirmed
 
 
@@ -115,14 +115,7 @@ def agrees(question: str) -> bool:
 
 
 def _is_same(harm: Harm, other: Harm | None) -> bool:
-    """Whether both harms are the same. Older nodes send no digest, so the numbers of names are compared instead."""
-    if other is None or harm.digest:
-        return other is not None and other.digest == harm.digest
-    if other.confirmation != harm.confirmation:
-        return False
-    counts = {group.effect: group.count for group in harm.groups}
-    other_counts = {group.effect: group.count for group in other.groups}
-    return counts == other_counts
+    return other is not None and other.digest == harm.digest
 
 
 def print_harm(harm: Harm | None, confirmed: Harm | None = None) -> None:

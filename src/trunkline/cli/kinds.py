@@ -16,7 +16,7 @@ from trunkline.cli.saved_logins import saved_login
 from trunkline.client import Client
 from trunkline.client.http import PAGE
 from trunkline.documents.kind_names import ACCESS_DOMAIN_TYPES, OPERATIONS, SECTION_OF
-from trunkline.errors import DocumentError, NotFound, TrunklineError
+from trunkline.errors import NotFound, TrunklineError
 from trunkline.reasons.reason import Reason, reason_of
 from trunkline.reasons.shell import shell_word
 
@@ -83,11 +83,7 @@ def _spelling(text: str) -> str:
 
 def full_key(client: Client, kind: str, key: str) -> str:
     """The one of `full_keys`. For several access domains it is their name, which means all of them in a write."""
-    keys = full_keys(client, kind, key)
-    if len(keys) > 1 and not keys_behind(client, key):
-        choices = " or ".join(map(shell_word, keys))
-        raise typer.BadParameter(f"the node is too old to change both types at once: write {choices}")
-    return _common_key(keys)
+    return _common_key(full_keys(client, kind, key))
 
 
 def _common_key(keys: Sequence[str]) -> str:
@@ -130,10 +126,7 @@ def keys_behind(client: Client, text: str) -> list[str]:
     name, types = _name_and_types(text)
     if not name:
         return []
-    try:
-        bodies = client.list("access_domain", name=name).body
-    except DocumentError:  # a node of an earlier release has no such filter
-        return []
+    bodies = client.list("access_domain", name=name).body
     return [key_of("access_domain", body) for body in bodies if body["type"] in types]
 
 

@@ -39,10 +39,6 @@ MISSING_ROUTE = "there is no route "
 """How nodes of all releases begin the error for an unknown path."""
 
 
-class NodeTooOld(NotFound):
-    """The node lacks a route that the command needs."""
-
-
 class NodeTooSlow(Unreachable):
     """The node accepted the connection but did not respond in time, so there is no reason to doubt the URL."""
 
@@ -82,7 +78,7 @@ class NodeClient(Client):
                 return self._request_with_notice(method, path, **options)
             except NotFound as error:
                 if str(error).startswith(MISSING_ROUTE):
-                    raise NodeTooOld(Reason("node_is_older", path=path)) from None
+                    raise NotFound(Reason("node_is_older", path=path)) from None
                 raise
             except StoreUnreadable as error:
                 if reason_of(error).code not in STARTING_CODES or time.monotonic() > deadline:

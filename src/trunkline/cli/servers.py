@@ -120,7 +120,7 @@ def server_meant(client: Client, error: DocumentError) -> ServerStatus:
     reason = error.problems[0].reason
     given = dict(reason.parameters).get("given", "")
     if reason.code == "ambiguous" and not is_address(given):
-        with suppress(NotFound, NotReady):  # as from a node of an earlier release
+        with suppress(NotFound, NotReady):
             return client.server(given)
     raise error
 

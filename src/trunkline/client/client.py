@@ -152,15 +152,8 @@ class Client(DocumentClient, ServerClient, SignInClient, DoctorClient):
     ) -> results.problems.ProblemList:
         """Everything that is wrong now, the worst first, as Home and `trunkline status` show it. The first `grids`
         failures of servers have a grid of lines and servers."""
-        try:
-            query = {"limit": limit, "grids": grids or None, "all_addresses": all_addresses or None}
-            return self.read(results.problems.ProblemList, "GET", "/v1/problems", query)
-        except NotFound:
-            from trunkline.client.older_problems import problems_of_older_node  # slow to import
-
-            status = self.status()
-            incidents = self.incidents(limit=limit) if status.ready else results.answers.Incidents(0, ())
-            return problems_of_older_node(status, incidents)
+        query = {"limit": limit, "grids": grids or None, "all_addresses": all_addresses or None}
+        return self.read(results.problems.ProblemList, "GET", "/v1/problems", query)
 
     def incidents(self, *, limit: int = 100) -> results.answers.Incidents:
         """What is wrong now, by cause, the worst first: since when, why, and what clients get instead."""
@@ -211,8 +204,7 @@ class Client(DocumentClient, ServerClient, SignInClient, DoctorClient):
         If something changes, the result also has the statuses that have changed, unless `rows` is false.
         """
         headers = {"If-None-Match": known} if known else {}
-        query = {"wait": wait} if rows else {"wait": wait, "rows": False}  # older nodes refuse unknown parameters
-        response = self.request("GET", "/v1/changes", params=query, headers=headers)
+        response = self.request("GET", "/v1/changes", params={"wait": wait, "rows": rows}, headers=headers)
         if response.status_code == NOT_MODIFIED:
             return None
         return self.decode(response, results.status.Changes), response.headers.get("etag", "")
@@ -232,9 +224,7 @@ class Client(DocumentClient, ServerClient, SignInClient, DoctorClient):
 
         `kinds` are values of `SeriesKind`. `within` is "1h", "24h", "7d" or "30d".
         """
-        query = {"kind": [*kinds], "key": [*keys], "limit": limit}
-        if within != DEFAULT_RANGE:  # older nodes refuse unknown parameters
-            query["range"] = within
+        query = {"kind": [*kinds], "key": [*keys], "limit": limit, "range": within}
         return self.read(Day, "GET", "/v1/series", query)
 
     @overload
@@ -409,8 +399,6 @@ class Client(DocumentClient, ServerClient, SignInClient, DoctorClient):
         """
         headers = idempotency_key() | {"Prefer": "return=representation"}
         response = self.request("DELETE", f"/v1/tokens/{segment(name)}", headers=headers)
-        if not response.content:  # the node runs an earlier release
-            return ()
         return self.decode(response, results.documents.ApplyResult).warnings
 
     @also_named(place="location")

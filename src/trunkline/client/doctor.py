@@ -2,44 +2,26 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from contextlib import contextmanager
-
 from trunkline import results
 from trunkline.client.http import HttpConnection
-from trunkline.errors import NotFound
-from trunkline.reasons.reason import Reason, reason_of
 
 CHECKUP_TIMEOUT = 300.0
 """Seconds that a client waits for an examination, which queries other servers and searches all objects."""
 
 
 class DoctorClient(HttpConnection):
-    """Lists and accepts gaps. Each method raises NotFound if the node's release has no such route."""
+    """Lists and accepts gaps."""
 
     def doctor(self, *, full: bool = True) -> results.doctor.Checkup:
         """What will go wrong in production. Without `full`, the node sends no queries and searches only small
         configurations."""
-        with _naming_older_release():
-            return self.read(results.doctor.Checkup, "GET", "/v1/doctor", {"full": full}, timeout=CHECKUP_TIMEOUT)
+        return self.read(results.doctor.Checkup, "GET", "/v1/doctor", {"full": full}, timeout=CHECKUP_TIMEOUT)
 
     def accept_gap(self, gap: str, *, why: str) -> results.doctor.AcceptanceChanged:
         """Accepts the gap with this id, or all gaps with this code; raises NotFound if there is no such gap."""
-        with _naming_older_release():
-            return self.write(results.doctor.AcceptanceChanged, "PUT", "/v1/doctor/accepted", {"gap": gap, "why": why})
+        return self.write(results.doctor.AcceptanceChanged, "PUT", "/v1/doctor/accepted", {"gap": gap, "why": why})
 
     def reopen_gap(self, gap: str, *, why: str = "") -> results.doctor.AcceptanceChanged:
         """Ends the acceptance of a gap; raises NotFound if it is not accepted."""
         query = {"gap": gap, "why": why}
-        with _naming_older_release():
-            return self.write(results.doctor.AcceptanceChanged, "DELETE", "/v1/doctor/accepted", query)
-
-
-@contextmanager
-def _naming_older_release() -> Iterator[None]:
-    try:
-        yield
-    except NotFound as error:
-        if reason_of(error).code in ("gap_unknown", "gap_not_accepted"):
-            raise
-        raise NotFound(Reason("doctor_of_older_node")) from None
+        return self.write(results.doctor.AcceptanceChanged, "DELETE", "/v1/doctor/accepted", query)

@@ -17,7 +17,7 @@ import httpx
 from pydantic_core import from_json
 
 from trunkline.client.decode import decode, read_problems, rows_of
-from trunkline.client.harm import on_trial, send_guarded, skips_trial, waits_for_trial
+from trunkline.client.harm import guard, on_trial, skips_trial, waits_for_trial
 from trunkline.client.json_results import register_with_yaml, with_json
 from trunkline.client.keywords import also_named
 from trunkline.client.node_trust import NodeTrust
@@ -210,7 +210,7 @@ class HttpConnection:
         if not is_write:
             return self._request(method, path, **options)
         query = httpx.QueryParams(options.pop("params", None))
-        return send_guarded(lambda guard: self._request(method, path, params=query.merge(guard) or None, **options))
+        return self._request(method, path, params=query.merge(guard.get()) or None, **options)
 
     def post_compressed(self, path: str, body: bytes, **options: Any) -> httpx.Response:
         """Posts JSON that is safe to send twice. It is compressed if the route's last response has offered gzip."""

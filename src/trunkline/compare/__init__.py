@@ -5,7 +5,6 @@ exported      the names, types and lines in a provider's export
 plan          which names, types and lines are queried, and how often
 records       answers in a form that is the same for both sides
 this_node     what this node can answer to a client, with the share of each record
-older_node    the same from a node of an earlier release, which does not report it
 other_server  sends queries to the other server, and repeats those that get no usable response
 pace          the rate of these queries
 draws         repeats one question until its answers can be judged

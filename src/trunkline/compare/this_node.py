@@ -9,7 +9,6 @@ from dataclasses import dataclass, field, replace
 from dns.rdatatype import RdataType
 
 from trunkline.client import Client
-from trunkline.compare.older_node import derive_records
 from trunkline.compare.other_server import Question
 from trunkline.compare.records import NODATA, Answer, Record, endpoint_record, read_record
 from trunkline.documents.config import Config
@@ -101,7 +100,9 @@ def expected_from(explanation: Explanation, zone: Zone, config: Config) -> Expec
     """What the other server should answer, from this node's explanation for a name in `zone`."""
     answer = _first_step(explanation)
     fixed = Expected(dict.fromkeys(answer, 1.0), ttl=explanation.ttl, because=explanation.because)
-    records = derive_records(explanation, config) if explanation.records is None else explanation.records
+    records = explanation.records
+    if records is None:
+        raise NotFound(Reason("node_is_older"))
     # The other server may keep the client at any record that depends on the network, so such records have no share.
     shares = {
         read_record(record.type, record.data): None if record.by_network else record.probability for record in records

@@ -24,7 +24,7 @@ from trunkline.console.pacing import CpuIdle, Pacing
 from trunkline.console.readers import NodeReader, RecentActivityReader
 from trunkline.documents.kind_names import SECTION_OF
 from trunkline.documents.line import CustomLine
-from trunkline.errors import Forbidden, NotFound, TrunklineError, Unauthorized
+from trunkline.errors import Forbidden, TrunklineError, Unauthorized
 from trunkline.reasons.reason import Reason, reason_of
 from trunkline.reasons.titles import TitleTable
 from trunkline.results.checks import LocationStatus
@@ -237,8 +237,7 @@ class Feed:
             return replace(previous_state, status=status, read_at=time.time(), error=None, is_unauthorized=False)
         if revision != previous_state.revision or not revision:
             documents = stored_documents(dict(self._sections_of_small_kinds()))
-            with suppress(NotFound):  # an older node
-                self.titles = self._timer.received(self.client.titles())
+            self.titles = self._timer.received(self.client.titles())
             custom_lines = ConsoleState(documents=documents).of_kind(CustomLine)
             if not self.lines or custom_lines != previous_state.of_kind(CustomLine):
                 self.lines.update((line.code, line) for line in self.client.catalogue())
@@ -251,7 +250,7 @@ class Feed:
     def _sections_of_small_kinds(self) -> Iterator[tuple[str, Json]]:
         """The section name and the bodies of each of the SMALL_KINDS that the user may read."""
         for kind in SMALL_KINDS:
-            with suppress(Forbidden, NotFound):  # older nodes have no maintenance, silences or teams
+            with suppress(Forbidden):
                 yield SECTION_OF[kind], self._timer.received(self.client.list(kind)).body
 
     def _publish(self, state: ConsoleState) -> None:

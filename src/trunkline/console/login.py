@@ -19,7 +19,7 @@ from trunkline.console.frame import start_page
 from trunkline.console.i18n import LANGUAGES, Translator
 from trunkline.console.page import browser_storage, client_host, save_choice, translator_for
 from trunkline.console.parts.widgets import Text
-from trunkline.errors import Forbidden, NotFound, TrunklineError
+from trunkline.errors import Forbidden, TrunklineError
 from trunkline.reasons.reason import Reason, read_reason, reason_of
 
 MAX_LENGTH = 4_000
@@ -124,7 +124,7 @@ def _login_error(url: str, secret: str, address: str) -> Reason | None:
     try:
         with Client(url, secret or None, timeout=10) as client:
             client.act_for(address)
-            with suppress(NotFound, Forbidden):  # an older node lacks the route, and a wrong role is explained below
+            with suppress(Forbidden):  # a wrong role is explained below
                 client.record_login()  # called first, so that the node's audit log also records refused logins
             user = client.me()
             if user.permissions and "POST /logins" not in user.permissions.routes:

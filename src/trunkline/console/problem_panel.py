@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from contextlib import suppress
 from functools import partial
 from urllib.parse import quote
 
@@ -48,7 +47,6 @@ from trunkline.console.take_out.drain import drain_address, drain_servers, drain
 from trunkline.console.take_out.whole_servers import own_addresses, servers_of
 from trunkline.console.teams import if_addresses_are_owned
 from trunkline.documents.drains.drain_tags import SITE_TAG
-from trunkline.errors import DocumentError
 from trunkline.reasons.reason import Reason
 from trunkline.results.problem_kinds import MAX_LISTED_ADDRESSES
 from trunkline.results.problems import ListedProblem, ProblemList
@@ -356,9 +354,8 @@ def _actions(ctx: PageContext, problem: ListedProblem) -> Iterator[tuple[str, Ac
 async def _addresses_of(ctx: PageContext, problem: ListedProblem) -> list[str]:
     """All addresses of a card that the user may change. The card has only the first, and its ID may have changed."""
     if problem.address_count > len(problem.addresses):
-        with suppress(DocumentError):  # a node of an earlier release lists no more
-            listed = await ctx.call(ctx.client.problems, limit=MAX_ROWS, all_addresses=True)
-            problem = by_card(listed.problems, {problem.id: problem}).get(problem.id, problem)
+        listed = await ctx.call(ctx.client.problems, limit=MAX_ROWS, all_addresses=True)
+        problem = by_card(listed.problems, {problem.id: problem}).get(problem.id, problem)
     return await own_addresses(ctx, problem.addresses)
 
 

@@ -69,7 +69,7 @@ class Harm:
     several, and "settings" if there is none.
 
     `digest` identifies the harm with all its names, record types, lines and effects. Of the harm that a trial has
-    found, it has only the effects and endpoints, because a trial may not reach all names. Older nodes leave it empty.
+    found, it has only the effects and endpoints, because a trial may not reach all names.
     """
 
     count: int

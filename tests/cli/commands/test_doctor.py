@@ -19,7 +19,7 @@ from tests.support.node_process import NodeProcess
 from tests.support.ports import free_port
 from trunkline.cli.errors import TEST_FAILED
 from trunkline.client import Client
-from trunkline.errors import DocumentError, NotFound
+from trunkline.errors import DocumentError
 from trunkline.replication.upkeep import LAST_BACKUP
 
 
@@ -124,8 +124,3 @@ def test_a_wrong_acceptance_is_refused(run: Run, gtm: Client, typed: str, code: 
 def test_the_api_needs_a_reason_too(gtm: Client) -> None:
     with pytest.raises(DocumentError, match="only with a reason"):
         gtm.accept_gap("no_backup", why=" ")
-
-
-def test_a_node_without_the_route_is_named_as_the_cause(node: NodeProcess) -> None:
-    with Client(f"{node.url}/older", node.token) as client, pytest.raises(NotFound, match="release has no doctor"):
-        client.doctor(full=False)

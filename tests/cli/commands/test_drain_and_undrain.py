@@ -15,7 +15,6 @@ from trunkline.cli.options import read_later_time
 from trunkline.client import Client
 from trunkline.client.drains import planned_maintenance
 from trunkline.documents.maintenance import Maintenance
-from trunkline.results.documents import Plan
 from trunkline.results.traffic import Load, Loads
 
 BOTH = ("server-telecom", "server-unicom")
@@ -83,19 +82,6 @@ class TestWithNode:
         assert (late.exit_code, names_of(gtm, "maintenance")) == (4, ["server-unicom"])
         assert "trunkline undrain --planned server-unicom" in " ".join(late.stderr.split())
 
-    @pytest.mark.parametrize(("options", "kind"), [((), "override"), (("--at", "3h", "--for", "1h"), "maintenance")])
-    def test_the_way_back_works_with_a_node_that_lacks_the_route(
-        self, run: Run, gtm: Client, monkeypatch: pytest.MonkeyPatch, options: tuple[str, ...], kind: str
-    ) -> None:
-        def plan_at_missing_route(client: Client, *arguments: object, **keywords: object) -> Plan:
-            return client.read(Plan, "POST", "/v1/plan/missing")
-
-        monkeypatch.setattr(Client, "plan_undrain", plan_at_missing_route)
-        way_back = command_after("to ", run("drain", *BOTH, "--reason", "racks", *options).stdout)
-        assert run(*way_back, "--dry-run").stdout.count("would end") == len(names_of(gtm, kind)) == 2
-        assert (run(*way_back).exit_code, names_of(gtm, kind)) == (0, [])
-        assert run(*way_back).exit_code == 4
-
     def test_an_earlier_export_does_not_restart_an_ended_occurrence(self, run: Run, gtm: Client) -> None:
         fields = {"name": "server-unicom", "reason": "backup", "starts": time.time() - 60, "ends": time.time() + 3600}
         exported = Maintenance(repeat="daily", time_zone="UTC", next_start=fields["starts"], **fields)
@@ -111,21 +97,6 @@ class TestWithNode:
     def test_a_silence_cannot_last_for_years(self, run: Run, gtm: Client) -> None:
         assert "at most 90 days" in run("silence", "server-unicom", "--reason", "known", "--for", "91d").stderr
         assert run("silence", "server-unicom", "--reason", "known", "--for", "90d").exit_code == 0
-
-    @pytest.mark.parametrize(
-        ("command", "unknown"),
-        [
-            ("silence", {"newer_section": []}),
-            ("drain --at 02:00 --repeat daily --time-zone UTC", {"pools": [{"name": "P", "newer_field": 1}]}),
-        ],
-    )
-    def test_a_node_that_lacks_the_feature_needs_an_upgrade(
-        self, run: Run, monkeypatch: pytest.MonkeyPatch, command: str, unknown: dict[str, list[object]]
-    ) -> None:
-        apply = Client.apply
-        monkeypatch.setattr(Client, "apply", lambda client, documents, **_: apply(client, unknown))
-        refused = run(*command.split(), "server-unicom", "--reason", "racks", "--for", "1h")
-        assert (refused.exit_code, "upgrade it" in refused.stderr, "unknown" in refused.stderr) == (3, True, False)
 
     def test_enable_and_undrain_each_say_what_still_keeps_a_server_out(self, run: Run, gtm: Client) -> None:
         run("drain", "server-unicom", "--reason", "disks")

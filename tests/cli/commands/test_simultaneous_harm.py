@@ -6,15 +6,13 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
-import httpx
 import pytest
 
 from tests.cli.conftest import Run
 from tests.support.given import address, domain, override, pool, zone
 from trunkline.cli.node_client import NodeClient
-from trunkline.client import ONCE, Client, refusing_harm
+from trunkline.client import ONCE, Client
 from trunkline.documents.maintenance import Maintenance
-from trunkline.errors import DocumentError
 
 NAME = "www.example.com"
 LATER = {"starts": "2090-01-01T03:00Z", "ends": "2090-01-01T05:00Z"}
@@ -84,21 +82,3 @@ def test_overrides_that_end_together_are_judged_together(run: Run, gtm: Client) 
     gtm.apply([override("a", "up"), override("b", "drain")])
     assert run("override", "a", "b", "clear", "--refuse-harm").exit_code == 0
     assert gtm.list("override").body == []
-
-
-def test_a_node_that_cannot_judge_a_write_gets_only_a_previewed_one() -> None:
-    queries = []
-
-    def older_node(request: httpx.Request) -> httpx.Response:
-        queries.append(dict(request.url.params))
-        if "refuse_harm" not in request.url.params:
-            return httpx.Response(200, json={})
-        problem = {"place": "query", "field": "refuse_harm", "message": "unknown parameter", "remedy": ""}
-        return httpx.Response(422, json={"error": "DocumentError", "message": "", "problems": [problem]})
-
-    client = Client(transport=httpx.MockTransport(older_node))
-    with refusing_harm(), pytest.raises(DocumentError):
-        client.write("POST", "/v1/apply")
-    with refusing_harm(is_previewed=True):
-        client.write("POST", "/v1/apply", {"why": "disks"})
-    assert queries == [{"refuse_harm": "true"}, {"why": "disks", "refuse_harm": "true"}, {"why": "disks"}]

@@ -22,8 +22,6 @@ from trunkline.alerts.alert import Alert
 from trunkline.alerts.impacts import Situation
 from trunkline.api.errors import AccessLog
 from trunkline.api.metrics import Metrics
-from trunkline.client.older_problems import problems_of_older_node
-from trunkline.control.status import node_status
 from trunkline.documents.contact_group import Channel, ContactGroup
 from trunkline.documents.settings import Settings
 from trunkline.health.demand import Demand
@@ -35,7 +33,6 @@ from trunkline.node.problems import Finding, NodeProblem, Problems
 from trunkline.reasons.reason import Reason, text
 from trunkline.replication.members import Members
 from trunkline.results import problem_types
-from trunkline.results.answers import Incidents
 from trunkline.results.problem_kinds import KINDS
 from trunkline.results.problem_types import TYPES, ProblemType
 from trunkline.results.problems import ListedProblem
@@ -57,8 +54,6 @@ class Shown:
     """How a node shows its only problem."""
 
     row: ListedProblem
-    row_of_client: ListedProblem
-    """The row that the client makes if the node is too old to have a list."""
     metrics: str
     alert: Alert
 
@@ -71,12 +66,11 @@ class Inbox(asyncio.Queue[Alert]):
 async def shown_by(node: Node) -> Shown:
     (problem,) = node.problems.present
     (row,) = node.problem_lister.list(node.problem_sources).problems
-    (row_of_client,) = problems_of_older_node(node_status(node), Incidents(0, ())).problems
     metrics = Metrics(node, Members(node), AccessLog()).text().decode()
     inbox = Inbox()
     reporter = Reporter(inbox, lambda: WITH_CONTACT, node.problems, node="ns1")
     reporter.node_problem(replace(problem, type=replace(problem.type, alert_delay=0.0, has_alert=True)), True)
-    return Shown(row, row_of_client, metrics, await inbox.get())
+    return Shown(row, metrics, await inbox.get())
 
 
 async def overloaded(folder: Path) -> Shown:
@@ -172,8 +166,6 @@ async def test_every_type_has_the_severity_of_the_manual_everywhere(shown: Mappi
         counted = re.findall(r'trunkline_problems{kind="(\w+)",severity="(\w+)"} 1', views.metrics)
         described = re.findall(r'trunkline_problem_info{code=".+",kind="(\w+)",severity="(\w+)"', views.metrics)
         assert (views.row.kind, views.row.severity) == expected, problem_type
-        if problem_type not in problem_types.WITHOUT_PAGE.values():  # no node without a list has these
-            assert (views.row_of_client.kind, views.row_of_client.severity) == expected, problem_type
         assert (kind, views.alert.severity) == expected, problem_type
         assert counted == described == [expected], problem_type
 

@@ -19,7 +19,6 @@ from trunkline.cli.addresses import (
     Pools,
     Selection,
     Sites,
-    apply_feature,
     override_document,
     put_overrides,
     read_tag,
@@ -38,7 +37,7 @@ from trunkline.cli.schedule import At, Repeats, TimeZone, describe_schedule, rea
 from trunkline.cli.session import Session
 from trunkline.cli.tables import describe_other_drain
 from trunkline.client import Client
-from trunkline.client.drains import DrainPreview, preview_drain
+from trunkline.client.drains import DrainPreview, apply_orders, preview_drain
 from trunkline.documents.drains.drain_tags import SITE_TAG, given_tag
 from trunkline.errors import Conflict, NotReady, Problem
 from trunkline.reasons.reason import Reason, several
@@ -319,14 +318,13 @@ def _write_maintenance(client: NodeClient, names: Sequence[str], schedule: Maint
     requires the revision that was previewed.
     """
     maintenances = [schedule.model_copy(update={"name": name}) for name in names]
-    feature = "repeated maintenance" if schedule.repeat else "planned maintenance"
     if not refuse:
-        return apply_feature(client, maintenances, schedule.reason, feature)
+        return apply_orders(client, maintenances, why=schedule.reason)
 
     def attempt() -> ApplyResult:
         revision = client.list(schedule.kind).revision
         with confirm_harm(lambda: preview_drain(client, names, schedule).plan, yes=False, refuse=True):
-            return apply_feature(client, maintenances, schedule.reason, feature, expected=revision)
+            return apply_orders(client, maintenances, why=schedule.reason, expected=revision)
 
     for _ in range(MAX_RETRIES):
         with suppress(Conflict):

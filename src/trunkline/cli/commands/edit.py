@@ -16,7 +16,7 @@ from trunkline.cli.addresses import (
     Duration,
     OverrideReason,
     Pools,
-    delete_each,
+    delete_overrides,
     plan_overrides,
     put_overrides,
     select_addresses,
@@ -141,9 +141,9 @@ def override(
 
 
 def _clear_overrides(client: NodeClient, names: list[str], reason: str) -> ApplyResult:
-    with suppress(NotFound):  # nothing to end, or a node without the route
+    with suppress(NotFound):  # nothing to end, or one of the names is unknown
         return client.undrain(names, why=reason)
-    return delete_each(client, "override", names, reason)
+    return delete_overrides(client, names, reason)
 
 
 def delete(
@@ -184,7 +184,7 @@ def _used_only_by(client: NodeClient, key: str) -> str:
     """What nothing but these access domains uses, such as "8 pools, 6 addresses, 1 monitor"; empty if unknown."""
     try:
         plan = client.plan_deletion("access_domain", key, with_unused=True)
-    except TrunklineError:  # as from a node of an earlier release; the deletion reports its own errors
+    except TrunklineError:  # the deletion reports its own errors
         return ""
     counts = Counter(change.kind for change in plan.documents)
     return ", ".join(count(counts[kind], kind) for kind in ("pool", "address", "monitor") if counts[kind])
@@ -239,7 +239,7 @@ def _set_enabled(
 def _is_part_of_disabled_server(client: NodeClient, address: str) -> bool:
     try:
         server = client.server(address)
-    except TrunklineError:  # as from a node of an earlier release
+    except TrunklineError:
         return False
     return server.state == "disabled" and len(server.addresses) > 1
 

@@ -3,8 +3,7 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Mapping, Sequence
-from contextlib import suppress
+from collections.abc import Callable, Sequence
 from enum import StrEnum
 from functools import partial
 from typing import TYPE_CHECKING, Annotated, Any
@@ -17,7 +16,6 @@ from trunkline.cli.errors import warn_of_unused
 from trunkline.cli.hints import hint
 from trunkline.cli.options import Limit, Since, Until, read_period
 from trunkline.cli.session import Session
-from trunkline.errors import DocumentError, NotFound
 from trunkline.reasons.chinese import chinese_language
 from trunkline.reasons.durations import duration
 from trunkline.reasons.reason import ENGLISH, Language
@@ -58,25 +56,16 @@ def incidents(
         session.print(incident, write(report_of(incident)).split("\n"))
         return
     period = read_period(since, until)
-    availability = _availability(session, name, period) if name else None
+    availability = client.availability(name, **period) if name else None
     normal_name = availability.name if availability else None
     listed = client.logged_incidents(name=normal_name, limit=limit, **period)
     shown = list(_render(listed, write, availability))
-    with suppress(NotFound):  # a node of an earlier release
-        record = client.incident_record()
-        if record.older_nodes and len(listed) < limit and (period["since"] or 0.0) < record.since:
-            began = output.format_time(record.since)
-            shown.append(
-                f"this node has recorded since {began}; for earlier incidents, ask {' or '.join(record.older_nodes)}"
-            )
+    record = client.incident_record()
+    if record.older_nodes and len(listed) < limit and (period["since"] or 0.0) < record.since:
+        began = output.format_time(record.since)
+        others = " or ".join(record.older_nodes)
+        shown.append(f"this node has recorded since {began}; for earlier incidents, ask {others}")
     session.print({"availability": availability, "incidents": listed} if availability else listed, shown)
-
-
-def _availability(session: Session, name: str, period: Mapping[str, float | None]) -> NameAvailability:
-    try:
-        return session.client.availability(name, **period)
-    except DocumentError:  # a node of an earlier release takes no period
-        return session.client.availability(name)
 
 
 def _language(code: LanguageChoice) -> Language:

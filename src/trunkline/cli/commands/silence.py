@@ -6,12 +6,11 @@ from typing import Annotated
 
 import typer
 
-from trunkline.cli.addresses import Addresses, OverrideReason, Pools, apply_feature, delete_each, select_addresses
+from trunkline.cli.addresses import Addresses, OverrideReason, Pools, select_addresses
 from trunkline.cli.change_output import print_change, print_warnings
 from trunkline.cli.options import DURATION_EXAMPLES, Reason, read_duration
 from trunkline.cli.output import format_time
 from trunkline.cli.session import Session
-from trunkline.errors import DocumentError
 
 
 def silence(
@@ -39,7 +38,7 @@ def silence(
     expires = client.node_time() + seconds
     fields = {"reason": reason, "expires": expires}
     silences = [read_document(Silence, {"name": name, **fields}, lambda path: Silence.kind) for name in names]
-    result = apply_feature(client, silences, reason, "silences")
+    result = client.apply(silences, why=reason)
     print_warnings(result)
     replaced = selection.grouped((change.key, None) for change in result.documents if change.what == "changed")
     lines = [
@@ -56,8 +55,5 @@ def unsilence(session: Session, addresses: Addresses = None, *, pools: Pools = N
     For example: trunkline unsilence server-mobile
     """
     names = select_addresses(session.client, addresses, pools, must_exist=False).names
-    try:
-        result = session.client.unsilence(names, why=reason)
-    except DocumentError:  # an older node ends only one silence at a time
-        result = delete_each(session.client, "silence", names, reason)
+    result = session.client.unsilence(names, why=reason)
     print_change(session, result, wait=False)

@@ -15,15 +15,12 @@ from trunkline.cli.addresses import (
     Pools,
     Selection,
     Sites,
-    delete_each,
     read_tag,
     select_addresses,
     statuses_of,
-    title_of,
 )
 from trunkline.cli.change_output import brief_warnings, effect_of, print_change
 from trunkline.cli.harm import RefuseHarm, Yes, confirm_harm, previewing, print_harm
-from trunkline.cli.node_client import NodeTooOld
 from trunkline.cli.options import AllNodes, DryRun, read_duration
 from trunkline.cli.options import Reason as ReasonOption
 from trunkline.cli.output import Output
@@ -98,21 +95,14 @@ def undrain(
             tag = drain.tag
             untagged = False
     make_plan = partial(client.plan_undrain, names, planned=planned, series=series, tag=tag, untagged=untagged)
-    try:
+    if when_up:
+        with previewing(yes=True, refuse=False):
+            plan = make_plan()  # fails before the wait if there is nothing to end
+    with previewing(yes=yes, refuse=refuse_harm, dry_run=dry_run):
         if when_up:
-            with previewing(yes=True, refuse=False):
-                plan = make_plan()  # fails before the wait if there is nothing to end
-        with previewing(yes=yes, refuse=refuse_harm, dry_run=dry_run):
-            if when_up:
-                plan = plan_when_up(client, selection, plan, make_plan, seconds, refuse_harm=refuse_harm)
-            else:
-                plan = make_plan()
-    except NodeTooOld:
-        if refuse_harm or tag or untagged or when_up:
-            raise
-        kind = "maintenance" if planned or series else "override"
-        _undrain_on_older_node(session, names, kind, reason, dry_run=dry_run, wait=wait)
-        return
+            plan = plan_when_up(client, selection, plan, make_plan, seconds, refuse_harm=refuse_harm)
+        else:
+            plan = make_plan()
     if dry_run:
         print_harm(plan.harm)
         lines = [f"would end: {subject}{author}" for subject in _subjects(plan.documents, selection)]
@@ -134,28 +124,6 @@ def undrain(
     with confirm_harm(make_plan, yes=yes, refuse=refuse_harm, first=plan) as confirmed:
         result = client.undrain(names, planned=planned, series=series, tag=tag, untagged=untagged, why=reason)
     print_change(session, result, wait, render, confirmed)
-
-
-def _undrain_on_older_node(
-    session: Session, names: Sequence[str], kind: str, reason: str, *, dry_run: bool, wait: bool
-) -> None:
-    """Deletes the overrides or the maintenance one by one, for a node that is too old for the route /undrain.
-
-    Such a node has no repeated maintenance, and cannot preview the change of several addresses at once.
-    """
-    client = session.client
-    stored_names = {body["name"] for body in client.list(kind).body}
-    affected_names = [name for name in names if name in stored_names]
-    if not affected_names:
-        code = "no_override_to_end" if kind == "override" else "no_maintenance_to_end"
-        raise NotFound(Reason(code, addresses=title_of(names)))
-    if not dry_run:
-        print_change(session, delete_each(client, kind, affected_names, reason), wait)
-        return
-    plans = [client.plan_deletion(kind, name) for name in affected_names]
-    changes = tuple(change for plan in plans for change in plan.documents)
-    lines = [f"would end: {_subject(change)} of {change.key}" for change in changes]
-    session.print(client.replace(plans[0], documents=changes), [*lines, "dry run: nothing was changed"])
 
 
 def _render_preview(plan: Plan, selection: Selection) -> Output:

@@ -5,7 +5,6 @@ from __future__ import annotations
 import math
 import time
 from collections.abc import Iterable, Sequence
-from contextlib import suppress
 from functools import partial
 
 from nicegui import ui
@@ -108,16 +107,11 @@ async def build_list(ctx: PageContext) -> None:
     """`?name=` selects the incidents of one name. The list is live."""
     incidents = _IncidentList(ctx)
     await incidents.run_once()
-    with suppress(NotFound):  # older nodes do not say
-        record = await ctx.call(ctx.client.incident_record)
-        if record.older_nodes:
-            when = ctx.t.time(record.since, "%Y-%m-%d %H:%M")
-            nodes = ", ".join(record.older_nodes)
-            Text(
-                "p",
-                ctx.t("Recorded since {when}. For earlier incidents, ask {nodes}.", when=when, nodes=nodes),
-                "quiet",
-            )
+    record = await ctx.call(ctx.client.incident_record)
+    if record.older_nodes:
+        when = ctx.t.time(record.since, "%Y-%m-%d %H:%M")
+        nodes = ", ".join(record.older_nodes)
+        Text("p", ctx.t("Recorded since {when}. For earlier incidents, ask {nodes}.", when=when, nodes=nodes), "quiet")
     ctx.run_every(UPDATE_INTERVAL, incidents.run_once)
 
 

@@ -49,7 +49,7 @@ def guard_by_typing(t: Translator, expected: str, button: ui.button, confirm: Ca
 
 def as_previewed(harm: Harm | None) -> AbstractContextManager[None]:
     """The node refuses a write in this block that does other harm than the user has seen."""
-    return refusing_harm(harm, is_previewed=True)
+    return refusing_harm(harm)
 
 
 async def confirm_harm(t: Translator, harm: Harm | None, action: str) -> bool:

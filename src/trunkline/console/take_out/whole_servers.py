@@ -18,7 +18,7 @@ OUT = ("drain", "down")
 
 
 async def servers_of(ctx: PageContext, addresses: Collection[str]) -> list[ServerStatus]:
-    """The servers of these addresses. A node of an earlier release knows none."""
+    """The servers of these addresses."""
     servers: list[ServerStatus] = []
     with suppress(NotFound, NotReady):
         if len(addresses) > MAX_SINGLE_READS:

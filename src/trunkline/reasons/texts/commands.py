@@ -56,14 +56,6 @@ TEXTS = {
         "without {name} there would be fewer than {count} available addresses for {domains}",
         "去掉 {name} 后，{domains} 的可用地址将少于 {count} 个",
     ),
-    "no_override_to_end": Text(
-        "nothing to end: no override for {addresses}",
-        "没有可结束的内容：{addresses} 没有强制状态",
-    ),
-    "no_maintenance_to_end": Text(
-        "nothing to end: no maintenance for {addresses}",
-        "没有可结束的内容：{addresses} 没有维护计划",
-    ),
     "drain_ended_early": Text(
         "the override of {name} was cleared or ended before caches expired",
         "{name} 的强制状态在缓存过期之前已被清除或已结束",

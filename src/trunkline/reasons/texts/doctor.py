@@ -412,8 +412,4 @@ TEXTS = {
     "acceptance_needs_reason": Text(
         "a gap is accepted only with a reason | say why it can stay", "接受隐患必须填写原因 | 请说明为何可以保留"
     ),
-    "doctor_of_older_node": Text(
-        "this node's release has no doctor | upgrade it, or use another node",
-        "该节点的版本不支持 doctor | 请升级该节点，或改用其他节点",
-    ),
 }

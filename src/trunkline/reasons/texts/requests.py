@@ -185,8 +185,8 @@ TEXTS = {
         "没有接口 {path}：/openapi.json 列出了全部接口",
     ),
     "node_is_older": Text(
-        "the node is too old for this command: it has no route {path} | upgrade the node, or correct a wrong URL",
-        "节点版本过旧，不支持此命令：没有接口 {path} | 请升级节点；如果是 URL 有误，请更正",
+        "the node is too old for this command[: it has no route {path}] | upgrade the node, or correct a wrong URL",
+        "节点版本过旧，不支持此命令[：没有接口 {path}] | 请升级节点；如果是 URL 有误，请更正",
     ),
     "node_is_newer": Text(
         "the node has a value that this release does not know | upgrade trunkline on this machine",
