@@ -17,7 +17,6 @@ from tests.console.conftest import Open
 from tests.console.console_server import READY, Console, TutorialConsole, running_console
 from tests.console.steps import COUNT_CLICKS, IS_AS_WIDE_AS_THE_WINDOW, PHONE, enter, serious
 from tests.console.translated_steps import agree, button, choose_scenario, create, field, in_both_languages
-from tests.support.older_node import announce_node_without
 from tests.support.ports import free_port
 from tests.support.processes import CLIENTS, MOBILE, TELECOM, UNICOM, running_node, running_servers
 from tests.support.virtual_hosts import virtual_hosts
@@ -29,7 +28,6 @@ from trunkline.console.new_domain.scenario_inputs import MAIN_FIELDS, MORE_FIELD
 from trunkline.console.new_domain.site_rows import SITES
 from trunkline.console.pages.new_access_domain import KINDS
 from trunkline.reasons.reason import Reason
-from trunkline.replication.remote_node import MEMBER
 from trunkline.results.nodes import DnsListener, Member, NodeRole
 from trunkline.scenarios.presets import SCENARIOS, read_scenario
 
@@ -272,21 +270,6 @@ def test_a_second_name_takes_the_servers_of_the_first(open_page: Open, console: 
     assert (address["server"], address["monitors"][0]["monitor"]) == ("mobile-1", "second check")
 
 
-def test_the_form_says_that_an_older_node_keeps_servers_without_names(browser: Browser, tmp_path: Path) -> None:
-    with running_node(tmp_path / "state") as node, browser.new_context() as context:
-        eventually(node.is_ready)
-        with node.client() as client:
-            client.set_up("custom", {})
-            announce_node_without(client, "address/server")
-        page = context.new_page()
-        with running_console(f"http://127.0.0.1:{node.http}", tmp_path / "state") as url:
-            Console(url).open_page_as(page, "/domains/new", (node.state / "token").read_text().strip())
-            choose_scenario(page, Translator(), "Routing by carrier")
-            field(page, "Domain name").fill("www.example.com")
-            field(page, "China Mobile addresses").fill("127.0.1.1, ::1")
-            expect(page.locator(".new-objects")).to_contain_text("because a node is too old for it")
-
-
 def test_names_in_two_zones_may_begin_alike_and_replacing_records_has_a_preview(
     open_page: Open, console: TutorialConsole
 ) -> None:
@@ -381,33 +364,3 @@ def test_checks_ask_for_the_typed_name_and_a_404_is_questioned_before_enabling(
         expect(page.locator("main tbody").first).to_contain_text("502")
         expect(page.locator(".check-warning")).to_have_count(0)
         assert not client.get("access_domain", "shop.example.com/A").body["enabled"]
-
-
-@in_both_languages
-def test_a_name_is_created_while_an_older_node_is_in_the_cluster(page: Page, t: Translator, tmp_path: Path) -> None:
-    older = Member("old", NodeRole.REPLICA, "0.2.0.dev0", 1, 1, heard=1.0, reachable=True)
-    with running_node(tmp_path / "state") as node:
-        eventually(node.is_ready)
-        with node.client() as client:
-            client.json("POST", "/v1/replication/nodes", json=MEMBER.dump_python(older, mode="json"))
-            eventually(lambda: len(client.nodes()) == 2)
-        scenario = "scenario", "active-standby", "www.example.com", "--zone", "example.com", "--dry-run"
-        servers = "--primary", "127.0.1.1", "--standby", "127.0.1.2"
-        options = "--interval 5 --timeout 2 --evaluation-count 3 --ttl 15"
-        assert options in " ".join(node.run(*scenario, *servers, "--within", "30s").stderr.split())
-        assert node.run(*scenario, *servers, *options.split()).returncode == 0
-        with running_console(f"http://127.0.0.1:{node.http}", tmp_path / "state") as url:
-            Console(url).open_page_as(page, "/domains/new", (node.state / "token").read_text().strip())
-            choose_scenario(page, t, "Active-standby failover")
-            field(page, t("Domain name")).fill(NAME)
-            expect(field(page, t("Name servers"))).to_have_value("ns1, ns2")
-            field(page, t("Name server addresses")).fill("127.0.0.1, 127.0.0.2")
-            field(page, t("Primary addresses")).fill("127.0.1.1")
-            field(page, t("Standby addresses")).fill("127.0.1.2")
-            expect(page.locator(".promise")).to_contain_text("33")
-            expect(page.locator(".new-objects")).to_contain_text("all_down: responding")
-            create(page, t)
-        with node.client() as client:
-            monitor = client.get("monitor", "www check").body
-        assert monitor["follow_redirects"]
-        assert not monitor.keys() & {"retry_interval", "same_host_only"}

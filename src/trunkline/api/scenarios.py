@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 from collections import defaultdict
-from collections.abc import Collection, Sequence
+from collections.abc import Sequence
 from contextlib import suppress
 from typing import Annotated, Any
 
@@ -20,7 +20,6 @@ from trunkline.control.documents.differences import document_changes
 from trunkline.control.documents.plan import try_change
 from trunkline.control.documents.prepare import key_of, prepare
 from trunkline.control.documents.scenario import (
-    advising_on_within,
     notes,
     records_to_add,
     remaining_steps,
@@ -36,10 +35,9 @@ from trunkline.documents.config import Config
 from trunkline.documents.document import Document
 from trunkline.documents.kind_names import SECTION_OF
 from trunkline.documents.pool import Pool
-from trunkline.errors import DocumentError, NotReady, Problem
+from trunkline.errors import NotReady, Problem
 from trunkline.reasons.reason import Reason
 from trunkline.results.documents import ApplyResult, Preset
-from trunkline.scenarios.extras import EXTRAS, fields_too_new, notes_on_left_out
 from trunkline.scenarios.presets import SCENARIOS, read_scenario
 from trunkline.scenarios.scenario import Scenario
 from trunkline.scenarios.schema import schema_of
@@ -83,27 +81,19 @@ def _add_scenario(code: str, model: type[Scenario]) -> None:
         scenario = await asyncio.to_thread(lambda: fitted(read_scenario(code, parameters), node.stored))
         given = [name for name, value in (parameters or {}).items() if value]
         scenario, zone_notes = with_name_servers(scenario, given, node.stored, members_of(request.http).present())
-        with advising_on_within(scenario):
-            try:
-                created, after, result, remarks = await _create(request, scenario, dry_run=dry_run)
-            except DocumentError as error:
-                refused = fields_too_new(error) & EXTRAS
-                if not refused:
-                    raise
-                created, after, result, remarks = await _create(request, scenario, refused, dry_run=dry_run)
-                zone_notes += tuple(map(str, notes_on_left_out(refused)))
+        created, after, result, remarks = await _create(request, scenario, dry_run=dry_run)
         price = await price_of_change(node, after, map(key_of, created), request.caller)
         costs = ["; ".join(map(str, price))] if price else []
         return _respond(node.stored, scenario, created, (*map(str, remarks), *costs, *zone_notes), result)
 
 
 async def _create(
-    request: Writing, scenario: Scenario, without: Collection[str] = (), *, dry_run: bool
+    request: Writing, scenario: Scenario, *, dry_run: bool
 ) -> tuple[Sequence[Document], Config, ApplyResult | None, Sequence[Problem | Reason]]:
     """The objects of the scenario, the configuration with them, the result of the write, and for a dry run what that
     result would say: how sites were understood, and the warnings."""
     node = request.node
-    change = set_up(scenario, request.caller.teams, without)
+    change = set_up(scenario, request.caller.teams)
     if dry_run:
         prepared = await asyncio.to_thread(prepare, node.cluster, change, request.caller, node.stored)
         changes = await asyncio.to_thread(document_changes, prepared.before, prepared.after)

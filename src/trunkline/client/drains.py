@@ -128,7 +128,7 @@ def drain_of_site(
 def _with_forgotten_sites(
     client: Client, drains: list[tuple[str, Drain]], address_count: int, caller: str
 ) -> list[tuple[str, Drain]]:
-    """While the nodes cannot store `for_site`, the caller's tagged drain of all addresses counts as the site's."""
+    """Beside a node of 37a194a3, which lacks `for_site`, the caller's tagged drain of all addresses is the site's."""
     own = Counter(drain for _, drain in drains if drain.by == caller and given_tag(drain.tag) and not drain.is_of_site)
     of_all = {drain for drain, count in own.items() if count == address_count}
     if not of_all or _stores_sites(client, address=drains[0][0]):

@@ -248,12 +248,6 @@ class ServerScenario(Scenario):
             return {"interval": max(DEFAULT_INTERVAL, self.timeout or 0.0), **given}
         return timing_within(self.within).monitor_fields(given)
 
-    def options_without_retry(self) -> str:
-        """The options that set what `within` sets, except for `retry_interval`."""
-        values = self._timing() | {"ttl": self.answer_ttl}
-        values.pop("retry_interval", None)
-        return " ".join(f"--{field.replace('_', '-')} {value:g}" for field, value in values.items())
-
     def _checked_host(self) -> str | None:
         """The name that the checks ask for. Without one, a server with virtual hosts answers for another site."""
         if self.check and not self.pools_of:

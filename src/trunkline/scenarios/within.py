@@ -13,7 +13,6 @@ from typing import Annotated, Any
 
 from pydantic import BeforeValidator
 
-from trunkline.errors import Problem
 from trunkline.reasons.reason import Reason
 
 
@@ -61,11 +60,6 @@ _DURATION = re.compile(
 def timing_within(seconds: float) -> Timing:
     """The slowest choice, and so the cheapest, that takes at most that long."""
     return TIMINGS[max(choice for choice in TIMINGS if choice <= seconds)]
-
-
-def is_about_new_retry(problem: Problem) -> bool:
-    """Whether the problem is that a node of an earlier release does not know `retry_interval`."""
-    return problem.field == "retry_interval" and "field_too_new" in problem.reason.codes
 
 
 def read_within(given: Any) -> float:

@@ -7,7 +7,6 @@ import dns.query
 import pytest
 
 from tests.support.node_process import running_node
-from tests.support.older_node import announce_node_without
 from tests.support.processes import CLIENTS
 from tests.support.waiting import eventually
 from trunkline.control.diagnostics.engine_query import client_query
@@ -164,16 +163,6 @@ def test_without_the_field_a_drain_names_the_other_version(run, gtm):
     assert "no longer in any answer" not in done.stdout
     done = run("drain", "127.1.1.1", "2001:db8::1", "--reason", "disks", "--yes")
     assert "2 addresses are no longer in any answer" in done.stdout
-
-
-@pytest.mark.slow
-def test_beside_an_older_node_the_field_is_left_out_and_that_is_said(tmp_path):
-    with running_node(tmp_path) as process, process.client() as client:
-        announce_node_without(client, "address/server")
-        parameters = {"name": "www.example.com", "zone": "example.com", "mobile": ["127.1.1.1", "::1"]}
-        notes = client.set_up("multi_isp", parameters).notes
-        assert servers(client) == {"www Mobile 1": None, "www AAAA Mobile 1": None}
-    assert any(note.startswith("the addresses have no `server`") for note in notes)
 
 
 def members(gtm, pool):

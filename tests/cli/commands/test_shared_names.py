@@ -6,7 +6,6 @@ import time
 import pytest
 
 from tests.support.node_process import running_node
-from tests.support.older_node import announce_node_without
 
 IPV4 = "--mobile 203.0.113.1 --telecom 203.0.113.2"
 IPV6 = "--mobile 2001:db8::1 --telecom 2001:db8::2"
@@ -280,16 +279,6 @@ def test_the_scenario_says_where_shared_names_are_asked_for(do, check, note):
     assert note in do("scenario multi-isp pay.example.com --pools-of www.example.com --dry-run")
 
 
-@pytest.mark.slow
-def test_beside_an_older_node_names_share_pools_and_what_is_missing_is_said(tmp_path):
-    with running_node(tmp_path, *DENIED) as process, process.client() as client:
-        announce_node_without(client, "access_domain/public_names")
-        client.set_up("multi_isp", {"name": "www.example.com", "zone": "example.com", "mobile": ["203.0.113.1"]})
-        result = client.set_up("custom", {"name": "shop.example.com", "pools_of": "www.example.com"})
-    assert [change.key for change in result.applied.documents] == ["shop.example.com/A"]
-    assert any(note.startswith("the names have no `public_names`") for note in result.notes)
-
-
 SITES = "--site frankfurt=203.0.113.1,2001:db8::1 --site montana=203.0.113.2,2001:db8::2"
 
 
@@ -349,13 +338,3 @@ def test_doctor_has_one_command_that_lets_existing_names_fail_over_alone(do, gtm
     (command,) = commands()
     do(command.removeprefix("trunkline "))
     assert (moving_alone(gtm), commands()) == (["pay", "pay", "www", "www"], [])
-
-
-@pytest.mark.slow
-def test_beside_an_older_node_a_scenario_leaves_fail_over_alone_out(tmp_path):
-    with running_node(tmp_path, *DENIED) as process, process.client() as client:
-        announce_node_without(client, "access_domain/fail_over_alone")
-        parameters = {"name": "www.example.com", "zone": "example.com", "mobile": ["203.0.113.1"]}
-        result = client.set_up("multi_isp", parameters | {"check": "https://www.example.com/health"})
-        assert moving_alone(client) == []
-    assert any(note.startswith("`fail_over_alone` is off") for note in result.notes)

@@ -219,8 +219,7 @@ def _set_enabled(
     with confirm_harm(make_plan, yes=yes, refuse=refuse) as confirmed:
         result = session.client.patch(kind, key, {"enabled": enabled}, why=reason)
     if kind == "address" and not (enabled or result.documents) and _is_part_of_disabled_server(session.client, key):
-        with suppress(DocumentError):  # an older node does not know the field
-            result = session.client.patch(kind, key, {"stays_disabled": True}, why=reason)
+        result = session.client.patch(kind, key, {"stays_disabled": True}, why=reason)
     print_warnings(result)
 
     def render(result: ApplyResult) -> Output:

@@ -33,7 +33,6 @@ from trunkline.documents.monitors.host import host_for
 from trunkline.errors import Conflict, NotFound, TrunklineError
 from trunkline.reasons.reason import Reason
 from trunkline.results.documents import ApplyResult, Plan
-from trunkline.scenarios.extras import fields_too_new
 
 
 async def open_form(ctx: PageContext, kind: str, key: str | None) -> str | None:
@@ -123,8 +122,6 @@ class FormDialog:
         last_input = self._stored_input.read()
         if last_input is not None:
             self._restore(last_input)
-        elif self._kind == "monitor" and self._key is None:
-            await self._withdraw_refused_fields()
         await self._related.read_missing(self._ctx, references(self._kind, self._values))
         users = None
         if self._original and self._kind in USER_KINDS:
@@ -147,15 +144,6 @@ class FormDialog:
             self._draw_actions()
         saved: SavedForm | None = await dialog_result(self._dialog)
         return saved
-
-    async def _withdraw_refused_fields(self) -> None:
-        """Proposes no fields that a node of an earlier release refuses."""
-        try:
-            monitor = parse_document("monitor", {**DEFAULTS["monitor"], "name": "new"})
-            await self._ctx.call(self._ctx.client.plan, [monitor])
-        except TrunklineError as error:
-            for name in fields_too_new(error):
-                self._values.pop(name, None)
 
     def _close(self, saved: SavedForm | None = None) -> None:
         """Closes the dialog after a save or a cancel, and deletes the stored input."""

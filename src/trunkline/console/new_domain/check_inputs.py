@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection
+from collections.abc import Callable
 
 from nicegui import ui
 
@@ -133,8 +133,8 @@ class CheckInputs:
         self._authority.set_visibility(self._trust.visible and self._trust.value == "private")
         self._speed.set_visibility(has_failover and bool(protocol))
 
-    def monitor_fields(self, without: Collection[str]) -> dict[str, Json]:
-        """The fields of the monitor, `without` those named; empty if the user wants none. Raises DocumentError."""
+    def monitor_fields(self) -> dict[str, Json]:
+        """The fields of the monitor; empty if the user wants none. Raises DocumentError."""
         if not self._protocol.value:
             return {}
         values = {"protocol": self._protocol.value, **self.timing.monitor_fields(), **AVOID_UNSTEADY}
@@ -142,7 +142,7 @@ class CheckInputs:
             values["port"] = read_number(self._port.value)
         if self._url.visible:
             values |= self._web_fields()
-        return {name: value for name, value in values.items() if value != "" and name not in without}
+        return {name: value for name, value in values.items() if value != ""}
 
     def _web_fields(self) -> dict[str, Json]:
         try:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Callable, Collection, Sequence
+from collections.abc import Callable, Sequence
 from functools import partial
 
 from nicegui import ui
@@ -36,7 +36,6 @@ from trunkline.documents.pool import Address, Pool
 from trunkline.errors import DocumentError, TrunklineError
 from trunkline.policies import find_policy
 from trunkline.reasons.reason import Reason
-from trunkline.scenarios.extras import EXTRAS, fields_too_new
 from trunkline.scenarios.notes import promise, promised_seconds
 from trunkline.scenarios.presets import SCENARIOS
 
@@ -62,7 +61,6 @@ class NewDomainForm:
         self._scenario = ""
         self._has_input = False
         self._keeps_check = False  # IPv6 that is added to a name gets the check of its IPv4
-        self._lacks_responding = False  # a node of an earlier release has refused `all_down: responding`
         self._shows_errors = False  # errors appear only after an attempt to create
         self._creating = asyncio.Lock()
         self._refresh = RefreshTask(self._update_after_pause)
@@ -120,24 +118,11 @@ class NewDomainForm:
             await self._preview()
 
     async def _accepted_draft(self) -> Draft:
-        """All objects to create, in a form that the node accepts. Raises TrunklineError.
-
-        While a node of an earlier release is in the cluster, the objects get nothing that this node refuses.
-        """
+        """All objects to create, once the node has planned them. Raises TrunklineError."""
         await self._suggest_check()
-        left_out: set[str] = set()
-        while True:
-            try:
-                draft = await self._draft(without=left_out)
-                await self._ctx.call(self._ctx.client.plan, draft.documents())
-                return draft
-            except TrunklineError as error:
-                refused = fields_too_new(error) & {*EXTRAS, "retry_interval", "all_down"}
-                if refused <= left_out:
-                    raise
-                left_out |= refused
-                self._lacks_responding |= "all_down" in refused
-                self._own_pools.withdraw(refused)
+        draft = await self._draft()
+        await self._ctx.call(self._ctx.client.plan, draft.documents())
+        return draft
 
     async def _suggest_check(self) -> None:
         name = self._scenario_inputs.servers_of
@@ -145,13 +130,13 @@ class NewDomainForm:
         if model and (monitors := await read_monitors(self._ctx, model)):
             self._check.suggest_request(monitors[0])
 
-    async def _draft(self, without: Collection[str] = ()) -> Draft:
-        """All objects to create, `without` these fields. Raises TrunklineError."""
+    async def _draft(self) -> Draft:
+        """All objects to create. Raises TrunklineError."""
         placement = await self._names.placement()
         new_zone = placement.new_zone
         domain = {"name": placement.name, "type": self._names.type.value, "zone": placement.zone}
         if self._scenario == EMPTY:
-            check = self._check.monitor_fields(without) if self._own_pools.unmonitored_addresses() else {}
+            check = self._check.monitor_fields() if self._own_pools.unmonitored_addresses() else {}
             return await self._own_pools.draft(domain, check) | new_zone
         domain["name"] = placement.name_for_scenario
         if placement.lacks_ipv6 and self._scenario_inputs.has_ipv6:
@@ -161,13 +146,12 @@ class NewDomainForm:
                 self._set_keeps_check(True)
                 return draft
         self._set_keeps_check(False)
-        check = self._check.monitor_fields(without)
+        check = self._check.monitor_fields()
         ttl = {"ttl": self._check.timing.ttl} if self._check.has_choice else {}
-        if "status_threshold" in check and not self._lacks_responding:
+        if "status_threshold" in check:
             domain["all_down"] = "responding"
         draft = await self._scenario_inputs.draft(ttl | domain, check) | new_zone
-        moves_alone = "status_threshold" in check and "fail_over_alone" not in without
-        return _failing_over_alone(draft) if moves_alone else draft
+        return _failing_over_alone(draft) if "status_threshold" in check else draft
 
     def _set_keeps_check(self, keeps_check: bool) -> None:
         self._keeps_check = keeps_check
@@ -222,8 +206,6 @@ class NewDomainForm:
         if self._scenario != EMPTY:
             for note in self._scenario_inputs.notes:
                 Text("p", t.reason(note), "quiet")
-        if self._lacks_responding:
-            Text("p", t.reason(Reason("responding_left_out")), "quiet")
         if others := [document_title(t, *id) for id in draft.changes if id.kind in ("zone", "monitor")]:
             Text("p", t("Also new: {objects}", objects=t(", ").join(others)))
         Text("p", t("The access domain stays disabled until you enable it in the next step."), "quiet")

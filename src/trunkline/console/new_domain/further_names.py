@@ -16,14 +16,13 @@ from trunkline.console.i18n import Translator
 from trunkline.console.new_domain.form import cancel_form
 from trunkline.console.new_domain.going_live import put_into_service
 from trunkline.console.new_domain.hosted_zone import draw_copyable
-from trunkline.console.new_domain.scenario_inputs import left_out_notes
 from trunkline.console.page import PageContext, browser_storage
 from trunkline.console.parts.data_table import Cell, draw_row, draw_table
 from trunkline.console.parts.fields import Fields, field_error
 from trunkline.console.parts.formatting import NEW_DOMAIN_PATH, shorten_list
 from trunkline.console.parts.refresh import DocumentUpdates, RefreshTask
 from trunkline.console.parts.widgets import Text, panel
-from trunkline.console.previews.confirm import draw_left_out_count, draw_warning
+from trunkline.console.previews.confirm import draw_left_out_count
 from trunkline.console.shared_pools import checked_hosts, draw_name_choice
 from trunkline.console.unsaved_input import leave_page
 from trunkline.documents.access_domain import AccessDomain
@@ -132,8 +131,6 @@ class FurtherNamesForm:
         Text("p", t.reason(promise(domains[0], config)), "promise")
         if hosts := t(", ").join(checked_hosts(config.monitors_of(domains))):
             Text("p", t("No checks are added: all these names move with the checks of {names}.", names=hosts))
-        for note in left_out_notes(proposal.result):
-            draw_warning(t.reason(note))
         with draw_table((t("Name that users type"), t("Access domain"), t("Record type"))):
             for name in names[:MAX_ROWS]:
                 of_name = config.domains_named(name)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Set
+from collections.abc import Callable, Mapping
 from functools import partial
 from itertools import count
 
@@ -46,13 +46,6 @@ class OwnPools:
             self.values["ttl"] = ttl
             self.controls.draw()
         self._suggested_ttl = ttl
-
-    def withdraw(self, refused: Set[str]) -> None:
-        """Returns to the defaults of the advised fields that a node of an earlier release has refused."""
-        for field in refused & ADVISED.keys():
-            if self.values.get(field) == ADVISED[field]:
-                del self.values[field]
-                self.controls.draw()
 
     def _created(self) -> Draft:
         return self._related.created_for(references(KIND, self.values), Draft())

@@ -18,8 +18,6 @@ from trunkline.console.parts.widgets import Text
 from trunkline.documents.pool import Address
 from trunkline.documents.values.words import items_of, plain_punctuation
 from trunkline.reasons.reason import Reason
-from trunkline.results.documents import ScenarioSetUp
-from trunkline.scenarios.extras import notes_on_left_out
 from trunkline.scenarios.notes import second_addresses
 from trunkline.scenarios.scenario import Scenario
 from trunkline.scenarios.schema import schema_of
@@ -172,7 +170,7 @@ class ScenarioInputs:
         documents = stored_documents(result.documents)
         addresses = [document for document in documents.values() if isinstance(document, Address)]
         existing = await self._addresses_with_endpoints_of(addresses)
-        self.notes = [*left_out_notes(result), *second_addresses(addresses, existing.values())]
+        self.notes = [*second_addresses(addresses, existing.values())]
         draft = Draft({id: DocumentEdit(None, document) for id, document in documents.items()})
         for address in addresses:
             if before := existing.get(address.name):  # an IPv4 address that is paired with a new IPv6 address
@@ -186,13 +184,6 @@ class ScenarioInputs:
                 names.update(await addresses_with(self._ctx, address.endpoint))
         state = await self._ctx.read_documents(DocumentId(Address.kind, name) for name in names)
         return state.of_kind(Address)
-
-
-def left_out_notes(result: ScenarioSetUp) -> list[Reason]:
-    """The notes on fields that a scenario has left out for an older node, in a form that can be translated."""
-    return [
-        note for note in notes_on_left_out({"server", "public_names", "fail_over_alone"}) if str(note) in result.notes
-    ]
 
 
 def parse_input(schema: Schema, text: str) -> Json:

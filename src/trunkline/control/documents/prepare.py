@@ -13,7 +13,6 @@ from trunkline.control.documents.former_names import warn_of_former_names
 from trunkline.control.documents.lost_orders import lost_orders
 from trunkline.control.documents.new_problems import find_new_problems
 from trunkline.control.documents.server_comparison import compare_servers
-from trunkline.control.documents.servers import listing
 from trunkline.control.roles import Principal
 from trunkline.control.teams.handover import warn_of_handovers
 from trunkline.control.teams.losses import warn_of_losses
@@ -70,7 +69,6 @@ def prepare(
     is_for_all_names = change.covers_all and not (draft.as_sent or draft.warnings)  # or else it says what it leaves
     draft = _with_authors(_without_unreadable_sites(draft, cluster), present, principal)
     draft = replace(draft, put=with_line_codes(draft.put, present.lines))
-    draft = _without_unreadable_marks(draft, cluster)
     draft = _with_orders_of_servers(_with_apprise_urls(draft), present)
     draft = replace(draft, deleted=[*draft.deleted, *orders_of_deleted(present, draft.written, draft.deleted)])
     draft = _with_orders_of_sites(draft, present)
@@ -217,24 +215,13 @@ def _with_orders_of_sites(draft: Draft, present: Config) -> Draft:
 
 
 def _without_unreadable_sites(draft: Draft, cluster: Cluster) -> Draft:
-    """A site can be drained although an older node does not know the field `for_site`."""
+    """Leaves out `for_site` beside a node of 37a194a3, which does not know it: a drain must never be refused."""
     marked = [new for new in draft.put if (type(new) is Override or type(new) is Maintenance) and new.for_site]
     if not (marked and cluster.unreadable_by_others(marked)):
         return draft
     unmarked = {key_of(order): order.model_copy(update={"for_site": False}) for order in marked}
     put = [unmarked.get(key_of(document), document) for document in draft.put]
     return replace(draft, put=put, warnings=(*draft.warnings, Problem("", "", Reason("site_order_forgotten"))))
-
-
-def _without_unreadable_marks(draft: Draft, cluster: Cluster) -> Draft:
-    """A server can be disabled although an older node does not know the field `stays_disabled`."""
-    marked = {key_of(new): new for new in draft.carried_over if type(new) is Address and new.stays_disabled}
-    if not (marked and cluster.unreadable_by_others(marked.values())):
-        return draft
-    unmarked = {key: address.model_copy(update={"stays_disabled": False}) for key, address in marked.items()}
-    carried_over = [unmarked.get(key_of(document), document) for document in draft.carried_over]
-    warning = Problem("", "", listing("disabled_part_forgotten", [name for _, name in marked]))
-    return replace(draft, carried_over=carried_over, warnings=(*draft.warnings, warning))
 
 
 def _with_apprise_urls(draft: Draft) -> Draft:

@@ -3,9 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Container, Iterator, Sequence
-from contextlib import contextmanager
-from dataclasses import replace
+from collections.abc import Container, Iterator, Sequence
 
 from trunkline.control.delegation.check import addresses_in_zone
 from trunkline.control.documents.change import ConfigChange, Draft
@@ -16,7 +14,7 @@ from trunkline.documents.config import Config
 from trunkline.documents.document import Document
 from trunkline.documents.monitors.host import host_for
 from trunkline.documents.monitors.monitor import Monitor
-from trunkline.documents.pool import Address, Pool
+from trunkline.documents.pool import Pool
 from trunkline.documents.values.dns_name import parse_name, with_parents
 from trunkline.documents.zones.move_rules import listed_nameservers
 from trunkline.documents.zones.zone import Zone
@@ -33,7 +31,6 @@ from trunkline.scenarios.scenario import Scenario
 from trunkline.scenarios.server_names import with_server_names
 from trunkline.scenarios.server_scenario import ServerScenario
 from trunkline.scenarios.way_in import address_type, is_whole_domain, name_in_zone, small_zone
-from trunkline.scenarios.within import is_about_new_retry
 
 NAME_SERVER_FIELDS = ("nameservers", "nameserver_addresses")
 
@@ -76,13 +73,12 @@ def _has_name_servers(zone: Zone, scenario: Scenario) -> bool:
     return all(address in addresses_in_zone(zone, parse_name(server)) for server, address in scenario.glue)
 
 
-def set_up(scenario: Scenario, teams: Sequence[str] = (), without: Collection[str] = ()) -> ConfigChange:
+def set_up(scenario: Scenario, teams: Sequence[str] = ()) -> ConfigChange:
     """The change that creates the objects of the scenario.
 
     A zone that already exists stays as it is, and a name that has only IPv4 can get IPv6. If any other object exists,
     the change is refused with DocumentError.
     `teams` are the caller's teams. The objects go to the team that owns the scenario's name, or else to the first team.
-    The objects are created `without` these fields.
     """
 
     def derive(present: Config) -> Draft:
@@ -93,35 +89,11 @@ def set_up(scenario: Scenario, teams: Sequence[str] = (), without: Collection[st
         if problems := list(_problems(present, scenario, created)):
             raise DocumentError(problems)
         created = [document for document in created if key_of(document) not in present.documents]
-        documents = (_without(document, without) for document in (*created, *paired))
+        documents = *created, *paired
         new_documents = [document for document in documents if document != present.documents.get(key_of(document))]
         return Draft(put=with_teams(new_documents, present, new_teams))
 
     return ConfigChange(derive, reason=str(Reason("change_scenario", name=scenario.code)))
-
-
-def _without(document: Document, fields: Collection[str]) -> Document:
-    if not isinstance(document, Monitor | Address | AccessDomain):
-        return document
-    model_fields = type(document).model_fields
-    return document.model_copy(update={name: model_fields[name].default for name in fields if name in model_fields})
-
-
-@contextmanager
-def advising_on_within(scenario: Scenario) -> Iterator[None]:
-    """If this block is refused because older nodes lack the field that `within` adds, says what to give instead."""
-    try:
-        yield
-    except DocumentError as error:
-        if not isinstance(scenario, ServerScenario) or scenario.retry_interval is not None:
-            raise
-        problems = list(error.problems)
-        for position, problem in enumerate(problems):
-            if is_about_new_retry(problem):
-                remedy = Reason("replace_within", options=scenario.options_without_retry())
-                problems[position] = replace(problem, reason=problem.reason.with_remedy(remedy))
-                raise DocumentError(problems) from None
-        raise
 
 
 def remaining_steps(config: Config, scenario: Scenario, created: Sequence[Document]) -> tuple[str, ...]:

@@ -37,10 +37,6 @@ TEXTS = {
         "options or within",
         "按 {values:、}，用户在 {seconds} 秒内切换，达不到 {within} 秒 | 请调低或去掉这些选项，或去掉 within",
     ),
-    "replace_within": Text(
-        "upgrade all nodes first, or replace --within with `{options}`, with which users move a little later",
-        "请先升级所有节点，或将 --within 换成 `{options}`（用户切换会稍慢）",
-    ),
     "users_move_within": Text("users move within {seconds} s: {cause}", "用户在 {seconds} 秒内切换：{cause}"),
     "within_missed": Text(
         "this is longer than the chosen {within} s | lower the TTL, or check the existing addresses more often",
@@ -51,23 +47,9 @@ TEXTS = {
         "a response slower than {timeout} s counts as a failure",
         "每个探测点每 {interval} 秒检查一次每台服务器；Local DNS 每 {ttl} 秒重新查询；响应慢于 {timeout} 秒即算失败",
     ),
-    "extras_left_out": Text(
-        "the monitor has no {fields:, }, because a node is too old for it | set it after you have upgraded all nodes",
-        "有节点版本过旧，因此监控未设置 {fields:、} | 请在升级所有节点后再设置",
-    ),
     "all_down_not_changed": Text(
         "{name} exists, and keeps its all_down | to change it, run `trunkline set domain {name} {setting}`",
         "{name} 已存在，其 all_down 保持不变 | 如需修改，请运行 `trunkline set domain {name} {setting}`",
-    ),
-    "responding_left_out": Text(
-        "the name has no `all_down: responding`, because a node is too old for it | "
-        "set it after you have upgraded all nodes",
-        "有节点版本过旧，因此域名未设置 `all_down: responding` | 请在升级所有节点后再设置",
-    ),
-    "server_left_out": Text(
-        "the addresses have no `server`, because a node is too old for it | until you have upgraded all nodes and set "
-        "it, give all IP addresses of a machine to drain it",
-        "有节点版本过旧，因此地址未设置 `server` | 在升级所有节点并设置之前，摘除机器时请指定其所有 IP 地址",
     ),
     "public_name_taken": Text(
         "{name} is also a public name of {other} | remove it from one of them",

@@ -99,11 +99,6 @@ TEXTS = {
         "that too",
         "{name} 上单独停用的地址保持停用：{names:、}[ 及另外 {more} 个] | 如需一并启用，请再次执行此命令",
     ),
-    "disabled_part_forgotten": Text(
-        "while an older node runs, enabling the server will also enable {names:, }[ and {more} more] | drain these "
-        "addresses to keep them out",
-        "有旧版本节点在运行，启用该服务器时也会启用 {names:、}[ 及另外 {more} 个地址] | 如需保持下线，请摘除这些地址",
-    ),
     "server_partly_enabled": Text(
         "{name} is disabled, but not {names:, }[ and {more} more] | disable these addresses too",
         "{name} 已停用，但 {names:、}[ 及另外 {more} 个地址] 未停用 | 请一并停用这些地址",

@@ -31,17 +31,6 @@ TEXTS = {
         "--servers-of for own checks",
         "按 {name} 的检查和此 TTL，用户无法在 {within} 秒内切换 | 请去掉该选项，或用 --servers-of 创建独立检查",
     ),
-    "fail_over_alone_left_out": Text(
-        "`fail_over_alone` is off, because a node is too old for it | after you have upgraded all nodes, "
-        "`trunkline doctor` has the command that switches it on",
-        "有节点版本过旧，因此未开启 `fail_over_alone` | 升级所有节点后，`trunkline doctor` 会给出开启它的命令",
-    ),
-    "public_names_left_out": Text(
-        "the names have no `public_names`, because a node is too old for it | set it after you have upgraded all "
-        "nodes; until then, the certificate and the page of a name that shares pools are not watched",
-        "有节点版本过旧，因此未设置 `public_names` | 请在升级所有节点后再设置；在此之前，"
-        "共用地址池的域名的证书和页面不会被检查",
-    ),
     "sharers_lack_ipv6": Text(
         "other names on the same pools still have no IPv6 | to add it, run `{command}`",
         "使用相同地址池的其他域名仍没有 IPv6 | 如需添加，请运行 `{command}`",
