@@ -17,12 +17,11 @@ from trunkline.control.documents.change import Draft
 from trunkline.control.documents.prepare import PreparedChange, with_serials
 from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
-from trunkline.documents.node_documents import KeptSerial, Promotion, SerialSkip
+from trunkline.documents.node_documents import Promotion, SerialSkip
 from trunkline.documents.validation.warn import warn
 from trunkline.documents.zones.serial import (
     copied_revisions,
     corrections,
-    has_raised_serials,
     is_newer,
     noted_deletions,
     published_serial,
@@ -275,18 +274,3 @@ def _corrected(before: Config, after: Config) -> Config:
             return after
         after = changed(after, put, deleted, is_old=True)
     raise AssertionError(f"corrected again and again: {put}")
-
-
-@pytest.mark.parametrize(
-    ("documents", "is_raised"),
-    [
-        ([with_serial(DAY)], False),
-        ([with_serial(DAY), KeptSerial(name=NAME, serial=DAY + 5, after=1)], True),
-        ([with_serial(None), SerialSkip().raised()], True),
-        ([with_serial(DAY), SerialSkip().raised()], False),
-        ([Zone.model_validate({"name": NAME, **FROM_PRIMARY}), SerialSkip().raised()], False),
-    ],
-    ids=["as in the file", "kept", "skipped", "skipped, but the file decides", "not transferred yet"],
-)
-def test_whether_a_node_that_keeps_no_serials_would_serve_another(documents: list[Document], is_raised: bool) -> None:
-    assert has_raised_serials(Config.of(documents, revision=START)) is is_raised

@@ -9,10 +9,8 @@ from pathlib import Path
 
 import pytest
 
-from tests.support.given import records, zone
 from tests.support.in_process_node import NodeHarness, NodeWithoutLoops, healthy
-from trunkline.documents.document import Document
-from trunkline.documents.node_documents import NO_SKIP, ClusterNode, KeptSerial
+from trunkline.documents.node_documents import ClusterNode
 from trunkline.replication.cluster_watch import nodes_behind
 from trunkline.replication.members import SILENT_AFTER, Members
 from trunkline.results.nodes import Member, NodeRole, RolloutState
@@ -21,12 +19,12 @@ DAY = 86_400.0
 NODES = [ClusterNode(name=name, joined=1.0) for name in ("ns1", "ns2", "ns3")]
 
 
-def members_with(folder: Path, *documents: Document) -> Members:
-    """The members as seen by ns1, which has read these documents and shares them with ns2 and ns3."""
+def members_with(folder: Path) -> Members:
+    """The members as seen by ns1, which shares its documents with ns2 and ns3."""
     harness = NodeHarness(folder, place="ns1", node_type=NodeWithoutLoops)
 
     async def read_documents() -> None:
-        await harness.put(*NODES, *documents)
+        await harness.put(*NODES)
         async with harness.running():
             await harness.first_checks()
 
@@ -69,15 +67,6 @@ def test_time_of_the_last_alert_does_not_depend_on_the_clock_of_its_sender(membe
     assert members.last_alert() == pytest.approx(now - 30, abs=5)
 
 
-@pytest.mark.parametrize(("process", "unwritten"), [("first", "digest"), ("after a downgrade", "")])
-def test_a_node_does_not_seem_old_because_an_old_node_relays_its_status(
-    members: Members, process: str, unwritten: str
-) -> None:
-    members.note(replace(member("ns2", 100), process="first", unwritten="digest"))
-    members.note(member("ns3", 200), [replace(member("ns2", 200), process=process)])
-    assert [other.unwritten for other in members.others() if other.name == "ns2"] == [unwritten]
-
-
 def test_older_information_does_not_replace_newer(members: Members) -> None:
     now = time.time()
     members.note(member("ns3", now))
@@ -114,32 +103,6 @@ def test_replica_is_only_blamed_for_a_revision_that_it_can_get(primary_silent_fo
     primary = replace(member, name="ns1", role=NodeRole.PRIMARY, heard=now - primary_silent_for)
     replica = replace(member, name="ns2", revision=5, published=5, heard=now - replica_silent_for, rollout=rollout)
     assert nodes_behind(member, [primary, replica]) == behind
-
-
-COPIED = zone(secondaries=["192.0.2.53"])
-OWN_SERIAL = zone("example.com", records("@", "SOA", "ns1 admin 2026122201 7200 900 1209600 300"))
-
-
-@pytest.mark.parametrize(
-    ("documents", "differ"),
-    [
-        ([COPIED], False),
-        ([COPIED, NO_SKIP.raised()], True),
-        ([COPIED, KeptSerial(name="example.com", serial=500, after=1)], True),
-        ([OWN_SERIAL, NO_SKIP.raised()], False),
-        ([NO_SKIP.raised()], False),
-    ],
-    ids=["plain serials", "after a promotion", "a kept serial", "the zone's own serial", "no zone"],
-)
-def test_node_of_an_older_release_is_named_if_it_has_other_serials(
-    tmp_path: Path, documents: list[Document], differ: bool
-) -> None:
-    members = members_with(tmp_path, *documents)
-    old = member("ns2", time.time())
-    new = replace(member("ns3", time.time()), asks_to_take_over=True)
-    members.note(new)
-    members.note(old, [replace(new, asks_to_take_over=False)])  # it drops the fields that it does not know
-    assert members.with_other_serials() == (("ns2",) if differ else ())
 
 
 @pytest.mark.anyio

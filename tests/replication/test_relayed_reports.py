@@ -8,7 +8,6 @@ from collections.abc import AsyncIterator, Callable, Sequence
 from contextlib import AsyncExitStack, asynccontextmanager
 from pathlib import Path
 from typing import Any, cast
-from unittest.mock import Mock
 
 import pytest
 
@@ -141,20 +140,3 @@ async def test_report_is_passed_on_once_and_not_to_its_sender(tmp_path: Path, se
 
         accept_relayed(node, [message], "ns3")  # it seems later now, because it has the same ages
         assert not to_sender.due.is_set()
-
-
-async def test_node_whose_name_arrives_during_a_message_does_not_get_its_own_reports(tmp_path: Path) -> None:
-    sent_locations = []
-
-    async def report(message: Reports) -> None:
-        sent_locations.append(message.place)
-        exchange.name = "ns2"
-
-    async with Cluster(tmp_path).running(*DOCUMENTS) as (member, *_):
-        exchange = ReportExchange(member.node, member.members, Mock(report=report))
-        with exchange.listening():
-            await exchange.send(True)
-            reports = [Report(TASK, name, TaskState.OK, text("connected"), 0, 0) for name in ("ns1", "ns2", "ns3")]
-            member.node.monitoring.checks.pass_on(reports, "")
-            await exchange.send(False)
-    assert sent_locations == ["ns1", "ns3"]

@@ -28,7 +28,6 @@ class Failover:
         self.resolvers = resolvers
         self.room = room
         self.is_stated = is_stated
-        self.counts_answers = True
         monitor = {"protocol": "http", "load_header": "X-Load", "interval": 10} if is_stated else {}
         capacities = {"main": None, "standby": None if is_stated else room, "cloud": cloud_room}
         domain = given.domain(pools=capacities, policy="sequence", spill_over=True, ttl=TTL)
@@ -58,7 +57,7 @@ class Failover:
         counted = {KEY: Given(answers, self.now - TTL, TTL, is_current=True)}
         stated = {"standby": answers.get("standby", 0) / self.room} if self.is_stated else {}
         rates = {(KEY, ("default",)): (sum(answers.values()),)}
-        measured = Measured(rates, stated, counted if self.counts_answers else None)
+        measured = Measured(rates, stated, counted)
         compiler = self.sites.compiler
         demand = self.pacer.next_demand(compiler, self.compiled, self.availability, measured, self.now)
         self.compiled = compiler.recompile(self.compiled, self.sites.config, self.availability, (), demand)
@@ -166,14 +165,6 @@ def test_too_few_answers_prove_no_overload(scale, is_corrected):
 def test_a_slight_counted_overload_is_corrected_only_if_it_lasts():
     node = Failover([(position, 100 * size) for position, size in with_large(38, 5)], room=4000)
     assert node.run(4) == [108, 108, 108, 83]
-
-
-def test_beside_a_node_of_an_older_release_there_are_no_ceilings():
-    node = Failover(with_large(20, 35))
-    node.run(3)
-    node.counts_answers = False
-    node.run(1)
-    assert percent_on(node.compiled, "default") == {"standby": 40, "cloud": 60}
 
 
 def test_a_standby_that_states_three_times_its_room_is_relieved_in_one_step():

@@ -51,7 +51,6 @@ class TwoResolvers:
             self.key = "www.example.com/A"
             self.resolvers = inseparable("pool", "a2", "b2")
         self.sampled = {(self.key, network): 1000 for network in self.resolvers}
-        self.counts_answers = True
         self.sites = Sites.of(documents)
         self.availability = given.availability(self.sites.config)
         rates = {(self.key, ("default",)): (100.0,)}
@@ -75,7 +74,7 @@ class TwoResolvers:
         return loads
 
     def decide(self):
-        answers = {self.key: Given(self.loads(), self.now - TTL, TTL, is_current=True)} if self.counts_answers else None
+        answers = {self.key: Given(self.loads(), self.now - TTL, TTL, is_current=True)}
         measured = Measured(self.compiled.demand.rates, {}, answers, lambda: self.sampled)
         compiler = self.sites.compiler
         demand = self.pacer.next_demand(compiler, self.compiled, self.availability, measured, self.now)
@@ -115,14 +114,11 @@ def test_a_salt_that_would_gain_little_is_not_taken():
     assert not node.compiled.demand.salts
 
 
-def test_a_new_deciding_node_keeps_the_salt_unless_a_node_of_an_older_release_is_among_the_nodes():
+def test_a_new_deciding_node_keeps_the_salt():
     node = TwoResolvers("two pools")
     node.run(1)
     node.pacer = Pacer()
     assert node.run(3) == [50] * 3
-    node.counts_answers = False
-    node.run(1)
-    assert not node.compiled.demand.salts
 
 
 @pytest.mark.parametrize("layout", ["one pool", "two pools"])

@@ -55,10 +55,6 @@ class Cluster(Protocol):
         """The nodes whose release does not know the states of countries."""
         ...
 
-    def without_shared_changes(self) -> tuple[str, ...]:
-        """The reachable nodes whose release takes no unwritten changes from other nodes."""
-        ...
-
     def drain_progress(self, name: str, since: float) -> DrainProgress | None:
         """How far the drain of that address, begun at `since`, has got; None if there is nothing to add to this node's
         answers."""
@@ -88,9 +84,6 @@ class Alone:
         return ()
 
     def without_states(self) -> tuple[str, ...]:
-        return ()
-
-    def without_shared_changes(self) -> tuple[str, ...]:
         return ()
 
     def drain_progress(self, name: str, since: float) -> DrainProgress | None:

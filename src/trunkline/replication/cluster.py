@@ -36,10 +36,6 @@ class KnownNodes:
     def without_states(self) -> tuple[str, ...]:
         return self.members.schemas.lacking(STATE_LINES)
 
-    def without_shared_changes(self) -> tuple[str, ...]:
-        heard = [member for member in self.members.others() if member.reachable and member.heard]
-        return tuple(sorted(member.name for member in heard if not member.unwritten))
-
     def drain_progress(self, name: str, since: float) -> DrainProgress | None:
         return self.drains.progress(name, since)
 

@@ -30,7 +30,6 @@ from trunkline.results.problem_types import (
     ROLLOUT,
     RUNS_TWICE,
     SECOND_PRIMARY,
-    SERIALS_DIFFER,
     TOO_OLD,
     UNREACHABLE,
     URL_FAILS,
@@ -76,7 +75,6 @@ PROBLEM_TYPES = (
     LAGS,
     RUNS_TWICE,
     SECOND_PRIMARY,
-    SERIALS_DIFFER,
     TOO_OLD,
     CLOCKS,
     ROLLOUT,
@@ -139,7 +137,6 @@ class ClusterWatch:
                 await self._compare()
                 self._report(RUNS_TWICE, self._members.names_used_twice(), "nodes_run_twice")
                 self._report(SECOND_PRIMARY, self._members.primaries(), "two_primaries")
-                self._report(SERIALS_DIFFER, self._members.with_other_serials(), "serials_differ")
                 self._report_old_nodes()
                 self._report_clocks()
                 self._note_problems_of_others()

@@ -183,7 +183,8 @@ class DrainWatch:
         return _answering(member, "drain_node_cut_off", is_late=is_late and port is Port.ACCEPTS)
 
     def _has_stored_drain(self, member: Member, name: str) -> bool:
-        """Whether a node that does not list its drains answers from a revision that has this one."""
+        """Whether a node that does not list its drains, as before 82ca4f9a, answers from a revision that has this one.
+        A drain must be confirmed beside a node of any release."""
         key = "override", name
         revision = self._node.stored.revisions.get(key)
         return (

@@ -13,7 +13,6 @@ from typing import NamedTuple
 
 from trunkline import __version__
 from trunkline.documents.config import Config
-from trunkline.documents.zones.serial import has_raised_serials
 from trunkline.health.report_delay import MANY_TASKS
 from trunkline.node.node import Node
 from trunkline.replication.digest import AnswersDigest, configuration_digest
@@ -111,9 +110,6 @@ class Members:
         self._busy_until: dict[str, float] = {}
         self._clock_offsets: dict[str, float] = {}
         """Seconds by which the clock of each node is ahead of the clock of this node."""
-        self._ignores_raised_serials: dict[str, bool] = {}
-        """Whether each node runs a release that ignores raised SOA serials. This is taken only from a node's own
-        messages, because an old node drops the newer fields of a status that it relays."""
         self.primary_url = ""
         """The URL at which this node, a replica, follows the primary."""
         self.failing_urls: set[str] = set()
@@ -138,25 +134,15 @@ class Members:
     def note(self, sender: Member, others: Iterable[Member] = ()) -> None:
         """Stores the status of the sender. `others` are statuses that the sender relays; each is stored unless a newer
         status of its node is known."""
-        # The release that added raised serials also added `asks_to_take_over`, so that field identifies that release.
-        self._ignores_raised_serials[sender.name] = not sender.asks_to_take_over
         for member, contact_time in self.note_running(sender, others):
             self._problems.note(member, contact_time)
             is_newer = contact_time >= self._last_contact.get(member.name, contact_time)
             if is_newer and member.name != self.node.place:
-                self._statuses[member.name] = self._with_dropped_fields(member)
+                self._statuses[member.name] = member
                 self._last_contact[member.name] = contact_time
                 self.schemas.note(member, sender)
         for listener in self.listeners:
             listener()
-
-    def _with_dropped_fields(self, member: Member) -> Member:
-        """An old node drops what a status says about unwritten changes when it relays it. The last known values stay,
-        or else the status would seem to come from an old node too."""
-        known = self._statuses.get(member.name)
-        if member.unwritten or known is None or known.process != member.process:
-            return member
-        return replace(member, unwritten=known.unwritten, revoked_tokens=known.revoked_tokens)
 
     def note_running(self, sender: Member, others: Iterable[Member] = ()) -> Sequence[tuple[Member, float]]:
         """Notes which processes run, and which nodes act as the primary. Returns each status in the message, with the
@@ -342,11 +328,6 @@ class Members:
         promotion names the primary for all nodes.
         """
         return () if self.primary else self._primaries.concurrent(NodeRole.PRIMARY, time.monotonic())
-
-    def with_other_serials(self) -> tuple[str, ...]:
-        """The reachable nodes that answer with other SOA serials than this node, because they run an older release."""
-        names = sorted(name for name in self._reachable_names() if self._ignores_raised_serials.get(name))
-        return tuple(names) if names and has_raised_serials(self.node.stored) else ()
 
     def wrong_clocks(self) -> Mapping[str, float]:
         """The nodes whose clocks differ much from this node's clock, with the seconds by which they are ahead."""

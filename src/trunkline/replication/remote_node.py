@@ -250,11 +250,6 @@ class RemoteNode:
             partial(self._large_transfers.request, "POST", path, content=archive, params={"since": since})
         )
 
-    async def report(self, reports: Reports) -> None:
-        """Sends the check results of one location."""
-        body = reports.model_dump(mode="json")
-        await in_daemon_thread(partial(self._http.json, "POST", "/v1/reports", json=body))
-
     async def relay(self, name: str, messages: Sequence[Reports]) -> None:
         """Sends check results of any locations, as the node `name`."""
         count = sum(len(message.reports) + len(message.lookups) for message in messages)

@@ -20,7 +20,6 @@ from trunkline.node.node import Node
 from trunkline.replication.members import Members
 from trunkline.replication.remote_node import RemoteNode
 from trunkline.replication.report_queue import ReportQueue, current_reports
-from trunkline.replication.schema import RELAYED_REPORTS
 from trunkline.runtime.threads import is_set_within
 
 REPORT_INTERVAL = 0.05
@@ -68,27 +67,13 @@ class ReportExchange:
             return
         place = self._node.place
         messages = [message for message in self._queue.take(self._node.allowed, place) if message.place != self.name]
-        if not self._members.schemas.supports(self.name, RELAYED_REPORTS):
-            for message in filter(self._suits_older_release, messages):
-                await self._other.report(message)
-        elif messages:
+        if messages:
             await self._other.relay(place, messages)
         await self._pause_after(messages)
 
     async def _pause_after(self, messages: Collection[Reports]) -> None:
         troubled = sum(report.is_troubled for message in messages for report in message.reports)
         await asyncio.sleep(pause_after_message(REPORT_INTERVAL, len(self._node.monitoring.health.reports), troubled))
-
-    def _suits_older_release(self, message: Reports) -> bool:
-        """Whether a node of an older release can be sent this message. Such a node takes the sender for the location
-        itself, and would derive the lines of an agent from this node's IP address, unless they are configured."""
-        if message.place == self._node.place:
-            return True
-        config = self._node.stored
-        location = config.location_documents.get(message.place)
-        has_fixed_lines = message.place in config.nodes or bool(location and location.lines)
-        is_of_third_location = self.name not in ("", message.place)  # the name may have arrived during the last message
-        return is_of_third_location and has_fixed_lines
 
     async def receive(self, restarted: bool) -> None:
         """Fetches the next reports, and all current reports if this node may have missed some."""

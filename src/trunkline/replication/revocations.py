@@ -73,9 +73,6 @@ async def confirm_revocation(members: Members, names: Collection[str]) -> tuple[
         node.send_status()  # the responses have the statuses of the others
         await asyncio.sleep(POLL_INTERVAL)
     reasons = [Reason("revocation_not_stored")] if is_unwritten else []
-    unconfirmed_names = {member.name for member in unconfirmed}
-    if older_names := unconfirmed_names.intersection(node.cluster.without_shared_changes()):
-        reasons.append(Reason("revocation_not_passed_on", nodes=tuple(sorted(older_names))))
-    if other_names := unconfirmed_names - older_names:
-        reasons.append(Reason("revocation_unconfirmed", nodes=tuple(sorted(other_names))))
+    if unconfirmed:
+        reasons.append(Reason("revocation_unconfirmed", nodes=tuple(sorted(member.name for member in unconfirmed))))
     return tuple(Problem("", "", reason) for reason in reasons)

@@ -226,7 +226,7 @@ SECOND_PRIMARY = ProblemType("second_primary", kinds.NODE)
 """Several nodes accept writes as the primary."""
 
 SERIALS_DIFFER = ProblemType("serials_differ", kinds.NODE)
-"""Nodes give a zone different serials."""
+"""Nodes give a zone different serials. Only nodes of 5df64785 and before report it."""
 
 TOO_OLD = ProblemType("node_too_old", kinds.NOTICE, shared=True)
 """Other nodes run a release before the previous one."""

@@ -63,8 +63,7 @@ class Measured(NamedTuple):
     rates: Rates
     utilisation: Mapping[str, float] = {}
     """By address."""
-    answers: Answers | None = MappingProxyType({})
-    """None while a node of an older release is among the nodes."""
+    answers: Answers = MappingProxyType({})
     sampled: Callable[[], Sampled] = dict
     """Returns the queries that the deciding node has sampled. It is called only when shares are corrected."""
 
@@ -169,9 +168,6 @@ class _Step:
         stated = self.measured.utilisation if is_settled and not agreed.too_coarse else {}
         learned = self.loads.learned(observation.average, stated)
         target = replace(agreed, rates=observation.average.rates, capacities=learned)
-        if self.measured.answers is None:  # an older node knows no ceilings or salts, and would answer differently
-            demand = self._towards(target, is_settled=is_settled)
-            return Correction(Corrector(), Demand(demand.rates, demand.capacities))
         counted = CountedAnswers.of(answers if are_counted else ())
         is_due = is_settled and observation.at - corrector.acted_at >= self.delay
         if not (is_due and self._may_need_correction(counted)):
@@ -194,7 +190,7 @@ class _Step:
         return correction._replace(demand=demand)
 
     def _answers(self) -> list[Given]:
-        answers = self.measured.answers or {}
+        answers = self.measured.answers
         keys = (key for competitor in self.loads.competition.competitors for key in competitor.keys)
         return [answers[key] for key in keys if key in answers]
 

@@ -378,9 +378,6 @@ class _Submission:
         is_published = await node.answers.revisions.wait_until_published(node.allowed, within=PUBLISH_TIMEOUT)
         reason = Reason("override_not_stored", error=reason_of(failure))
         warnings = tuple(Problem(f"{kind} {name}", "", reason) for kind, name in sorted(_keys_of(prepared)))
-        if older_nodes := node.cluster.without_shared_changes():
-            not_passed_on = Reason("override_not_passed_on", nodes=older_nodes)
-            warnings += tuple(Problem(warning.place, "", not_passed_on) for warning in warnings)
         changes = document_changes(prepared.before, prepared.after)
         return ApplyResult(node.stored.revision, changes, is_published, warnings)
 

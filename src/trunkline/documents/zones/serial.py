@@ -73,18 +73,6 @@ def _serial_at(zone: Zone, revision: int, kept_serial: KeptSerial | None) -> int
     return (soa_serial + revision) % SERIALS if _has_copies(zone) else soa_serial
 
 
-def has_raised_serials(config: Config) -> bool:
-    """Whether a zone would have another serial without the objects that keep serials from decreasing."""
-    for name, zone in config.zones.items():
-        may_be_raised = config.serial_skip.skipped or name in config.kept_serials
-        if zone.awaits_transfer or not may_be_raised:
-            continue
-        plain_serial = _serial_at(zone, config.revisions[Zone.kind, name], kept_serial=None)
-        if published_serial(config, zone) != plain_serial:
-            return True
-    return False
-
-
 def _is_only_a_copy(zone: Zone) -> bool:
     """Whether the zone has primaries but no secondaries. It then always has the serial of its primaries."""
     return bool(zone.primaries) and not zone.secondaries

@@ -106,10 +106,9 @@ class DemandSteps(Loop):
             if counted.local.seconds < MIN_COUNTED_SECONDS:
                 return None
             rates = _at_least(counted.rates, compiled.demand.rates) if overdue else counted.rates
-            has_older_node = any(reading.counted.answers is None for reading in self._queries.readings.values())
             answers = {} if overdue else counted.answers  # partial figures would show wrong proportions
             sampled = cache(lambda: count_by_network(samples, compiled))
-            measured = Measured(rates, utilisation, None if has_older_node else answers, sampled)
+            measured = Measured(rates, utilisation, answers or {}, sampled)
             return self._pacer.next_demand(published.compiler, compiled, published.availability, measured, now)
 
         return await asyncio.to_thread(decide)

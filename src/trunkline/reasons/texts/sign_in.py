@@ -41,11 +41,6 @@ TEXTS = {
         "not confirmed by {nodes:, } | if such a node runs but is cut off, repeat the revocation at that node",
         "尚未得到 {nodes:、} 的确认 | 如果这些节点仍在运行但与其他节点失去联系，请在这些节点上重复吊销",
     ),
-    "revocation_not_passed_on": Text(
-        "the token stays valid at {nodes:, }, whose release gets revocations only from the store | "
-        "repair the store, or block the API of that node",
-        "该令牌在 {nodes:、} 上仍然有效：其版本只能从存储获得吊销 | 请修复存储，或封锁这些节点的 API",
-    ),
     "console_not_listed": Text(
         "sign-in is not set up for the console at {url} | "
         "open {listed}, or ask an admin to add this URL to `sign_in.console_urls`",

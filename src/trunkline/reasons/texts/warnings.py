@@ -278,10 +278,6 @@ TEXTS = {
         "已在本节点及其可达的节点上立即生效，稍后写入存储：{error}",
     ),
     "earlier_change_unwritten": Text("an earlier change of it still waits for the store", "此前的变更仍在等待写入存储"),
-    "override_not_passed_on": Text(
-        "does not reach {nodes:, }, whose release gets overrides only from the store | repeat the command at that node",
-        "无法到达 {nodes:、}：其版本只能从存储获得强制状态 | 请在这些节点上重复此命令",
-    ),
     "lines_overlap": Text(
         "more than {limit} combinations of lines | reduce the overlap between custom lines",
         "线路的组合超过 {limit} 种 | 请减少互相重叠的自定义线路",
