@@ -210,7 +210,7 @@ class DocumentClient(HttpConnection):
         return self.read(results.documents.Plan, "POST", "/v1/plan", query, **content)
 
     def price(self, address: str) -> results.traffic.Price:
-        """What checks cost the server of an address. Raises NotFound, also at a node of an earlier release."""
+        """What checks cost the server of an address. Raises NotFound."""
         return self.read(results.traffic.Price, "GET", "/v1/price", {"address": address})
 
     def plan_price(self, documents: Documents) -> results.traffic.Price:

@@ -161,7 +161,7 @@ def _remaining_drain(address: str, drain: Drain, sites: Collection[SiteServers])
 def maintenance_of_site(client: Client, names: Sequence[str]) -> list[str]:
     """The addresses whose maintenance is that of their site. Raises NotFound.
 
-    Older releases do not store `for_site`, so the caller's own plan for all of them counts too.
+    Nodes of 37a194a3 do not store `for_site`, so the caller's own plan for all of them counts too.
     """
     wanted = set(names)
     plans = [planned for planned in planned_maintenance(client) if planned.name in wanted]
