@@ -97,7 +97,7 @@ def test_a_lower_ttl_counts_the_old_one_and_is_found_in_events_by_its_url(
     page.get_by_label(t("New TTL (seconds)")).fill("30")
     button(page, t("Preview")).click()
     expect(preview(page, t)).to_contain_text(
-        {"en": "caches follow within 120 s", "zh": "缓存在 120 秒内更新"}[t.language]
+        {"en": "Caches follow within 120 s", "zh": "缓存在 120 秒内更新"}[t.language]
     )
     agree(page, t)
 
