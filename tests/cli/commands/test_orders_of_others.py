@@ -87,6 +87,15 @@ def test_own_orders_and_orders_beside_others_lose_nothing(do, first, person, sec
     assert "this ends" not in do(person, f"{second} --refuse-harm")
 
 
+def test_a_series_that_is_ordered_again_has_the_occurrence_that_was_skipped(do, gtm):
+    series = SERIES.replace("30h", "2090-01-01T02:00:00Z")
+    do("alice", series)
+    before = orders(gtm)
+    do("alice", "undrain virginia-1 --planned")
+    assert "will be drained from 2090-01-01" in do("alice", series)
+    assert orders(gtm) == before
+
+
 def test_the_preview_that_older_commands_ask_for_replaces_no_drain(do, gtm):
     """They preview each drain without its tag, and --refuse-harm would stop their pipelines."""
     do("alice", "drain virginia-1 --reason fan")

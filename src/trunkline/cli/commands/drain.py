@@ -317,7 +317,8 @@ def _write_maintenance(client: NodeClient, names: Sequence[str], schedule: Maint
     Its write changes no answer, so only a preview shows the harm to names. To refuse harm, the write therefore
     requires the revision that was previewed.
     """
-    maintenances = [schedule.model_copy(update={"name": name}) for name in names]
+    series = schedule.starting_with(schedule.upcoming)  # or the node would keep what an equal series has skipped
+    maintenances = [series.model_copy(update={"name": name}) for name in names]
     if not refuse:
         return apply_orders(client, maintenances, why=schedule.reason)
 
