@@ -58,6 +58,11 @@ def test_a_location_that_is_still_heard_gets_a_second_to_deliver_its_last_report
     assert settles_at(DOWN_FOR_ONE_LINE, UNKNOWN, [down(100), counting(104)], MONITOR, {"": heard}) == until
 
 
+def test_a_location_that_cannot_check_gets_no_further_second():
+    reports = [down(100), replace(counting(104), unable=True)]
+    assert settles_at(DOWN_FOR_ONE_LINE, UNKNOWN, reports, MONITOR, {"": 112}) == 110.25
+
+
 def back(at, grade=Grade.STEADY):
     return report(TaskState.OK, at, Steadiness(0b11110, grade=grade), since=at)
 
@@ -73,7 +78,7 @@ RETURNS = {
     "a later check has failed": ([back(200), still_down(203)], -inf),
     "the other location is lost": ([back(200), still_down(190)], 195.5),
     "only one path was broken": ([passed(200), still_down(199)], -inf),
-    "the failure is new": ([back(200), still_down(201, since=201)], -inf),
+    "the failure is new": ([back(200), still_down(199), still_down(201, since=201)], -inf),
     "the server is half dead": ([back(200, Grade.UNSTEADY), still_down(199)], -inf),
 }
 

@@ -52,7 +52,7 @@ def _counted_at(reports: Collection[Report], monitor: Monitor, last_contact: Map
     time to arrive: a node that gave up on it would publish the address twice, and so fall further behind.
     """
     first_failures = _first_failures(reports)
-    awaited = [report.place for report in reports if report.state is TaskState.OK]
+    awaited = [report for report in reports if report.state is TaskState.OK]
     if not (first_failures and awaited):
         return -inf
     began = min(first_failures)
@@ -62,7 +62,7 @@ def _counted_at(reports: Collection[Report], monitor: Monitor, last_contact: Map
         return -inf
     last_pass = max(first_failures) - monitor.timeout - longest_interval
     promised = last_pass + monitor_detection_time(monitor)
-    heard = min(last_contact.get(location, -inf) for location in awaited)
+    heard = min(-inf if report.unable else last_contact.get(report.place, -inf) for report in awaited)
     return max(promised - PUBLICATION_TIME, min(promised, heard) + DELIVERY_TIME)
 
 
@@ -73,8 +73,9 @@ def _returned_at(reports: Collection[Report], monitor: Monitor) -> float:
     """
     returned = min((report.since for report in reports if report.state is TaskState.OK), default=-inf)
     failures = [report for report in reports if report.state is TaskState.ALERT]
-    awaited = [report.checked for report in failures if max(report.since, report.checked - monitor.timeout) < returned]
-    if not awaited or any(report.steadiness.fails_often for report in reports):
+    awaited = [report.checked for report in failures if report.checked - monitor.timeout < returned]
+    has_new_failure = any(report.since >= returned for report in failures)
+    if not awaited or has_new_failure or any(report.steadiness.fails_often for report in reports):
         return -inf
     return min(returned, max(awaited)) + (1 + JITTER) * monitor.interval
 
