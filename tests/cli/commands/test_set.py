@@ -157,6 +157,7 @@ def test_a_pattern_changes_monitors_in_one_write_and_keeps_their_secrets(run: Ru
     assert gtm.list("monitor").revision == before.revision + 2
     assert run("export").stdout.count("hunter2") == 4
 
-    for arguments, code in ((["zz*", "interval=9"], 4), (["x*", "name=a"], 2), (["x*", "places=[nowhere]"], 3)):
-        assert run("set", "monitor", *arguments).exit_code == code
+    assert run("set", "monitor", "zz*", "interval=9").exit_code == 4
+    for assignment, code in {"name=a": 2, "protocol=tcp": 2, "place=null": 2, "places=[nowhere]": 3}.items():
+        assert run("set", "monitor", "x*", assignment).exit_code == code
     assert gtm.list("monitor").revision == before.revision + 2

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from fnmatch import fnmatchcase
 from functools import partial
@@ -76,8 +76,7 @@ def set_fields(
         make_plan = partial(client.plan_edit, edit)
         write = partial(client.edit_many, edit)
     elif kind == "monitor" and (matching := _matching_monitors(client, name)):
-        if "name" in patch:
-            raise typer.BadParameter("a pattern cannot set the name: use trunkline rename")
+        _require_common_fields(patch, matching.body)
         sections = {"monitors": [merge_patch(monitor, patch) for monitor in matching.body]}
         make_plan = partial(client.plan, sections)
         write = partial(client.apply, sections, expected=matching.revision)
@@ -103,6 +102,15 @@ def _matching_monitors(client: Client, pattern: str) -> Fetched[Sequence[Json]] 
         return None
     matching = [monitor for monitor in monitors.body if fnmatchcase(monitor["name"].lower(), pattern.lower())]
     return replace(monitors, body=matching) if matching else None
+
+
+def _require_common_fields(patch: Mapping[str, Json], monitors: Sequence[Json]) -> None:
+    """Another protocol also resets fields, which only the node's change of a single monitor does."""
+    if single := patch.keys() & {"name", "protocol"}:
+        raise typer.BadParameter(f"a pattern cannot set the {min(single)}: give the name of one monitor")
+    for field, value in patch.items():
+        if value is None and not any(field in monitor for monitor in monitors):
+            raise typer.BadParameter(f"these monitors have no field {field}: check the spelling")
 
 
 def _sharing_pools(client: Client, name: str) -> list[str]:
