@@ -203,6 +203,11 @@ PASSES_301 = facts(unexpected_statuses={Task(SERVER, MONITOR, 80): [UnexpectedSt
 PASSES_404 = facts(unexpected_statuses={Task(SERVER, MONITOR, 80): [UnexpectedStatus(MONITOR, 404)]})
 
 
+def second_on_mobile(installation: Installation) -> Installation:
+    with_agent = put(Location(name="mobile2", lines=("mobile",)))(installation)
+    return replace(with_agent, reporting={*installation.reporting, "mobile2"})
+
+
 def divided(*groups) -> Plant:
     """Gives the servers TCP monitors in place of their own: one for each group of locations."""
     timing = {"interval": 5, "timeout": 2, "evaluation_count": 3, "avoid_unsteady": True, "failure_rate": 100}
@@ -317,7 +322,11 @@ CLOSED_ELSEWHERE: list[tuple[str, tuple[Plant, ...], str]] = [
     ("busy_node:ns2/workers", (second_node_with(load=0.1, worker_loads=(0.9, 0.7)),), "more cores"),
     ("busy_node:ns2", (SOME_SERVERS, second_node_with(load=0.6)), "`trunkline share`"),
     ("carrier_without_location:unicom", (put(without=(("place", "unicom"),)),), "invite agent unicom --line unicom"),
-    ("carrier_without_location:unicom/tcp1", (divided(CARRIERS, CARRIERS[:2]),), "list it in the monitors' places"),
+    (
+        "carrier_without_location:unicom/mobile,mobile2,telecom",
+        (second_on_mobile, divided(CARRIERS, ("mobile", "mobile2", "telecom"))),
+        "list it in the monitors' places",
+    ),
     ("carrier_without_node:mobile", (NODES_ON_TWO_CARRIERS,), "trunkline invite node ns3"),
     (
         f"location_decides_alone:{MONITOR}",
@@ -395,6 +404,7 @@ HARMLESS: dict[str, tuple[Plant, ...]] = {
     ),
     "just enough slots for a data centre": (many_names(10), facts(max_checks=6)),
     "agents that divide the checks": (divided(CARRIERS, CARRIERS),),
+    "single agents in private networks": (divided(CARRIERS[:1], CARRIERS[1:2], ()),),
     "one monitor of two that only agents run": (divided(CARRIERS, ()),),
     "an unused address": (put(given.address("spare")),),
     "a province's location": (put(Location(name="mobile", lines=("cn_mobile_beijing",))),),
@@ -503,6 +513,9 @@ def test_what_cannot_be_checked_is_said_and_is_no_gap(plants: tuple[Plant, ...],
 def test_nodes_that_check_nothing_count_neither_as_locations_nor_for_their_carriers() -> None:
     installation = planted(put(FoundLines(name="ns2", lines=("unicom",))), divided(CARRIERS[:2]))
     assert ids(installation) == ["carrier_without_location:unicom", "few_locations"]
+    assert "few_locations" in ids(planted(divided(CARRIERS, CARRIERS[:2])))
+    with_node = planted(put(Location(name="ns1")), divided(CARRIERS, CARRIERS, ("ns1", *CARRIERS)))
+    assert ids(with_node) == ["monitor_without_group:tcp2"]
 
 
 def test_nodes_behind_one_address_are_one_site_with_one_ns_record() -> None:

@@ -15,6 +15,7 @@ from trunkline.documents.pool import Address
 from trunkline.documents.zones.zone import Zone
 from trunkline.health.web.unexpected_status import UnexpectedStatus, failure_of, remedy_for_obstacle
 from trunkline.impact.gaps.installation import (
+    ENOUGH_LOCATIONS,
     Finding,
     Findings,
     Installation,
@@ -22,7 +23,6 @@ from trunkline.impact.gaps.installation import (
     apply_command,
     set_command,
 )
-from trunkline.impact.gaps.locations import ENOUGH_LOCATIONS
 from trunkline.impact.typed_names import typed_name
 from trunkline.reasons.reason import Reason
 from trunkline.results.doctor import FieldChange

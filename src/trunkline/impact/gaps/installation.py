@@ -31,6 +31,9 @@ from trunkline.results.weak_points import WeakPoints
 
 DAY = 86_400
 
+ENOUGH_LOCATIONS = 3
+"""The fewest locations among which one with a fault of its own is outvoted."""
+
 _PLAIN_TEXT = re.compile(r"(?!(?i:true|false|null|yes|no|on|off|inf|nan)$)[A-Za-z/][\w./-]*")
 """Text that YAML reads as the same text without quotes."""
 
@@ -153,13 +156,15 @@ class Installation:
 
     @cached_property
     def groups(self) -> Mapping[frozenset[str], Sequence[Monitor]]:
-        """The groups of agents that divide the `monitors`. Empty unless most monitors list only agents."""
+        """The groups of agents that divide the `monitors`. Empty unless most monitors list only agents, and some list
+        enough of them: fewer are rather a way into a private network."""
         agents = frozenset(self.agents)
         divided = [monitor for monitor in self.monitors if monitor.places and agents.issuperset(monitor.places)]
         groups: dict[frozenset[str], list[Monitor]] = {}
         for monitor in divided:
             groups.setdefault(frozenset(monitor.places), []).append(monitor)
-        return groups if 2 * len(divided) > len(self.monitors) else {}
+        has_full_group = any(len(group) >= ENOUGH_LOCATIONS for group in groups)
+        return groups if has_full_group and 2 * len(divided) > len(self.monitors) else {}
 
     @cached_property
     def lines(self) -> frozenset[str]:

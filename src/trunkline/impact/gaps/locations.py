@@ -13,14 +13,20 @@ from trunkline.documents.settings import Settings
 from trunkline.health.assignment import runs_at
 from trunkline.health.by_line import category_of, deciding_locations, lines_of_location, locations_by_line, stand_ins
 from trunkline.health.health_state import ReportsByTask
-from trunkline.impact.gaps.installation import DAY, Finding, Findings, Installation, Unknown, free_name, set_command
+from trunkline.impact.gaps.installation import (
+    DAY,
+    ENOUGH_LOCATIONS,
+    Finding,
+    Findings,
+    Installation,
+    Unknown,
+    free_name,
+    set_command,
+)
 from trunkline.lines.catalogue import DEFAULT, Category, ancestors, find_line
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
 from trunkline.results.doctor import FieldChange, NeededMember
-
-ENOUGH_LOCATIONS = 3
-"""The fewest locations among which one with a fault of its own is outvoted."""
 
 LOST_SHARE = 0.01
 """The share of the checks of a healthy server that are assumed to be lost."""
@@ -65,8 +71,10 @@ def agent_without_ipv6(installation: Installation) -> Findings:
 
 
 def few_locations(installation: Installation) -> Findings:
-    """Fewer than three locations, although servers are checked. Nodes at one site count once."""
-    locations = installation.checking - installation.nodes_at_same_site
+    """Fewer than three locations, or agents in a group, although servers are checked. Nodes at one site count once."""
+    checking = min(installation.groups, key=len, default=installation.checking)
+    do_all_nodes_check = all(node.name in checking for node in installation.nodes)
+    locations = checking - installation.nodes_at_same_site if do_all_nodes_check else checking
     if len(locations) < ENOUGH_LOCATIONS and installation.monitors:
         taken = set(installation.locations)
         agents = []
@@ -74,7 +82,8 @@ def few_locations(installation: Installation) -> Findings:
             name = free_name("agent", taken)
             taken.add(name)
             agents.append(NeededMember("agent", name))
-        yield Finding("", Reason("gap_few_locations", count=len(locations)), Reason("close_few_locations"), agents)
+        remedy = Reason("close_few_locations", field=None if checking == installation.locations else "places")
+        yield Finding("", Reason("gap_few_locations", count=len(locations)), remedy, agents)
 
 
 def location_without_agent(installation: Installation) -> Findings:
@@ -95,10 +104,12 @@ def carrier_without_location(installation: Installation) -> Findings:
         field = None if installation.checking == installation.locations else "places"
         remedy = Reason("close_carrier_without_location", field=field)
         yield Finding(carrier, summary, remedy, [agent])
-    for group, (first, *_) in installation.groups.items():
+    for group in installation.groups:
+        agents = tuple(sorted(group))
         for carrier in sorted(_uncovered_carriers(group, installation) - uncovered):
-            summary = Reason("gap_carrier_without_location", line=carrier, places=first.places)
-            yield Finding(f"{carrier}/{first.name}", summary, Reason("close_carrier_without_location", field="places"))
+            summary = Reason("gap_carrier_without_location", line=carrier, places=agents)
+            remedy = Reason("close_carrier_without_location", field="places")
+            yield Finding(f"{carrier}/{','.join(agents)}", summary, remedy)
 
 
 def _uncovered_carriers(locations: Iterable[str], installation: Installation) -> set[str]:
@@ -110,15 +121,16 @@ def _uncovered_carriers(locations: Iterable[str], installation: Installation) ->
 
 
 def monitor_without_group(installation: Installation) -> Findings:
-    """Monitors that run at all locations, although groups of agents divide the others. Each is given to the group that
+    """Monitors that a node runs, although groups of agents divide the others. Each is given to the group that
     then has the fewest checks."""
 
     def rate(monitor: Monitor) -> float:
         return installation.task_counts[monitor.name] / monitor.interval
 
-    rates = {group: sum(map(rate, monitors)) for group, monitors in installation.groups.items()}
+    groups = installation.groups
+    rates = {group: sum(map(rate, groups[group])) for group in groups if len(group) >= ENOUGH_LOCATIONS}
     for monitor in installation.monitors:
-        if rates and not monitor.places:
+        if rates and frozenset(monitor.places) not in groups:
             group = min(rates, key=rates.__getitem__)
             rates[group] += rate(monitor)
             change = FieldChange(Monitor.kind, monitor.name, {"places": sorted(group)})

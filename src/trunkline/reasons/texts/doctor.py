@@ -209,8 +209,8 @@ TEXTS = {
         "请在该运营商的网络中添加探针[，并将其列入监控的 {field}]",
     ),
     "gap_monitor_without_group": Text(
-        "the monitor {monitor} runs at all locations, although agents divide the others",
-        "其他监控已由探针分担，但监控 {monitor} 仍在所有探测点上执行",
+        "nodes run the monitor {monitor}, although agents divide the others",
+        "其他监控已由探针分担，但监控 {monitor} 仍由节点执行",
     ),
     "because_of_monitor_without_group": Text(
         "each such monitor takes time that the nodes need in a large failure",
@@ -267,8 +267,9 @@ TEXTS = {
         "无法按多数判断是服务器故障，还是探测点自身的网络故障",
     ),
     "close_few_locations": Text(
-        "check from three networks; each node and each agent counts, but nodes behind one address count once",
-        "请从三个网络进行检查；节点和探针都计算在内，共用一个地址的节点只算一个",
+        "check from three networks[, listed in the monitors' {field}]; each node and each agent that checks counts, "
+        "but nodes behind one address count once",
+        "请从三个网络进行检查[，并将其列入监控的 {field}]；执行检查的节点和探针都计算在内，共用一个地址的节点只算一个",
     ),
     "gap_location_without_agent": Text(
         "no agent has reported for the location {name}", "探测点 {name} 从未收到探针的上报"
