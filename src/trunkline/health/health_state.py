@@ -6,7 +6,7 @@ verdict combines them.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from math import inf
 
@@ -75,6 +75,7 @@ class HealthState:
         self.pending: set[Task] = set()
         self.last_contact: dict[str, float] = {}
         self.recent = Recent()
+        self._of_others: set[Task] = set()
         self._lateness: dict[str, float] = {}
         self._expected: dict[Task, ExpectedTask] = {}
         self.review_at = inf
@@ -114,6 +115,8 @@ class HealthState:
         self._expected.update(expected)
 
         local_tasks = {task for task, rules in expected.items() if rules.runs_here}
+        self._of_others -= former_tasks.keys()
+        self._of_others |= expected.keys() - local_tasks
         self.pending -= former_tasks.keys() - local_tasks
         self.pending |= local_tasks - former_tasks.keys()
         # Otherwise the first round would never end with a host that changes its IP addresses often.
@@ -171,10 +174,9 @@ class HealthState:
         """
         return {report.task.address for report in reports if self._add(report, now)}
 
-    def lacks_reports(self, addresses: Collection[str] = ()) -> bool:
-        """Whether a task that only other locations run has had no report; on these addresses, or else on any."""
-        unreported = (task for task, rules in self._expected.items() if not (rules.runs_here or task in self.reports))
-        return any(not addresses or task.address in addresses for task in unreported)
+    def unreported(self) -> set[Task]:
+        """The tasks that only other locations run, and that have had no report."""
+        return {task for task in self._of_others if task not in self.reports}
 
     def take_lateness(self) -> dict[str, float]:
         """For each location that has reported since the last call: by how many seconds its checks were last late."""

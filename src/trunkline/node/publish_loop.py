@@ -413,14 +413,16 @@ class PublishLoop:
         names, it waits for just these addresses."""
         health = self._checks.health
         deadline = time.monotonic() + FIRST_REPORT_TIMEOUT
-        while pending := ({task for task in health.pending if task.address in only} if only else health.pending):
+        while True:
+            patience = deadline - time.monotonic()
+            unreported = health.unreported() if patience > 0 else None
+            awaited = health.pending | unreported if unreported else health.pending
+            pending = {task for task in awaited if task.address in only} if only else awaited
+            if not pending:
+                return
             if self.phase is Phase.WAITING:
                 self.reason = Reason("first_round", count=len(pending), task=str(next(iter(pending))))
-            await self._next_work()
-            await self._assign_newest()
-        while health.lacks_reports(only) and time.monotonic() < deadline:
-            await is_set_within(self._work, deadline - time.monotonic())
-            self._work.clear()
+            await self._next_work(patience if unreported else None)
             await self._assign_newest()
 
     async def _assign_newest(self) -> None:
@@ -443,9 +445,9 @@ class PublishLoop:
                 break
         self._work.set()  # newer documents may have arrived
 
-    async def _next_work(self) -> None:
+    async def _next_work(self, seconds: float | None = None) -> None:
         self.idle.set()
-        await self._work.wait()
+        await is_set_within(self._work, seconds)
         self.idle.clear()
         self._work.clear()
 
