@@ -97,6 +97,7 @@ def test_groups_of_agents_check_and_nodes_only_decide(tmp_path):
         assert answer(second, "www", "telecom") == TELECOM
 
         # The names of a lost group keep their answers, and that is said. The other group still fails over.
+        assert "no failover" not in run(first, "show domain api.example.com")
         for carrier in SERVERS:
             agents[f"{carrier}-a"].kill()
         pages["unicom"].update({"api.example.com": 502, "www.example.com": 502})

@@ -28,7 +28,7 @@ from trunkline.api.pagination import (
 from trunkline.api.router import V1Router
 from trunkline.control import status
 from trunkline.control.delegation.watch import DelegationWatch
-from trunkline.control.object_status import STATUSES, access_domain, domain_dependencies
+from trunkline.control.object_status import STATUSES, access_domain, domain_dependencies, has_stopped
 from trunkline.control.roles import ALL, VIEWERS
 from trunkline.control.status import domains_by_zone, zone_status
 from trunkline.control.traffic import present_loads
@@ -126,11 +126,15 @@ def _add_list(model: type[Document]) -> None:
         """A page of the objects that match, in order of key: health, availability, and why. The ETag covers the whole
         response."""
         rows: RowCache = request.app.state.rows
+        config = node.answering
+        monitors = (monitor for name, monitor in config.monitors.items() if config.addresses_of_monitor.get(name))
+        # The time of a failover also changes when checks stop, although no verdict does.
+        is_cached = model is AccessDomain and not any(has_stopped(monitor, node) for monitor in monitors)
 
         def row(key: str) -> bytes:
             if (kind, key) not in node.answering.documents:
                 return b""
-            dependencies = domain_dependencies(node.published, key) if model is AccessDomain else None
+            dependencies = domain_dependencies(node.published, key) if is_cached else None
             if dependencies:
                 dependencies += (node.watches.older_agents.names,)  # they lengthen the time of a failover
                 dependencies += (node.lost_pages.by_domain.get(key), node.lost_pages.left_by_domain.get(key))

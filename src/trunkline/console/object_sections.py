@@ -185,7 +185,7 @@ def draw_results(session: DraftSession, id: DocumentId) -> Update | None:
 
 
 def draw_check_warning(session: DraftSession, id: DocumentId) -> Update:
-    """Draws the warning about checks that pass with an unexpected status. Hidden while there is none."""
+    """Draws the warning about checks that have stopped, or pass with an unexpected status, if there is one."""
     t = session.ctx.t
     section = ui.context.slot.parent.set_visibility(False)
     content = MarkupElement("p", classes="warned check-warning")

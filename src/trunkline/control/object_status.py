@@ -17,12 +17,13 @@ from trunkline.control.resolved_hosts import hosts_of_address
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.capacity import states_utilisation
 from trunkline.documents.config import Config, Key
-from trunkline.documents.failover_time import address_failover, domain_failover, monitor_failover
+from trunkline.documents.failover_time import address_failover, domain_failover, lasts, monitor_failover
 from trunkline.documents.kind_names import ACCESS_DOMAIN_TYPES
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.pool import Address, Pool
 from trunkline.documents.sites import find_site
 from trunkline.health.address_status import Verdicts, checked_endpoints, latest_reason, tasks_of
+from trunkline.health.assignment import runs_at
 from trunkline.health.observation import Report, Task
 from trunkline.health.status import Health, Status
 from trunkline.health.utilisation import figure_of
@@ -137,18 +138,21 @@ def check_warning(node: Node, name: str) -> Reason | None:
     return warning_of(find_unexpected(passing, node.watches.name_record.faults, config), config)
 
 
+def has_stopped(monitor: Monitor, node: Node) -> bool:
+    """Whether only other locations run a monitor, and all have been silent for so long that their reports have expired.
+    Its verdicts then stay as they are."""
+    if runs_at(monitor, node.place):
+        return False
+    health = node.monitoring.health
+    contacts = (health.last_contact.get(location, health.arrivals.started_at) for location in monitor.places)
+    return max(contacts) + lasts(monitor) < time.time()
+
+
 def _silent_locations(node: Node, name: str) -> Collection[str]:
-    """The locations of a monitor of this address, if the last reports of all have expired. Its verdict then stays."""
-    published = node.published
-    config = published.compiled.config
-    now = time.time()
-    for task in tasks_of(config.addresses[name], config, published.availability.resolutions):
-        monitor = config.monitors[task.monitor]
-        by_location = node.monitoring.health.reports.get(task, {})
-        reports = [report for report in by_location.values() if report.place in monitor.places]
-        if reports and all(report.expires <= now for report in reports):
-            return monitor.places
-    return ()
+    """The locations of a monitor of this address that has stopped."""
+    config = node.published.compiled.config
+    monitors = (config.monitors[reference.monitor] for reference in config.addresses[name].monitors)
+    return next((monitor.places for monitor in monitors if has_stopped(monitor, node)), ())
 
 
 def _other_endpoint(task: Task, endpoint: str, address: Address) -> str | None:

@@ -259,7 +259,8 @@ class AddressStatus:
     reports in that header; 1 means full. It is None if there is no recent, plausible figure. `ignored_load` says why a
     reported figure is ignored.
 
-    `check_warning` says that an HTTP check passes with a status that its monitor does not ask for, and what to do.
+    `check_warning` says that the checks have stopped, or that an HTTP check passes with a status that its monitor does
+    not ask for, and what to do.
 
     `failover` says how soon a failure is detected. It is None unless an agent of an earlier release checks without
     `retry_interval`, because the time otherwise follows from the address and its monitors.

@@ -110,7 +110,7 @@ class GoingLive:
             self._probe.request()
 
     def _check_warnings(self, state: ConsoleState) -> list[str]:
-        """The warnings about checks that pass with a status such as 404."""
+        """The warnings about checks that have stopped, or pass with a status such as 404."""
         return [self._t.reason(row.check_warning) for row in state.addresses if row.check_warning]
 
     def _show_warnings(self, state: ConsoleState) -> None:
