@@ -97,8 +97,8 @@ def main() -> None:
         worst = {name: max(figures[name] for figures in runs) for name in runs[0]}
         subject = f"{count} names" if fault == "site" else f"{count} names, {fault}"
         record(subject, addresses=count * len(CARRIERS), reports=_reports_per_second(count, options), **worst)
-        is_foreseen = options.members and worst["gaps_of_doctor"]
-        if worst["failover_seconds"] > PROMISE and not is_foreseen:
+        late_runs = [figures for figures in runs if figures["failover_seconds"] > PROMISE]
+        if not all(options.members and figures["gaps_of_doctor"] for figures in late_runs):
             unforeseen.append(count)
     if unforeseen:
         sys.exit(f"with {min(unforeseen)} names the promise is broken")
