@@ -105,7 +105,7 @@ BENCHMARKS = {
         (BUILD_LOAD_GENERATOR,),
     ),
     "site-outage": Benchmark(
-        "1,000 servers fall silent at once (needs root, nft, nginx); fails on a late failover; --members adds reports",
+        "1,000 servers fall silent at once (needs root, nft, nginx); fails on a late failover; --groups adds agents",
         "python -m failover.site_outage",
     ),
     "sizing": Benchmark(

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 import sys
 from collections.abc import Mapping
+from math import inf
 from pathlib import Path
 from typing import Any
 
@@ -27,6 +28,9 @@ SECTIONS = {
 
 PROMISED_SECONDS = 14
 """The part of `--within 30s` in which the node must change its answer."""
+
+MAX_SIMULATED_LOAD = 0.27
+"""The share of a core that stays below the 35 % of `doctor` if real agents cost 30 % more than simulated ones."""
 
 
 def pages(runs: Mapping[str, Run]) -> dict[Path, str]:
@@ -56,18 +60,21 @@ def digits(value: float, significant: int = 2) -> str:
 
 
 def planned_addresses(sizes: Mapping[str, Mapping[str, float]]) -> float:
-    """The largest measured size below the first that failed over too slowly, or had a gap of `doctor`."""
-    planned = None
-    for size in sorted(sizes.values(), key=lambda size: size["addresses"]):
-        if size["failover_seconds"] > PROMISED_SECONDS or size["gaps_of_doctor"]:
-            break
-        planned = size["addresses"]
+    """The largest measured size below the first that failed over too slowly, had a gap of `doctor`, or lacked room."""
+    unsafe = (size for size in sizes.values() if not _is_safe(size))
+    limit = min((size["addresses"] for size in unsafe), default=inf)
+    planned = max((size["addresses"] for size in sizes.values() if size["addresses"] < limit), default=None)
     if planned is None:
         sys.exit(
             "no size of site-outage is safe to plan with: even the smallest failed over too slowly, or had a gap of "
             "doctor; measure on an idle machine, or add a smaller size in bench/performance/runs.py"
         )
     return planned
+
+
+def _is_safe(size: Mapping[str, float]) -> bool:
+    has_room = size.get("calm_cores", 0.0) <= MAX_SIMULATED_LOAD
+    return has_room and size["failover_seconds"] <= PROMISED_SECONDS and not size["gaps_of_doctor"]
 
 
 def _variables(runs: Mapping[str, Run]) -> dict[str, Any]:

@@ -53,6 +53,9 @@ PARTS = {
     "company": Part("company", has_own_machine=True),
     "limit": Part("site-outage", "--members 4 --names 700 900 1100", has_own_machine=True),
     "limit_https": Part("site-outage", "--members 4 --protocol https --names 240 500 670", has_own_machine=True),
+    "limit_agents": Part(
+        "site-outage", "--groups 2 --names 1400 2000 --faults site carrier --runs 3", has_own_machine=True
+    ),
     "sizing": Part("sizing"),
     "compare": Part("compare", f"--no-count {MANY_ROUNDS}"),
     "xdp": Part("xdp", f"--alone {MANY_ROUNDS}"),
