@@ -8,7 +8,8 @@ from tests.faults.testbed.fault import Fault
 from tests.faults.testbed.machine import has, run
 from tests.faults.testbed.testbed import Testbed
 
-MEGABYTES = 40
+MEGABYTES = 100
+"""A state folder has 23 MB. Saving its snapshot takes 11 more, and so may a save that the error interrupts."""
 
 
 def read_only(bed: Testbed) -> None:
