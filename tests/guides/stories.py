@@ -155,6 +155,7 @@ def agents(reader: Reader) -> None:
     reader.write("divided.json", json.dumps({"places": places, "monitors": monitors}))
     reader.run("trunkline apply divided.json")
     reader.paste("trunkline token create")
+    reader.run("trunkline set monitor web places=null")  # the page has given it to a group
     reader.run("export TRUNKLINE_CA_CERT=ca.pem TRUNKLINE_STATE=elsewhere")
     reader.paste("trunkline agent")
     reader.wait_for(f"trunkline show address beijing --state {STATE} | grep 'beijing-telecom.*refused'")

@@ -14,6 +14,7 @@ from tests.support.node_process import NodeProcess
 from tests.support.processes import environment, run, running_node
 from tests.support.releases import ROOT, node_of, source_of
 from tests.support.waiting import TIMEOUT, eventually
+from trunkline.errors import DocumentError
 from trunkline.replication.schema import PREVIOUS_RELEASE
 
 NAME = "www.example.com"
@@ -24,6 +25,17 @@ def answer_of(node: NodeProcess) -> set[str]:
     host, _, port = node.dns.partition(":")
     response = dns.query.tcp(dns.message.make_query(NAME, "A"), host, port=int(port), timeout=TIMEOUT)
     return {record.address for records in response.answer for record in records}
+
+
+def is_applied(client, documents) -> bool:
+    """A node that has just joined counts as one of the first release, until it has stored its schema."""
+    try:
+        client.apply(documents)
+    except DocumentError as error:
+        if not all("field_too_new" in problem.reason.codes for problem in error.problems):
+            raise
+        return False
+    return True
 
 
 def test_the_previous_release_is_the_one_whose_upgrade_is_tested() -> None:
@@ -56,7 +68,7 @@ def test_only_the_older_node_is_a_problem_and_both_follow_drains_and_fail_over(t
             servers = [given.address(ip, ip, monitors=["port"]) for ip in (FRANKFURT, TOKYO)]
             pools = given.pool("eu", [FRANKFURT], site="Frankfurt"), given.pool("asia", [TOKYO], site="Tokyo")
             domain = given.domain(NAME, ["eu", "asia"], policy="sequence")
-            client.apply([given.zone(), monitor, *servers, *pools, domain])
+            eventually(lambda: is_applied(client, [given.zone(), monitor, *servers, *pools, domain]))
             await_answers(FRANKFURT)
 
             status = eventually(lambda: primary.run("status", "--all").stdout, lambda text: "a release before" in text)
