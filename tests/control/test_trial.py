@@ -392,6 +392,7 @@ SILENT = 200, 3600
 MOVE = applying.apply(MOVED)
 DRAIN = applying.apply(DRAINED)
 UNDRAIN = applying.delete(Override.kind, "first")
+OWN_DRAIN = [DRAINED[0].model_copy(update={"by": given.ANN.name})]
 MANY_NAMES = [domain(f"n{number}.example.com") for number in range(20)]
 LONG_TIMEOUT = [web(timeout=60, interval=60)]
 SLOW_SERVERS = {
@@ -403,7 +404,7 @@ SLOW_SERVERS = {
     "a silent address": ({NEW: SILENT}, LONG_TIMEOUT, MOVE, "worse dead_server:2", 61),
     "pages after a slow check": ({NEW: (200, 8), (NEW, PAY): 502}, LONG_TIMEOUT, MOVE, "worse dead_server:1", 16),
     "nothing is begun late": ({NEW: (200, 4)}, [*LONG_TIMEOUT, *MANY_NAMES], MOVE, "incomplete", 12),
-    "an undrain": ({(FIRST, PAY): SILENT}, DRAINED, UNDRAIN, "worse dead_server:1", 11),
+    "an undrain": ({(FIRST, PAY): SILENT}, OWN_DRAIN, UNDRAIN, "worse dead_server:1", 11),
     "a drain counts one 502": ({(SECOND, PAY): (502, 1.8), PAY: (200, 1)}, [], DRAIN, "worse dead_server:1", 2),
     "a drain awaits no timeout": ({(SECOND, PAY): SILENT}, [], DRAIN, "incomplete", 2),
 }
