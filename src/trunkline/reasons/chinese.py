@@ -66,7 +66,7 @@ def chinese_language(
     words: dict[str, Callable[[Any], str]] = {
         **dict.fromkeys(("kind", "kinds", "noun"), lambda kind: KINDS.get(kind.replace(" ", "_"), kind)),
         "judgement": lambda code: JUDGEMENTS.get(code, code),
-        "state": lambda state: STATES.get(state, state),
+        "state": lambda state: language(state) if isinstance(state, Reason) else STATES.get(state, state),
         "why": change_reason,
         "error": error_text,
         "where": lambda place: language(place) if isinstance(place, Reason) else place_in_chinese(str(place)),

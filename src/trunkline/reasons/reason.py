@@ -355,6 +355,7 @@ _TYPES: Mapping[str, type | UnionType] = {
 _MEMBER_TYPES: Mapping[str, type | UnionType] = {
     **dict.fromkeys(_WORDS, str),
     "error": str | Reason,
+    "state": str | Reason,
     "lines": str | Reason,
 }
 """The parameters that a language formats one member at a time, each with the type of its value or its members."""

@@ -6,9 +6,9 @@ import pytest
 
 from tests.previews.drains.story import play
 
-SEEDS = 4, 31, 33, 720, 810, 270849, 272695
-"""Among them: a lowered TTL, machines that join a drained site or pool, `undrain --site` twice, a rollback, and
-new addresses whose next free name is that of another server, or of a retired one."""
+SEEDS = 4, 31, 33, 720, 810, 270849, 272695, 914967
+"""Among them: a lowered TTL, machines that join a drained site or pool, `undrain --site` twice, a rollback,
+new addresses whose next free name is that of another server, or of a retired one, and three different warnings."""
 
 
 @pytest.mark.slow
