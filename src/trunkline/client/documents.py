@@ -149,7 +149,7 @@ class DocumentClient(HttpConnection):
         their planned maintenance. With `tag`, it ends only the drains that have this tag, and with `untagged` only
         those without any.
         """
-        body = _undrain_body(addresses, tag, planned=planned, series=series, untagged=untagged)
+        body = {"addresses": [*addresses], "planned": planned, "series": series, "tag": tag, "untagged": untagged}
         return self.write(results.documents.ApplyResult, "POST", "/v1/undrain", {"why": why}, json=body)
 
     def unsilence(self, addresses: Sequence[str], *, why: str = "") -> results.documents.ApplyResult:
@@ -167,7 +167,7 @@ class DocumentClient(HttpConnection):
         untagged: bool = False,
     ) -> results.documents.Plan:
         """What `undrain` would change, without a write."""
-        body = _undrain_body(addresses, tag, planned=planned, series=series, untagged=untagged)
+        body = {"addresses": [*addresses], "planned": planned, "series": series, "tag": tag, "untagged": untagged}
         return self.read(results.documents.Plan, "POST", "/v1/plan/undrain", json=body)
 
     def rename(
@@ -328,16 +328,6 @@ def sections_of(documents: Iterable[Document], *, is_part: bool = False) -> dict
             body.setdefault("records", [])
         sections[SECTION_OF[document.kind]].append(body)
     return {section: bodies for section, bodies in sections.items() if bodies}
-
-
-def _undrain_body(addresses: Sequence[str], tag: str | None, *, planned: bool, series: bool, untagged: bool) -> Json:
-    """Older nodes refuse the fields that they do not know, so those are sent only if they are used."""
-    body: dict[str, Json] = {"addresses": [*addresses], "planned": planned, "series": series}
-    if tag is not None:
-        body["tag"] = tag
-    if untagged:
-        body["untagged"] = True
-    return body
 
 
 def _json_content(documents: Documents, *, is_part: bool) -> dict[str, Any]:

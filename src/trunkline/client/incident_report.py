@@ -49,8 +49,6 @@ def causes_of(incident: LoggedIncident) -> Iterator[Reason]:
         yield Reason("report_more_causes", count=more)
     if incident.partial_reason:
         yield incident.partial_reason
-    elif incident.failed_percent:  # from a node of an earlier release
-        yield Reason("report_failed_checks", percent=incident.failed_percent)
 
 
 def course_of(incident: LoggedIncident) -> Iterator[Reason]:

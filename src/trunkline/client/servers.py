@@ -51,7 +51,7 @@ class ServerClient(HttpConnection):
             "share": share,
             "weight": weight,
             "lines": lines,
-            **({} if site is None else {"site": site}),  # earlier releases refuse the field
+            "site": site,
         }
         return self.write(results.documents.ApplyResult, "POST", "/v1/servers/add", {"why": why}, json=body)
 
@@ -74,7 +74,7 @@ class ServerClient(HttpConnection):
             "share": share,
             "weight": weight,
             "lines": lines,
-            **({} if site is None else {"site": site}),  # earlier releases refuse the field
+            "site": site,
         }
         return self.read(results.documents.Plan, "POST", "/v1/plan/servers/add", json=body)
 

@@ -56,7 +56,8 @@ PREVIOUS_RELEASE = "5df64785"
 """The oldest release whose nodes work together with this one. It is `FROM` in packaging/Makefile."""
 
 PREVIOUS_FEATURES = (DIFFS, ALIAS_RECORDS, DEMAND, RELAYED_REPORTS, ACTIVE_MEMBERS, OUTLOOKS, STATE_LINES)
-"""The features of PREVIOUS_RELEASE. A node that lacks one of them is reported as too old."""
+"""The features of PREVIOUS_RELEASE. A node that lacks one of them is reported as too old. It must still follow drains
+and failovers, so other nodes go on sending it only the messages that it can read."""
 
 FEATURES = (*PREVIOUS_FEATURES, FAILING_PAGES)
 """The features of messages between nodes that this release understands and some earlier releases lack."""

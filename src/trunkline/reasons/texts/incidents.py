@@ -109,9 +109,6 @@ TEXTS = {
         "原因：[{kind} ]{name}：{cause}[；此前已不可用：{beside:、}]",
     ),
     "report_shared_cause": Text("In short: {cause}", "概述：{cause}"),
-    "report_failed_checks": Text(
-        "Failed checks: {percent} %, so only some requests failed", "检查失败率：{percent}%，因此只有部分请求失败"
-    ),
     "report_partial": Text(
         "Failed checks of {name}: {percent} %[ at {failing} of {count:location|locations}]. Requests may have failed "
         "also on other lines, or not at all if the fault was in a location's own network",
