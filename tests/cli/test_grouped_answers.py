@@ -12,7 +12,7 @@ from rich.console import Console
 
 from tests.cli.conftest import Run
 from tests.support.given import domain
-from trunkline.cli.change_output import render_moves
+from trunkline.cli.change_output import brief_warnings, render_moves
 from trunkline.cli.commands.apply import render_plan
 from trunkline.cli.commands.log import answers
 from trunkline.cli.session import Session
@@ -132,4 +132,15 @@ def test_each_entry_is_listed_on_request(log_answers: Callable[..., str]) -> Non
     assert [line.split()[2] for line in listed] == [f"n{number}/A" for number in range(2500, 2495, -1)]
     assert json.loads(log_answers(Log(), limit=3, as_json=True)) == [
         json_of(entry(number)) for number in (2500, 2499, 2498)
+    ]
+
+
+def test_warnings_in_plain_text_are_left_out_only_if_they_repeat_another():
+    sentences = ["too slow", "too slow", "too slow", "too far", "too small"]
+    warnings = [Problem(f"pool p{number}", "", text(sentence)) for number, sentence in enumerate(sentences)]
+    assert [line.plain.strip() for line in brief_warnings(warnings)] == [
+        "warning: pool p0: too slow",
+        "… and 2 more warnings of this kind",
+        "warning: pool p3: too far",
+        "warning: pool p4: too small",
     ]

@@ -170,10 +170,12 @@ def render_moves(plan: Plan, *, is_large: bool = False) -> Output:
 
 def brief_warnings(warnings: Iterable[Problem], *, is_large: bool = False) -> Iterator[Text]:
     """The warnings, without those that only repeat another for a further name or address."""
-    by_code: dict[str, list[Problem]] = {}
+    by_kind: dict[str, list[Problem]] = {}
     for warning in warnings:
-        by_code.setdefault(warning.reason.code, []).append(warning)
-    for similar in by_code.values():
+        is_plain_text = warning.reason.code == "text"  # its code does not say what it is about
+        kind = warning.message if is_plain_text else warning.reason.code
+        by_kind.setdefault(kind, []).append(warning)
+    for similar in by_kind.values():
         if is_large:
             yield Text(f"warning: {with_count(similar)}", "yellow")
             continue
