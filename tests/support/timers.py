@@ -1,15 +1,19 @@
 """Keeps the loops of nodes from acting because time has passed, unless a test has the marker `timers`.
 
 Otherwise the speed of the machine would decide whether old history is already deleted, or a problem already reported.
+
+Without that marker, a starting node also does not wait for other locations: they report only after the start.
 """
 
 from __future__ import annotations
 
 from dataclasses import replace
 
-from trunkline.node import node
+from trunkline.node import node, publish_loop
 from trunkline.node.loops.loop import Loop, Now, Outcome
 from trunkline.node.loops.runner import LoopRunner
+
+FIRST_REPORT_TIMEOUT = publish_loop.FIRST_REPORT_TIMEOUT
 
 
 class RunnerWithoutTimers(LoopRunner):
@@ -35,6 +39,7 @@ class RunnerWithoutTimers(LoopRunner):
 def use_timers(is_wanted: bool) -> None:
     """Decides for the nodes that are made from now on, in this process and as a `ForkedProcess`."""
     node.LoopRunner = LoopRunner if is_wanted else RunnerWithoutTimers
+    publish_loop.FIRST_REPORT_TIMEOUT = FIRST_REPORT_TIMEOUT if is_wanted else 0.0
 
 
 def uses_timers() -> bool:

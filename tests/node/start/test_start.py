@@ -13,9 +13,13 @@ from tests.support.waiting import TIMEOUT, wait_until
 from trunkline.checks.time_limit import MIN_PARTS
 from trunkline.control.line_table.jobs import roll_back_table
 from trunkline.errors import CannotProbe, NotReady, StoreUnreadable
+from trunkline.health.address_status import tasks_of
+from trunkline.health.observation import Report
 from trunkline.line_tables.folder import Folder, InUse
 from trunkline.line_tables.generation import write_generation
-from trunkline.node import store_session
+from trunkline.node import publish_loop, store_session
+from trunkline.reasons.reason import text
+from trunkline.results.checks import TaskState
 from trunkline.results.line_table import TableInfo
 from trunkline.store.contract import Store
 
@@ -48,6 +52,38 @@ async def test_address_that_fails_its_first_check_is_never_answered(tmp_path: Pa
         await harness.first_checks()
         assert len(harness.engine.published) == 1
         assert harness.query("one.example.com") == {"192.0.2.2"}
+
+
+async def test_a_new_node_waits_for_the_checks_that_only_another_location_runs(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(publish_loop, "FIRST_REPORT_TIMEOUT", 10 * TIMEOUT)
+    harness = NodeHarness(tmp_path)
+    await harness.put(*two_names(places=["there"]))
+    async with harness.running():
+        await wait_until(lambda: "first round of 2 health tasks" in harness.node.because)
+        assert not harness.engine.started
+        config = harness.node.stored
+        now = time.time()
+        harness.node.monitoring.checks.take(
+            Report(task, "there", state, text("seen"), now, now + 600)
+            for name, state in (("left", TaskState.ALERT), ("right", TaskState.OK))
+            for task in tasks_of(config.addresses[name], config)
+        )
+        await harness.first_checks()
+        assert len(harness.engine.published) == 1
+        assert harness.query("one.example.com") == {"192.0.2.2"}
+
+
+async def test_a_new_node_answers_although_the_other_location_never_reports(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(publish_loop, "FIRST_REPORT_TIMEOUT", 0.05)
+    harness = NodeHarness(tmp_path)
+    await harness.put(*two_names(places=["there"]))
+    async with harness.running():
+        await harness.first_checks()
+        assert harness.query("one.example.com") == {"192.0.2.1"}
 
 
 async def test_uncheckable_address_does_not_delay_the_start_and_is_not_down(tmp_path: Path) -> None:
