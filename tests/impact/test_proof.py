@@ -71,6 +71,7 @@ RESULTS = {
     "a challenge": (Reason("http_challenged", status=503), set()),
     "502": (BAD_GATEWAY, {WWW}),
     "a page without its text": (Reason("http_without_text", status=200, wanted="'ok'"), {WWW}),
+    "a gRPC error": (Reason("grpc_status", status="14"), ALL),
     "a reset": (Reason("connection_reset"), {WWW}),
     "silence": (SILENCE, ALL),
     "a closed port": (Reason("refused"), ALL),

@@ -27,6 +27,9 @@ Proofs = Mapping[str, frozenset[str]]
 
 NO_PROOFS: Proofs = {}
 
+_CLIENT_ERRORS = frozenset(range(HTTPStatus.BAD_REQUEST, HTTPStatus.INTERNAL_SERVER_ERROR))
+"""No gRPC status is among them, because that is text."""
+
 
 def proofs_of(failing: Mapping[str, Status], config: Config, corrected: Container[str]) -> dict[str, frozenset[str]]:
     """The proofs of these addresses. The last result of a `corrected` check still belongs to the former request."""
@@ -110,7 +113,7 @@ def _host_of(monitor_name: str, config: Config) -> str:
 def _may_concern_only_check(result: Reason) -> bool:
     """As a firewall does, a mistyped path, or an authority that only this location does not know."""
     parameters = dict(result.parameters)
-    is_client_error = HTTPStatus.BAD_REQUEST <= parameters.get("status", 0) < HTTPStatus.INTERNAL_SERVER_ERROR
+    is_client_error = parameters.get("status") in _CLIENT_ERRORS
     is_for_browsers = "passes_with" in parameters or doubted_refusal(result) is not None
     return is_client_error or is_for_browsers or KINDS[result.code] is Kind.TURNED_AWAY
 
