@@ -1,4 +1,4 @@
-"""A node of a release before the previous one is a problem, and still follows drains and fails over."""
+"""A node of the previous release follows drains and fails over. A node of a release before it is a problem."""
 
 from __future__ import annotations
 
@@ -14,9 +14,9 @@ from tests.support.node_process import NodeProcess
 from tests.support.processes import environment, run, running_node
 from tests.support.releases import ROOT, node_of, source_of
 from tests.support.waiting import TIMEOUT, eventually
-from trunkline.errors import DocumentError
 from trunkline.replication.schema import PREVIOUS_RELEASE
 
+TOO_OLD = "5df64785"
 NAME = "www.example.com"
 FRANKFURT, TOKYO = "127.0.61.1", "127.0.61.2"
 
@@ -27,26 +27,15 @@ def answer_of(node: NodeProcess) -> set[str]:
     return {record.address for records in response.answer for record in records}
 
 
-def is_applied(client, documents) -> bool:
-    """A node that has just joined counts as one of the first release, until it has stored its schema."""
-    try:
-        client.apply(documents)
-    except DocumentError as error:
-        if not all("field_too_new" in problem.reason.codes for problem in error.problems):
-            raise
-        return False
-    return True
-
-
 def test_the_previous_release_is_the_one_whose_upgrade_is_tested() -> None:
     assert f"FROM ?= {PREVIOUS_RELEASE}\n" in (ROOT / "packaging/Makefile").read_text()
 
 
 @pytest.mark.slow
 @pytest.mark.timers
-def test_only_the_older_node_is_a_problem_and_both_follow_drains_and_fail_over(tmp_path: Path) -> None:
+def test_only_the_older_node_is_a_problem_and_the_previous_one_follows_drains_and_fails_over(tmp_path: Path) -> None:
     sources = {}
-    for release in ("37a194a3", PREVIOUS_RELEASE):
+    for release in (TOO_OLD, PREVIOUS_RELEASE):
         (tmp_path / release).mkdir()
         sources[release] = source_of(release, tmp_path / release)
     with running_node(tmp_path / "ns1", "--place", "ns1") as primary:
@@ -54,27 +43,27 @@ def test_only_the_older_node_is_a_problem_and_both_follow_drains_and_fail_over(t
         follow = "--follow", f"http://127.0.0.1:{primary.http}", "--follow-token-file", str(primary.state / "token")
         with (
             node_of(sources[PREVIOUS_RELEASE], tmp_path / "ns2", "--place", "ns2", *follow) as previous,
-            node_of(sources["37a194a3"], tmp_path / "ns3", "--place", "ns3", *follow) as older,
+            node_of(sources[TOO_OLD], tmp_path / "ns3", "--place", "ns3", *follow),
             primary.client() as client,
             socket.create_server((FRANKFURT, 0), backlog=1000) as first_server,
             socket.create_server((TOKYO, first_server.getsockname()[1]), backlog=1000) as second_server,
         ):
 
             def await_answers(*ips: str) -> None:
-                eventually(lambda: answer_of(previous) == answer_of(older) == set(ips))
+                eventually(lambda: answer_of(previous) == set(ips))
 
             port = second_server.getsockname()[1]
             monitor = given.monitor("port", protocol="tcp", port=port, interval=1, timeout=1, evaluation_count=1)
             servers = [given.address(ip, ip, monitors=["port"]) for ip in (FRANKFURT, TOKYO)]
             pools = given.pool("eu", [FRANKFURT], site="Frankfurt"), given.pool("asia", [TOKYO], site="Tokyo")
             domain = given.domain(NAME, ["eu", "asia"], policy="sequence")
-            eventually(lambda: is_applied(client, [given.zone(), monitor, *servers, *pools, domain]))
+            client.apply([given.zone(), monitor, *servers, *pools, domain])
             await_answers(FRANKFURT)
 
             status = eventually(lambda: primary.run("status", "--all").stdout, lambda text: "a release before" in text)
             assert f"node ns3 runs a release before {PREVIOUS_RELEASE}" in " ".join(status.split())
 
-            for url in (f"http://127.0.0.1:{primary.http}", older.url):
+            for url in (f"http://127.0.0.1:{primary.http}", previous.url):
                 options = "--site", "frankfurt", "--tag", "ci", "--refuse-harm", "--url", url
                 options += "--state", str(primary.state)
                 drained = run(["drain", *options, "--reason", "release"], environment(), TIMEOUT)

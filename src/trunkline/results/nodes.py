@@ -97,7 +97,7 @@ class Member:
     `upkeep`         its last backup, its certificate and its load; None if it has not reported them
     `process`        a random text that identifies its process, and changes at a restart
     `notified`       the secondary zones for which it got a NOTIFY, each with the time of the last NOTIFY
-    `schema_digest`  a digest of the fields and values that it can read; empty if it does not announce them
+    `schema_digest`  a digest of the fields and values that it can read; empty if it runs alone
     `configuration_digest`  a digest of the configuration that it answers from; empty unless the nodes' answers differ
     `agents`         the locations whose agents report to it directly; None for an earlier release
     `unwritten`      a digest of its changes that the store lacks; empty if its release does not pass them on
