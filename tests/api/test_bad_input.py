@@ -118,11 +118,29 @@ def test_escaped_surrogate_pairs_are_accepted(http: httpx.Client) -> None:
     assert http.get("/v1/addresses/a").json()["remark"] == "😀"
 
 
-@pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16", "utf-16-le", "gbk"])
-def test_any_text_encoding_is_accepted(http: httpx.Client, encoding: str) -> None:
-    body = '{"endpoint": "192.0.2.1",\r\n "remark": "\u7535\u4fe1"}'.encode(encoding)
-    assert http.put("/v1/addresses/a", content=body).is_success
-    assert http.get("/v1/addresses/a").json()["remark"] == "\u7535\u4fe1"
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16", "gbk"])
+@pytest.mark.parametrize(
+    ("method", "path", "body"),
+    [
+        ("PUT", "/v1/addresses/a", '{"endpoint": "192.0.2.1",\r\n "remark": "电信"}'),
+        ("PATCH", "/v1/addresses/a", '{"remark": "电信"}'),
+        ("POST", "/v1/apply", '{"addresses": [{"name": "a", "endpoint": "192.0.2.1", "remark": "电信"}]}'),
+    ],
+)
+def test_objects_may_be_in_gbk_with_a_warning(
+    http: httpx.Client, method: str, path: str, body: str, encoding: str
+) -> None:
+    assert http.put("/v1/addresses/a", json={"endpoint": "192.0.2.1"}).is_success
+    response = http.request(method, path, content=body.encode(encoding))
+    assert http.get("/v1/addresses/a").json()["remark"] == "电信"
+    assert ("read as GB 18030" in response.text) == (encoding == "gbk")
+
+
+@pytest.mark.parametrize("encoding", ["gbk", "latin-1", "utf-16-le", "utf-32"])
+@pytest.mark.parametrize("path", ["/v1/tokens", "/v1/line_table/test"])
+def test_a_route_without_warnings_guesses_no_encoding(http: httpx.Client, path: str, encoding: str) -> None:
+    refused = http.post(path, content='{"name": "München"}'.encode(encoding))
+    assert (refused.status_code, "save it as UTF-8" in refused.text) == (400, True)
 
 
 def test_text_that_cannot_be_stored_is_refused(http: httpx.Client) -> None:

@@ -2,7 +2,7 @@ import json
 
 import pytest
 
-from trunkline.api.bodies import encode, encode_in_parts, parse_json
+from trunkline.api.bodies import encode, encode_in_parts, parse_json_text
 from trunkline.api.document_sections import read_sections
 from trunkline.client.documents import sections_of
 from trunkline.documents.field_change import FieldChange
@@ -45,14 +45,14 @@ BODIES = (
 
 def found(read, body):
     try:
-        return [(parsed.document, parsed.locate(("name",)), parsed.warnings) for parsed in read(body.encode())]
+        return [(parsed.document, parsed.locate(("name",)), parsed.warnings) for parsed in read(body)]
     except (BadRequest, DocumentError) as error:
         return str(error)
 
 
 @pytest.mark.parametrize("body", BODIES, ids=lambda body: body[:40])
 def test_documents_are_read_as_from_the_whole_parsed_body(body):
-    assert found(read_sections, body) == found(lambda sent: read_data(parse_json(sent)), body)
+    assert found(read_sections, body) == found(lambda sent: read_data(parse_json_text(sent)), body)
 
 
 def test_long_results_are_encoded_like_short_ones() -> None:
@@ -67,7 +67,7 @@ def test_long_results_are_encoded_like_short_ones() -> None:
         assert encode_in_parts(result) == encode(result, type(result))
 
 
-STORED = b"""{
+STORED = """{
     "addresses": [{"name": "a", "endpoint": "192.0.2.1", "enabled": false}],
     "pools": [{"name": "p", "addresses": [{"address": "a", "serial": 1}]}],
     "access_domains": [{"name": "www.example.com", "type": "AAAA", "ttl": 45, "pools": [{"pool": "p", "serial": 1}]}]
@@ -77,8 +77,8 @@ STORED = b"""{
 def test_only_objects_with_exactly_the_stored_data_skip_the_validation() -> None:
     stored = [parsed.document for parsed in read_sections(STORED)]
     known = {(document.kind, document.key): document for document in stored}
-    body = json.dumps(sections_of(stored)).encode()
+    body = json.dumps(sections_of(stored))
     assert {id(parsed.document) for parsed in read_sections(body, known)} == set(map(id, stored))
-    assert any(parsed.warnings for parsed in read_sections(body.replace(b"false", b"0"), known))
+    assert any(parsed.warnings for parsed in read_sections(body.replace("false", "0"), known))
     with pytest.raises(DocumentError, match="ttl"):
-        read_sections(body.replace(b"45", b"45.0"), known)
+        read_sections(body.replace("45", "45.0"), known)

@@ -38,6 +38,7 @@ PAGES = {
     "UTF-16 with a byte order mark": ("\ufeff", "移动", "utf-16-be"),
     "UTF-16 without one": ("<p>", "移动", "utf-16-le"),
     "Western, not declared": ("", "Verfügbar", "cp1252"),
+    "a charset that browsers refuse": ("<meta charset=iso-2022-kr>", "Verfügbar", "cp1252"),
     "no charset at all": ("<meta charset=nonsense><meta charset=hex>", "移动", "utf-8"),
 }
 

@@ -5,8 +5,9 @@ from __future__ import annotations
 import codecs
 
 import pytest
+from hypothesis import example, given, strategies
 
-from trunkline.documents.reading.decode import decode, decode_text, guess_warning, undecoded_problem
+from trunkline.documents.reading.decode import decode, decode_text, guess_warning, normalize_lines
 from trunkline.documents.reading.read import read_texts
 from trunkline.errors import DocumentError
 
@@ -14,9 +15,7 @@ TEXT = "# \u7535\u4fe1\npools:\n- name: \u5317\u4eac\n"
 
 
 @pytest.mark.parametrize("ends", ["\n", "\r\n", "\r"])
-@pytest.mark.parametrize(
-    "encoding", ["utf-8", "utf-8-sig", "utf-16", "utf-16-le", "utf-16-be", "utf-32", "gbk", "gb18030"]
-)
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16", "gbk", "gb18030"])
 def test_text_in_any_encoding_is_decoded(encoding: str, ends: str) -> None:
     decoded = decode(TEXT.replace("\n", ends).encode(encoding))
     assert decoded.text == TEXT
@@ -27,11 +26,12 @@ def test_byte_order_marks_and_ctrl_z_are_removed() -> None:
     assert decode_text(codecs.BOM_UTF8 + b"a\n" + codecs.BOM_UTF8 + b"b\n\x1a") == "a\nb\n"
 
 
-@pytest.mark.parametrize("text", ["B\u00fcro M\u00fcnchen", "cr\u00e9\u00e9e", "\u00c0 \u00e9t\u00e9"])
-def test_european_text_is_not_decoded_as_chinese(text: str) -> None:
-    problem = undecoded_problem(decode_text(f"a\n{text}\n".encode("latin-1")), "gtm.yaml")
-    assert problem
-    assert str(problem).startswith("gtm.yaml:2: the byte 0x")
+@given(strategies.text(), strategies.sampled_from(["utf-8", "utf-8-sig", "utf-16"]))
+@example("Größe", "utf-8")
+@example("name: ÄÖÜäöü §§ ±±", "utf-8-sig")
+@example("# coding: gb18030\nremark: é", "utf-8")
+def test_valid_unicode_is_never_taken_for_another_encoding(text: str, encoding: str) -> None:
+    assert decode_text(text.encode(encoding)) == normalize_lines(text)
 
 
 def test_an_invalid_byte_does_not_change_the_rest_of_the_text() -> None:
@@ -43,29 +43,24 @@ def test_bytes_are_kept_on_request() -> None:
     assert decode_text("\u7535".encode("gbk"), keep_bytes=True) == "\udcb5\udce7"
 
 
-@pytest.mark.parametrize("data", [b"", b"a\0b", bytes(99)])
-def test_zero_bytes_alone_are_not_utf_16(data: bytes) -> None:
-    assert decode(data).encoding == "utf-8"
-
-
 def read(text: str) -> list[tuple[str, str]]:
     return [(one.document.name, one.document.remark) for one in read_texts([("gtm.yaml", text)])]
 
 
-def test_legacy_encodings_are_accepted_in_comments_and_remarks() -> None:
-    text = decode_text("# B\u00fcro\npools: [{name: P, remark: M\u00fcnchen}]\n".encode("latin-1"))
-    assert read(text) == [("P", "M\u00fcnchen")]
+def test_invalid_bytes_are_accepted_in_comments() -> None:
+    assert read(decode_text("# café\npools: [{name: P}]\n".encode("latin-1"))) == [("P", "")]
 
 
-def test_a_name_in_an_unknown_encoding_is_refused() -> None:
-    text = decode_text("pools:\n- name: M\u00fcnchen\n".encode("latin-1"))
-    with pytest.raises(DocumentError, match=r"gtm.yaml:2: the byte 0xfc in 'M.nchen' is not UTF-8 .*save it as UTF-8"):
+@pytest.mark.parametrize("field", ["name", "remark"])
+def test_invalid_bytes_are_refused_in_values(field: str) -> None:
+    text = decode_text(f"pools:\n- {field}: café\n".encode("latin-1"))
+    with pytest.raises(DocumentError, match=r"gtm.yaml:2: the byte 0xe9 in 'caf.' is not UTF-8 .*save it as UTF-8"):
         read(text)
 
 
 def test_an_undecodable_byte_is_reported_before_a_syntax_error() -> None:
     with pytest.raises(DocumentError, match=r"gtm\.yaml:2: the byte 0x96 in"):
-        read(decode_text(b'a:\n- "\x96\x5c;"\n'))
+        read(decode_text(b'a:\n- "\x96\x5c;"\n', keep_bytes=True))
 
 
 TYPED = {

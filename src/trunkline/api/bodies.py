@@ -18,7 +18,7 @@ from pydantic import TypeAdapter
 from starlette.exceptions import HTTPException
 
 from trunkline.documents.document import Document
-from trunkline.documents.reading.decode import decode_text, undecoded_problem
+from trunkline.documents.reading.decode import decode, decode_text, guess_warning, undecoded_problem
 from trunkline.documents.reading.json_errors import json_mistake
 from trunkline.documents.reading.json_text import DECODER, has_escaped_surrogate
 from trunkline.documents.reading.text_length import MAX_BODY
@@ -97,6 +97,16 @@ async def read_json(request: Request) -> Any:
     return await read_parsed(request, parse_json)
 
 
+async def read_object(request: Request) -> tuple[Any, list[Problem]]:
+    """Like `read_json`, for a route that responds with warnings. So the body may also be in GB 18030."""
+    return await read_parsed(request, _parse_object)
+
+
+def _parse_object(body: bytes) -> tuple[Any, list[Problem]]:
+    text, warnings = text_with_warnings(body)
+    return parse_json_text(text), warnings
+
+
 async def read_parsed(request: Request, parse: Callable[[bytes], T], max_in_loop: int = MAX_BYTES_IN_LOOP) -> T:
     """What `parse` makes of the body. It runs in a thread if the body is large."""
     body = await read_bytes(request)
@@ -120,8 +130,12 @@ async def zone_from_file(request: Request, documents: StoreSession, name: str) -
 
 
 def parse_json(body: bytes) -> Any:
+    """Parses a body with `parse_json_text`."""
+    return parse_json_text(text_of(body))
+
+
+def parse_json_text(text: str) -> Any:
     """Parses strict JSON (RFC 8259), without NaN, duplicate keys or unpaired surrogates. Raises BadRequest."""
-    text = decode(body)
     if not text.strip():
         raise BadRequest(Reason("body_empty"))
     try:
@@ -150,9 +164,18 @@ def _syntax_error(error: json.JSONDecodeError) -> Reason:
     return Reason("body_json_unexpected", number=error.lineno, column=error.colno, error=error.msg, character=given)
 
 
-def decode(body: bytes) -> str:
-    """The text of a body; BadRequest names the line of an invalid byte."""
-    text = decode_text(body)
+def text_of(body: bytes) -> str:
+    """The text of a body in UTF-8 or UTF-16; BadRequest names the line of an invalid byte."""
+    return _valid(decode_text(body, keep_bytes=True))
+
+
+def text_with_warnings(body: bytes) -> tuple[str, list[Problem]]:
+    """Like `text_of`, but reads GB 18030 too, with a warning that the response must contain."""
+    decoded = decode(body)
+    return _valid(decoded.text), guess_warning(decoded, "body")
+
+
+def _valid(text: str) -> str:
     if problem := undecoded_problem(text, "body"):
         raise BadRequest(problem.located_reason)
     return text

@@ -9,7 +9,7 @@ import re
 from collections.abc import Iterator
 from functools import partial
 
-from trunkline.api.bodies import decode, parse_json
+from trunkline.api.bodies import parse_json_text
 from trunkline.documents.kinds import SECTIONS
 from trunkline.documents.reading.json_text import DECODER, has_escaped_surrogate
 from trunkline.documents.reading.read import NONE_KNOWN, Known, ParsedDocument, RawDocument, read_data, read_raw
@@ -22,15 +22,14 @@ class _UnexpectedText(ValueError):
     """The text is not JSON, or is not an object that maps sections to lists of documents."""
 
 
-def read_sections(body: bytes, known: Known = NONE_KNOWN) -> tuple[ParsedDocument, ...]:
+def read_sections(text: str, known: Known = NONE_KNOWN) -> tuple[ParsedDocument, ...]:
     """All documents in a request; raises BadRequest if it is not JSON, DocumentError if they are invalid."""
-    text = decode(body)
-    if not has_escaped_surrogate(text):  # only `parse_json` checks that surrogates come in pairs
+    if not has_escaped_surrogate(text):  # only `parse_json_text` checks that surrogates come in pairs
         try:
             return read_raw(_documents(_Scanner(text)), known=known)
         except (_UnexpectedText, RecursionError):
             pass  # parse the whole text below, which either succeeds or says exactly what is wrong
-    return read_data(parse_json(body))
+    return read_data(parse_json_text(text))
 
 
 class _Scanner:

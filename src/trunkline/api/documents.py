@@ -12,7 +12,15 @@ from fastapi import Query, Request, Response
 from pydantic import BaseModel, ConfigDict, create_model
 
 from trunkline.api.access import Caller, ThisNode
-from trunkline.api.bodies import encode, json_response, read_json, respond, respond_in_parts, take_bytes
+from trunkline.api.bodies import (
+    encode,
+    json_response,
+    read_json,
+    respond,
+    respond_in_parts,
+    take_bytes,
+    text_with_warnings,
+)
 from trunkline.api.change_request import Writing, wants_trial
 from trunkline.api.document_sections import read_sections
 from trunkline.api.resources import Resource, WithUnused, shown_to
@@ -286,7 +294,9 @@ async def _read_apply(
 ) -> ConfigChange:
     """The change that writes the objects in the body of the request."""
     require_member(caller, teams, node.stored)
-    parsed = await asyncio.to_thread(read_sections, await take_bytes(request), node.stored.documents)
+    text, warnings = await asyncio.to_thread(text_with_warnings, await take_bytes(request))
+    parsed = await asyncio.to_thread(read_sections, text, node.stored.documents)
+    del text  # it may be large, and the zones take long
     documents = await parse_large_zones([entry.document for entry in parsed], node.stored)
-    warnings = [warning for entry in parsed for warning in entry.warnings]
+    warnings += [warning for entry in parsed for warning in entry.warnings]
     return apply(documents, prune=prune, warnings=warnings, teams=caller.teams, only_teams=teams, may_be_old=True)

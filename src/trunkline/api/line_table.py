@@ -14,7 +14,7 @@ from typing import Annotated, Literal
 from fastapi import Depends, Query, Request
 
 from trunkline.api.access import Caller, ThisNode, Why
-from trunkline.api.bodies import decode, read_bytes
+from trunkline.api.bodies import read_bytes, text_of
 from trunkline.api.router import V1Router
 from trunkline.control.line_table.jobs import roll_back_table, start, start_with_file, status_of, status_with_impact
 from trunkline.control.line_table.status import compare_resolvers, find_client_lines, table_coverage, table_status
@@ -91,7 +91,7 @@ async def test_known_resolvers(node: ThisNode) -> tuple[TestedResolver, ...]:
 async def test_resolvers(request: Request, node: ThisNode) -> tuple[TestedResolver, ...]:
     """The body is CSV with a header. The columns are address, line and optionally name. If the column line is empty,
     the resolver belongs to no carrier."""
-    text = decode(await read_bytes(request))
+    text = text_of(await read_bytes(request))
     return await asyncio.to_thread(
         lambda: compare_resolvers(node.answers.publisher.published, read_resolvers(text, "body"))
     )

@@ -139,7 +139,7 @@ def _read_yaml(
     try:
         return _with_warnings(_parse_texts(texts, newer), warnings)
     except DocumentError as error:
-        problems += error.problems
+        problems += [*warnings, *error.problems]  # a wrong guess of the encoding may be their cause
         return ()
 
 

@@ -10,12 +10,12 @@ from pathlib import Path
 
 from trunkline.cli.zone_files import read_zone
 from trunkline.compare.plan import seen_in_zone
-from trunkline.documents.reading.decode import decode
+from trunkline.documents.reading.decode import decode_text
 from trunkline.documents.values.dns_name import with_parents
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import DocumentError, Problem
 from trunkline.importers import providers
-from trunkline.importers.command import export_files, read_export
+from trunkline.importers.command import export_files, print_warnings, read_export
 from trunkline.importers.conversion import Seen
 from trunkline.importers.export import ExportFile
 from trunkline.reasons.reason import text
@@ -35,6 +35,8 @@ class Exported:
 def read_exported(paths: Sequence[Path], source: str | None, zone: str) -> Exported:
     """Reads the files of one export. Raises DocumentError if they cannot be read, or have no name in the zone."""
     files = export_files(paths)
+    if source != ZONE_FILE:
+        print_warnings(files)
     exported = _read(files, source, zone) if source else _read_any(files, zone)
     if exported and exported.seen:
         return exported
@@ -70,7 +72,7 @@ def _read(files: Sequence[ExportFile], source: str, zone: str) -> Exported:
 
 
 def _zone_file(file: ExportFile, zone: str) -> Iterator[Seen]:
-    content = decode(file.data, keep_bytes=True).text
+    content = decode_text(file.data, keep_bytes=True)
     document = read_zone(Path(file.name), zone, content).document
     assert isinstance(document, Zone)
     return seen_in_zone(document)

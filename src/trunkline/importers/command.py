@@ -13,7 +13,7 @@ from typing import Annotated
 import typer
 
 from trunkline.cli.commands.export import sections_to_yaml
-from trunkline.cli.errors import TEST_FAILED, escape, exit_codes
+from trunkline.cli.errors import TEST_FAILED, escape, exit_codes, print_error
 from trunkline.cli.limited_file import name_of, read_limited
 from trunkline.cli.output_encoding import print_data
 from trunkline.documents.values.dns_name import normalize_name
@@ -61,7 +61,9 @@ def import_export(
         zones = _zones(zone)
         name_servers = [_name_server(text) for text in nameserver or ()]
         check = default_check(monitor)
-        conversion = read_export(source.value, export_files(files), zones, check)
+        exports = export_files(files)
+        print_warnings(exports)
+        conversion = read_export(source.value, exports, zones, check)
         result = result_of(conversion, name_servers)
     print_data(sections_to_yaml(result.sections))
     for line in result.messages():
@@ -76,6 +78,13 @@ def export_files(paths: Iterable[Path]) -> list[ExportFile]:
         return [ExportFile(name_of(path), read_limited(path)) for path in paths]
     except OSError as error:
         raise typer.BadParameter(f"cannot read {error.filename}: {error.strerror}") from None
+
+
+def print_warnings(files: Iterable[ExportFile]) -> None:
+    """Prints the warnings about the encoding of these files."""
+    for file in files:
+        for warning in file.warnings:
+            print_error(f"warning: {warning}")
 
 
 def read_export(

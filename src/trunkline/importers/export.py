@@ -9,7 +9,14 @@ from dataclasses import dataclass, field
 from functools import cached_property
 from typing import Any
 
-from trunkline.documents.reading.decode import decode_text, is_packed
+from trunkline.documents.reading.decode import (
+    Decoded,
+    decode,
+    guess_warning,
+    is_packed,
+    refuse_zero_bytes,
+    undecoded_problem,
+)
 from trunkline.errors import DocumentError, Problem
 from trunkline.importers.conversion import Conversion
 from trunkline.importers.settings import NoEffect
@@ -30,10 +37,23 @@ class ExportFile:
 
     @cached_property
     def text(self) -> str:
-        """The content as text, in whatever encoding it was saved. An archive is refused."""
+        """The content as text. An archive is refused."""
         if is_packed(self.data):
             raise refused(self, "it is an archive or a workbook", "unpack it, or export it as text")
-        return decode_text(self.data)
+        refuse_zero_bytes(self._decoded.text, self.name)
+        return self._decoded.text
+
+    @property
+    def warnings(self) -> list[Problem]:
+        """Why `text` may differ from what was written: a guessed encoding, or invalid bytes."""
+        if is_packed(self.data) or "\0" in self._decoded.text:  # a workbook, or refused as text
+            return []
+        invalid_byte = undecoded_problem(self._decoded.text, self.name)
+        return [invalid_byte] if invalid_byte else guess_warning(self._decoded, self.name)
+
+    @cached_property
+    def _decoded(self) -> Decoded:
+        return decode(self.data)
 
 
 @dataclass(frozen=True, slots=True)

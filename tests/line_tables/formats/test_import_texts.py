@@ -240,7 +240,7 @@ def test_host_bits_cause_a_notice(tmp_path: Path) -> None:
     assert notice.startswith("2 networks have host bits set, such as 1.0.0.1/24")
 
 
-@pytest.mark.parametrize("encoding", ["gbk", "utf-16", "utf-16-le", "utf-8-sig", "latin-1"])
+@pytest.mark.parametrize("encoding", ["gbk", "utf-16", "utf-8-sig", "latin-1"])
 @pytest.mark.parametrize("ends", ["\n", "\r\n", "\r"])
 def test_lists_in_any_encoding(encoding: str, ends: str, tmp_path: Path) -> None:
     comment = "B\u00fcro" if encoding == "latin-1" else "\u7535\u4fe1"

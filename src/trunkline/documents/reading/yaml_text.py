@@ -25,7 +25,7 @@ from yaml.events import (
     SequenceEndEvent,
 )
 
-from trunkline.documents.reading.decode import SURROGATE, undecoded_byte_problem
+from trunkline.documents.reading.decode import SURROGATE, refuse_zero_bytes, undecoded_byte_problem
 from trunkline.documents.reading.secret_values import is_near_secret, without_text
 from trunkline.documents.reading.text_length import Path
 from trunkline.documents.reading.yaml_errors import explain
@@ -101,6 +101,7 @@ class YamlBuilder:
 
     def build(self) -> Any:
         """Returns the data of the text. Raises DocumentError, with source and line, for invalid YAML or a limit."""
+        refuse_zero_bytes(self._text, self._source)
         text = self._text.translate(_SURROGATE_TO_PRIVATE_USE) if SURROGATE.search(self._text) else self._text
         try:
             self._next_event = LOADER(text).get_event
@@ -130,7 +131,7 @@ class YamlBuilder:
         if kind is ScalarEvent:
             value = event.value
             if event.tag or not value.isascii():
-                value = self._checked_text(event, field)
+                value = self._checked_text(event)
             is_unquoted = event.implicit[0] and not event.tag  # PyYAML sets implicit[0] for plain scalars
             if is_unquoted:
                 value = plain_value(value)
@@ -191,15 +192,10 @@ class YamlBuilder:
                 raise self._error(line_of(event), Reason("yaml_field_name"))
         return intern(key)
 
-    def _checked_text(self, event: ScalarEvent, field: str = "") -> str:
-        """The text of a scalar. Raises DocumentError for invalid UTF-8, and for any tag except the string tag.
-
-        In the field `remark`, invalid UTF-8 is decoded as Windows-1252 instead of being refused.
-        """
+    def _checked_text(self, event: ScalarEvent) -> str:
+        """The text of a scalar. Raises DocumentError for invalid UTF-8, and for any tag except the string tag."""
         if _INVALID_BYTE.search(event.value):
-            if field != "remark":
-                raise self._byte_error(event.value, line_of(event))
-            return SURROGATE.sub(_as_windows_1252, event.value.translate(_PRIVATE_USE_TO_SURROGATE))
+            raise self._byte_error(event.value, line_of(event))
         if event.tag and event.tag not in _STRING_TAGS:
             raise self._tag_error(event)
         return event.value
@@ -271,11 +267,6 @@ def _count_values(data: Any) -> int:
         elif isinstance(value, list):
             pending += value
     return count
-
-
-def _as_windows_1252(surrogate: re.Match[str]) -> str:
-    byte = ord(surrogate[0]) - 0xDC00  # the surrogate for a byte is U+DC00 plus that byte (PEP 383)
-    return bytes([byte]).decode("cp1252", "replace")
 
 
 _SURROGATE_TO_PRIVATE_USE = {0xDC00 + byte: 0xF700 + byte for byte in range(0x80, 0x100)}

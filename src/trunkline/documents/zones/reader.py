@@ -15,7 +15,7 @@ import dns.rdatatype
 from dns.rdataclass import IN
 from dns.rdatatype import RdataType
 
-from trunkline.documents.reading.decode import SURROGATE
+from trunkline.documents.reading.decode import SURROGATE, refuse_zero_bytes, undecoded_problem
 from trunkline.documents.values.dns_name import to_text
 from trunkline.documents.zones import lexer, plain
 from trunkline.documents.zones.alias import ALIAS
@@ -38,6 +38,9 @@ MAX_PROBLEMS = 20
 MAX_WARNINGS = 100
 """The maximum number of warnings that are listed. A file may contain thousands of records of another zone."""
 
+
+_COMMENT = re.compile(r'("(?:[^"\\\n]|\\.)*+"?|\\.)|;.*')
+"""Matches a comment. A quoted text or an escape, in which `;` begins none, is matched as group 1."""
 
 _COMMENT_IN_TEXT = re.compile(r"(?:[^;\uff1b\\]|\\.)*(?<=\S)[;\uff1b]")
 """Matches a line in which a comment begins directly after a word, as in `TXT v=DKIM1; k=rsa`."""
@@ -153,12 +156,15 @@ class ZoneReader:
                 raise DocumentError([Problem(f"{file}:{line}", "", reason)])
 
     def _read(self, text: str, file: str) -> None:
+        refuse_zero_bytes(text, file)
         self._count_records(text, file)
         text, octal = lexer.to_decimal_escapes(text)
         if octal:
             self._location = f"{file}:{octal.line}"
             self._warn(Reason("octal_escapes", name=octal.word))
         if SURROGATE.search(text):  # undecodable bytes arrive as surrogates; as escapes, they are served unchanged
+            if problem := undecoded_problem(_COMMENT.sub(r"\1", text), file):
+                self._warnings.append(problem)
             text = SURROGATE.sub(lambda byte: f"\\{ord(byte[0]) - 0xDC00:03}", text)
         try:
             for entry in lexer.read_entries(text):

@@ -142,6 +142,7 @@ class _OctodnsBuilder(YamlBuilder):
         if key in self._result.included:
             return self._repeated(self._result.included[key], line)
         file = ExportFile(str(path), read_limited(path.absolute()))
+        self._result.notes += [(warning.place, str(warning.reason)) for warning in file.warnings]
         builder = _OctodnsBuilder(file, self._result, self._folder, has_names=has_names, level=self._level + 1)
         self._result.included[key] = builder.build()
         return self._result.included[key]

@@ -67,7 +67,7 @@ def read_cidr(path: Path, options: ImportOptions, progress: Progress) -> Iterato
         raise LayerRefused(path.name, reason_of(error)) from error
     head, _ = sample(path)
     parser = _RowParser(default_facts, _Header(head))
-    yield from chain.from_iterable(read_lines(path, progress, parser.parse))
+    yield from chain.from_iterable(read_lines(path, options, progress, parser.parse))
     options.notices.extend(parser.notices())
 
 

@@ -321,8 +321,8 @@ TEXTS = {
         "这些配置合计超过 {limit} MiB | 请减少每次应用的文件",
     ),
     "read_as": Text(
-        "read as {encoding}, the encoding of Chinese Windows | save it as UTF-8 to be sure",
-        "按中文 Windows 的编码 {encoding} 读取 | 为稳妥起见，请保存为 UTF-8",
+        "read as {encoding}, the encoding of Chinese Windows, which garbles other encodings | save it as UTF-8",
+        "已按中文 Windows 的编码 {encoding} 读取，其他编码的文本会变成乱码 | 请保存为 UTF-8",
     ),
     "mark_ignored": Text(
         "an invisible byte-order mark (U+FEFF) is ignored | delete it",

@@ -15,8 +15,8 @@ TEXTS = {
         "这是归档或压缩文件 | 请先解压，再导入其中的文件",
     ),
     "import_format_unknown": Text(
-        "its format is unknown | name its format (--format), or import one of these: {formats}",
-        "无法识别文件格式 | 请指定格式（--format），或导入以下格式之一：{formats}",
+        "its format is unknown | name its format (--format), or import one of these, with text in UTF-8: {formats}",
+        "无法识别文件格式 | 请指定格式（--format），或导入以下格式之一（文本使用 UTF-8）：{formats}",
     ),
     "import_too_many_rows": Text(
         "more than {count:,} rows | import a smaller file",
