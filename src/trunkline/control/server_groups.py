@@ -17,8 +17,8 @@ from trunkline.documents.line_summary import summarise_clients
 from trunkline.documents.servers import Server, Servers
 from trunkline.health.by_line import category_of, main_lines
 from trunkline.health.tally import NOT_CHECKED
+from trunkline.impact.problems.avoided_pages import avoided_pages_of
 from trunkline.impact.problems.effects import widest_lines
-from trunkline.impact.problems.left_pages import left_pages_of
 from trunkline.impact.problems.lost_pages import LostPages
 from trunkline.impact.problems.server_problems import first_names
 from trunkline.lines.catalogue import DEFAULT, Category, chain
@@ -118,7 +118,7 @@ def _row(servers: Sequence[Server], state: str, published: EngineState, day: Ser
     down_lines = {line for status in statuses for line in status.down_lines}
     steps = day.mean_of(SeriesKind.ADDRESS_UPTIME, addresses)
     bars = (_measured(steps[start : start + STEPS_PER_BAR]) for start in range(0, len(steps), STEPS_PER_BAR))
-    left_by = {page.name for page in left_pages_of(published) if page.address in addresses}
+    left_by = {page.name for page in avoided_pages_of(published) if page.address in addresses}
     return ServerRow(
         name=servers[0].name,
         address=next(iter(addresses)),
@@ -150,7 +150,7 @@ def _users(addresses: Collection[str], published: EngineState) -> Reason | None:
     keys = (key for pool in pools for key in config.domains_of_pool.get(pool, ()) if key in choices)
     distinct = {answer_key(config.access_domains[key], config): key for key in keys}
     examined = list(islice(distinct.values(), MAX_EXAMINED))
-    moved_names = {page.key: page.name for page in left_pages_of(published)}
+    moved_names = {page.key: page.name for page in avoided_pages_of(published)}
     usual_keys = [key for key in examined if key not in moved_names] or examined
     served = defaultdict[frozenset[View], set[View]](set)
     for key in usual_keys:

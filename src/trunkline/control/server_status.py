@@ -17,7 +17,7 @@ from trunkline.documents.servers import Server
 from trunkline.health.address_status import Verdicts, latest_reason
 from trunkline.health.status import Health
 from trunkline.impact.analyses import dead_ends_of
-from trunkline.impact.problems.left_pages import left_pages_of
+from trunkline.impact.problems.avoided_pages import avoided_pages_of
 from trunkline.impact.problems.lost_pages import NO_LOST_PAGES, LostPages
 from trunkline.impact.typed_names import Naming
 from trunkline.policies import find_policy
@@ -42,7 +42,7 @@ def server_statuses(
     rates = {load.name: load.summed.now for load in loads.addresses}
     naming = Naming(config)
     left_pages = defaultdict(list)
-    for page in left_pages_of(published):
+    for page in avoided_pages_of(published):
         left_pages[page.address].append(page.reason)
 
     @cache

@@ -23,7 +23,7 @@ from trunkline.health.web.shared_names import (
 from trunkline.health.web.unexpected_status import MAX_NAMED, named_servers
 from trunkline.reasons.durations import DAY, duration
 from trunkline.reasons.reason import Reason
-from trunkline.steering.left import may_move_alone
+from trunkline.steering.failing_pages import may_move_alone
 
 Costs = Mapping[Task, CheckCost]
 """What one check of each task costs, as far as that is known. The tasks have no `ip`."""

@@ -32,7 +32,7 @@ from trunkline.snapshot.compile import Compiled, Compiler
 from trunkline.snapshot.moves import Moves
 from trunkline.snapshot.state import EngineState
 from trunkline.snapshot.step import Inputs, Step
-from trunkline.steering.left import following_ipv4
+from trunkline.steering.failing_pages import following_ipv4
 from trunkline.steering.memory import documents_to_store
 from trunkline.steering.sidelined import has_sidelined_server
 

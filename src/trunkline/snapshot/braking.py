@@ -14,7 +14,7 @@ from trunkline.snapshot.moves import MoveFinder, Moves, MovesAfterStep
 from trunkline.snapshot.state import EngineState
 from trunkline.snapshot.step import Inputs, Step
 from trunkline.steering.brake import BrakeHold, HeldAnswers, holdable_statuses, refusal
-from trunkline.steering.left import stored_failures
+from trunkline.steering.failing_pages import stored_failures
 
 
 class Kept(NamedTuple):

@@ -15,7 +15,7 @@ from trunkline.snapshot.compile import Choices, Compiled, Compiler
 from trunkline.snapshot.views import View, values_for, view_of, views_by_objects
 from trunkline.steering.brake import HeldAnswers, History, Move, answer_count, examples_of, still_held, with_hold
 from trunkline.steering.choice import Choice
-from trunkline.steering.left import failing_addresses
+from trunkline.steering.failing_pages import failing_addresses
 
 NO_HISTORY: History = {}
 

@@ -22,7 +22,7 @@ from trunkline.lines.catalogue import DEFAULT, ancestors, canonical
 from trunkline.policies import find_policy
 from trunkline.policies.policy import Member, Members, Picked, PolicyInput
 from trunkline.reasons.reason import Reason
-from trunkline.steering.left import failure_key
+from trunkline.steering.failing_pages import failure_key
 from trunkline.steering.site_orders import Order, order_from, orders_by_line, pools_at_sites, sites_of
 
 Owner = AccessDomain | Pool

@@ -51,6 +51,7 @@ from trunkline.steering.choice import (
     ChosenPool,
     Down,
 )
+from trunkline.steering.failing_pages import LEFT, for_name
 from trunkline.steering.fallback import (
     AMONG_RESPONDING,
     AS_IF_UP,
@@ -61,7 +62,6 @@ from trunkline.steering.fallback import (
     responding_availability,
     responding_statuses,
 )
-from trunkline.steering.left import LEFT, for_name
 from trunkline.steering.sidelined import (
     LAST_RESORTS,
     has_sidelined_server,

@@ -15,7 +15,7 @@ from trunkline.documents.config import Config
 from trunkline.documents.document import Document
 from trunkline.documents.pool import Pool
 from trunkline.steering.candidates import Owner, active_member, ranking_of
-from trunkline.steering.left import failure_key
+from trunkline.steering.failing_pages import failure_key
 
 _WITHOUT_EFFECT_ON_CHOICES = {
     "ttl",

@@ -11,8 +11,8 @@ from trunkline.health.assignment import expected_of
 from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Report, Task
 from trunkline.node.loops.loop import Now
-from trunkline.node.loops.passed_checks import PassedCheckWatch
-from trunkline.node.name_record import NameRecord
+from trunkline.node.pages.read_checks import PassedCheckWatch
+from trunkline.node.pages.record import PageRecord
 from trunkline.results.checks import TaskState
 
 pytestmark = pytest.mark.anyio
@@ -29,7 +29,7 @@ class Sites:
         self.configure()
         self.health = HealthState()
         self.health.expect(expected_of(self.config, "here"), self.now)
-        record = NameRecord("here", lambda: self.published, file or Path("absent"), lambda: bool(file))
+        record = PageRecord("here", lambda: self.published, file or Path("absent"), lambda: bool(file))
         self.loop = PassedCheckWatch(self.health, record)
 
     def configure(self, *more, **fields):

@@ -32,10 +32,10 @@ from trunkline.impact.gaps.installation import Installation
 from trunkline.impact.gaps.rules import examine
 from trunkline.node.cluster import Alone
 from trunkline.node.loops.loop import Now
-from trunkline.node.loops.passed_checks import PassedCheckWatch
-from trunkline.node.loops.shared_names import SharedNameWatch
-from trunkline.node.name_queue import NameQueue
-from trunkline.node.name_record import NameRecord
+from trunkline.node.pages.ask import PageRequests
+from trunkline.node.pages.queue import PageQueue
+from trunkline.node.pages.read_checks import PassedCheckWatch
+from trunkline.node.pages.record import PageRecord
 from trunkline.node.problems import NodeProblem, Problems
 from trunkline.reasons.reason import Reason, several
 from trunkline.results.checks import TaskState
@@ -129,8 +129,8 @@ class Company:
     def start(self, destinations: Destinations = DEFAULT) -> None:
         prober = NetworkProber(destinations=destinations)
         self.problems = Problems(self._note_alert)
-        self.record = NameRecord("here", lambda: self.published, self.file, lambda: True)
-        self.names = SharedNameWatch(prober, self.health, self.record, lambda: self.cluster)
+        self.record = PageRecord("here", lambda: self.published, self.file, lambda: True)
+        self.names = PageRequests(prober, self.health, self.record, lambda: self.cluster)
         self.loops = self.names, PassedCheckWatch(self.health, self.record)
 
     def _note_alert(self, problem: NodeProblem, exists: bool) -> None:
@@ -566,7 +566,7 @@ async def test_no_request_is_for_a_checked_name_or_for_that_of_another_team(comp
 @pytest.mark.parametrize("cost", [CheckCost(1, 4000), CheckCost(3, 12_000), CheckCost(2, 60_000)])
 @pytest.mark.parametrize("slowdown", [1, 4])
 def test_a_server_with_a_thousand_names_gets_a_bounded_load(cost: CheckCost, slowdown: int) -> None:
-    queue = NameQueue()
+    queue = PageQueue()
     queue.expect([Visit(name, "", Task("primary", "web", 443), "", "", "") for name in numbered(1000)])
     count = 0
     for step in range(7200):

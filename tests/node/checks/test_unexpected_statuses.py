@@ -13,8 +13,8 @@ from trunkline.health.assignment import expected_of
 from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Report, Task
 from trunkline.node.loops.loop import Now
-from trunkline.node.loops.passed_checks import PassedCheckWatch
-from trunkline.node.name_record import NameRecord
+from trunkline.node.pages.read_checks import PassedCheckWatch
+from trunkline.node.pages.record import PageRecord
 from trunkline.reasons.durations import DAY
 from trunkline.reasons.reason import Reason, text
 from trunkline.results.checks import TaskState
@@ -36,7 +36,7 @@ class Watch:
         self.health = HealthState()
         self.health.expect(expected_of(self.config, "here"), NOW)
         self.changes = []
-        record = NameRecord(
+        record = PageRecord(
             "here", lambda: given.state(self.config), Path("absent"), lambda: False, self.changes.append
         )
         self.loop = PassedCheckWatch(self.health, record)
@@ -121,7 +121,7 @@ async def test_following_is_not_advised_for_a_redirect_to_another_host(target: s
 
 def certificate_watch(watch: Watch, folder: Path) -> PassedCheckWatch:
     published = given.state(watch.config)
-    return PassedCheckWatch(watch.health, NameRecord("here", lambda: published, folder / "saved", lambda: True))
+    return PassedCheckWatch(watch.health, PageRecord("here", lambda: published, folder / "saved", lambda: True))
 
 
 async def test_a_certificate_is_one_problem_before_its_expiry_and_another_after_it(tmp_path: Path) -> None:

@@ -11,9 +11,9 @@ from trunkline.impact.history.failures import Onset
 from trunkline.impact.history.tracker import IncidentTracker
 from trunkline.node.cluster import Alone
 from trunkline.node.loops.loop import Now
-from trunkline.node.loops.passed_checks import PassedCheckWatch
-from trunkline.node.loops.shared_names import SharedNameWatch
-from trunkline.node.name_record import NameRecord
+from trunkline.node.pages.ask import PageRequests
+from trunkline.node.pages.read_checks import PassedCheckWatch
+from trunkline.node.pages.record import PageRecord
 from trunkline.node.problems import Problems
 from trunkline.reasons.durations import DAY
 from trunkline.reasons.reason import Reason
@@ -66,8 +66,8 @@ class WebSite:
     def start(self):
         self.problems = Problems()
         self.tracker = IncidentTracker()
-        self.record = NameRecord("here", lambda: self.published, self.folder / "saved", lambda: True)
-        self.names = SharedNameWatch(self, self.health, self.record, Alone)
+        self.record = PageRecord("here", lambda: self.published, self.folder / "saved", lambda: True)
+        self.names = PageRequests(self, self.health, self.record, Alone)
         self.loops = self.names, PassedCheckWatch(self.health, self.record)
 
     def spoil(self, name, symptom, servers, locations=("here",)):

@@ -21,7 +21,7 @@ from trunkline.impact.typed_names import typed_name
 from trunkline.reasons.reason import Reason
 from trunkline.reasons.shell import shell_arguments
 from trunkline.results.doctor import FieldChange
-from trunkline.steering.left import could_move_alone
+from trunkline.steering.failing_pages import could_move_alone
 
 
 def fails_everywhere(installation: Installation) -> Findings:

@@ -33,8 +33,8 @@ from trunkline.impact.history.failing import (
     is_failing,
 )
 from trunkline.impact.name_counts import names_of
+from trunkline.impact.problems.avoided_pages import AvoidedPage, avoided_pages_of
 from trunkline.impact.problems.effects import ANY, keys_by_choices, widest_lines
-from trunkline.impact.problems.left_pages import LeftPage, left_pages_of
 from trunkline.impact.problems.lost_pages import LostPages
 from trunkline.impact.problems.outages import Outage, outages_among
 from trunkline.impact.problems.proof import NO_PROOFS, Proofs, is_unproven, unproven_keys
@@ -44,7 +44,7 @@ from trunkline.snapshot.state import EngineState
 from trunkline.snapshot.views import View, first_alike, view_of
 from trunkline.steering.choice import ONLY_UNSTEADY, Choice, ChosenAddress, distinct_choices
 from trunkline.steering.choose import configured_lines
-from trunkline.steering.left import LEFT
+from trunkline.steering.failing_pages import LEFT
 
 MAX_TIMELINES = 8
 """If a name has more lines than this, an outage for all users is not shown for each of them."""
@@ -148,12 +148,12 @@ def _without_stranded(groups: Iterable[list[str]], state: EngineState) -> Iterab
         statuses = (state.current.addresses[address.name] for address in _addresses(choice) if address.name)
         return not choice.lacks_server and any(status.responding for status in statuses)
 
-    moved = {page.key for page in left_pages_of(state)}
+    moved = {page.key for page in avoided_pages_of(state)}
     stranded = {key for key in moved if any(map(keeps_down_server, distinct_choices(state.compiled.choices[key])))}
     return filter(None, ([key for key in keys if key not in stranded] for keys in groups)) if stranded else groups
 
 
-def users_of_pages(before: EngineState, pages: Iterable[LeftPage]) -> list[Exposure]:
+def users_of_pages(before: EngineState, pages: Iterable[AvoidedPage]) -> list[Exposure]:
     """The users who were given these pages until their names failed over alone."""
     keys_by_address: defaultdict[str, set[str]] = defaultdict(set)
     for page in pages:

@@ -18,7 +18,7 @@ from trunkline.health.web.name_faults import NameFault, NameFaults
 from trunkline.health.web.response import as_reason
 from trunkline.health.web.visits import Visit
 from trunkline.impact.analyses import dead_ends_of, domain_statuses_of
-from trunkline.impact.problems.left_pages import LeftPage, left_pages_of, on_down_servers
+from trunkline.impact.problems.avoided_pages import AvoidedPage, avoided_pages_of, on_down_servers
 from trunkline.reasons.reason import Reason
 from trunkline.results.incidents import Bounds
 from trunkline.results.problem_types import ProblemType
@@ -62,18 +62,18 @@ class LostPages:
 
     pages: Sequence[LostPage] = ()
     everywhere: Set[str] = frozenset()
-    left: Sequence[LeftPage] = ()
+    left: Sequence[AvoidedPage] = ()
     doubted: Mapping[str, Doubt] = field(default_factory=dict)
 
     @cached_property
-    def left_by_domain(self) -> Mapping[str, Sequence[LeftPage]]:
-        pages: dict[str, list[LeftPage]] = {}
+    def left_by_domain(self) -> Mapping[str, Sequence[AvoidedPage]]:
+        pages: dict[str, list[AvoidedPage]] = {}
         for page in self.left:
             pages.setdefault(page.key, []).append(page)
         return pages
 
     @cached_property
-    def failing_at(self) -> Mapping[str, LostPage | LeftPage]:
+    def failing_at(self) -> Mapping[str, LostPage | AvoidedPage]:
         """One page for each address, whether or not its users have left."""
         return {**{page.address: page for page in self.left}, **self.by_address}
 
@@ -96,7 +96,7 @@ class LostPages:
         everywhere = {key for key in met.by_domain if answered[key] <= met.useless_addresses(key, state.config)}
         stranded = on_down_servers(state)
         doubted = {key: doubt for key, doubt in self.doubted.items() if stranded and key in stranded.addresses_of}
-        return LostPages(met.pages, everywhere, left_pages_of(state), doubted)
+        return LostPages(met.pages, everywhere, avoided_pages_of(state), doubted)
 
     def useless_addresses(self, key: str, config: Config) -> set[str]:
         """The addresses that serve none of the names of an access domain."""
@@ -199,7 +199,7 @@ def may_be_lost_still(pages: Iterable[LostPage], faults: NameFaults, state: Engi
     return False
 
 
-def common_cause(pages: Iterable[LostPage | LeftPage]) -> Reason | None:
+def common_cause(pages: Iterable[LostPage | AvoidedPage]) -> Reason | None:
     """What all these pages have got, such as "HTTP 502"; None if that differs."""
     cause, *others = {page.cause for page in pages}
     return None if others else cause

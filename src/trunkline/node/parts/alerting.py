@@ -71,11 +71,11 @@ class Alerting:
             last_ran,
             lambda: traffic.queries.read().counts,
             takes_over=takes_over,
-            lost_pages=lambda: watches.name_record.reported.lost,
+            lost_pages=lambda: watches.page_record.reported.lost,
         )
         """Who had no service because of failures, and for how long."""
         situation = live_situation(
-            answers.publisher, monitoring.checks, traffic.queries, watches.overload, watches.name_record.faults
+            answers.publisher, monitoring.checks, traffic.queries, watches.overload, watches.page_record.faults
         )
         self.reporter = Reporter(
             self.delivery,
@@ -96,12 +96,12 @@ class Alerting:
 
     def problem_changed(self, problem: NodeProblem, exists: bool) -> None:
         """Called when a problem of this node begins or ends."""
-        self.reporter.node_problem(problem if exists else self._watches.name_record.reported.as_ended(problem), exists)
+        self.reporter.node_problem(problem if exists else self._watches.page_record.reported.as_ended(problem), exists)
 
     def alert_team(self, problem: NodeProblem, news: TeamNews) -> None:
         """Tells a team about a problem, or about its end."""
         has_ended = news.event is Event.NODE_RECOVERED
-        self.reporter.alert_team(self._watches.name_record.reported.as_ended(problem) if has_ended else problem, news)
+        self.reporter.alert_team(self._watches.page_record.reported.as_ended(problem) if has_ended else problem, news)
 
     async def _remaining_problem(self, ends: Sequence[Alert]) -> Reason | None:
         with self._observers.guard("alert_updates"):

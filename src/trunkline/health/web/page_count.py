@@ -1,4 +1,4 @@
-"""Finds where the page of a name with `fail_over_alone` fails; `steering.left` decides what follows from that.
+"""Finds where the page of a name with `fail_over_alone` fails; `steering.failing_pages` decides what follows from that.
 
 The requests for its home page are counted like health checks. Three consecutive failures are stored once the other
 servers have been asked too. Three good responses end a failure. Times are monotonic.

@@ -15,11 +15,11 @@ from trunkline.reasons.reason import Reason, read_reason
 from trunkline.results.incidents import Bounds
 from trunkline.snapshot.state import EngineState
 from trunkline.steering.choice import NO_PAGE_AMONG_UP, distinct_choices
-from trunkline.steering.left import own_view, stored_failures
+from trunkline.steering.failing_pages import own_view, stored_failures
 
 
 @dataclass(frozen=True, slots=True)
-class LeftPage:
+class AvoidedPage:
     """No user of the access domain with this `key` gets the `address`, because the public `name` has failed there."""
 
     key: str
@@ -42,7 +42,7 @@ class LeftPage:
 
 
 @once_per_state
-def left_pages_of(state: EngineState) -> tuple[LeftPage, ...]:
+def avoided_pages_of(state: EngineState) -> tuple[AvoidedPage, ...]:
     """The stored failures that users avoid. They meet the others, as when the page fails on all servers."""
     config = state.config
     pages = []
@@ -58,7 +58,7 @@ def left_pages_of(state: EngineState) -> tuple[LeftPage, ...]:
                 cause = read_reason(left.cause, str(left.cause.get("code")))
                 began = Bounds(left.worked_at, left.failed_at)
                 (server,) = config.servers.titles([address])
-                pages.append(LeftPage(key, address, left.name, cause, began, left.alerted_at, server))
+                pages.append(AvoidedPage(key, address, left.name, cause, began, left.alerted_at, server))
     return tuple(pages)
 
 
@@ -76,7 +76,7 @@ class Stranded(NamedTuple):
 @once_per_state
 def on_down_servers(state: EngineState) -> Stranded | None:
     """The names that have only a server that is down; None if there are none."""
-    pages = left_pages_of(state)
+    pages = avoided_pages_of(state)
     addresses_of: dict[str, set[str]] = {}
     for key in {page.key for page in pages}:
         choices = distinct_choices(state.compiled.choices[key])
@@ -96,7 +96,7 @@ def on_down_servers(state: EngineState) -> Stranded | None:
     return Stranded(addresses_of, reason)
 
 
-def in_words(pages: Sequence[LeftPage], config: Config) -> Reason:
+def in_words(pages: Sequence[AvoidedPage], config: Config) -> Reason:
     """Which names have left which servers, and why. Names with the same failure share a sentence."""
     addresses_of: dict[tuple[str, Reason], set[str]] = {}
     for page in pages:

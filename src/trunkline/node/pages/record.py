@@ -20,15 +20,15 @@ from trunkline.impact.problems.lost_pages import (
 from trunkline.node.disk.name_faults_file import SavedFaults, read_name_faults, write_name_faults
 from trunkline.node.events.reporter import PROBLEM_DELAY
 from trunkline.node.loops.loop import Now
+from trunkline.node.pages.report import ReportedFaults
 from trunkline.node.problems import Finding
-from trunkline.node.reported_faults import ReportedFaults
 from trunkline.results.problem_types import ProblemType
 from trunkline.runtime.threads import off_loop
 from trunkline.snapshot.state import EngineState
 
 
-class NameRecord:
-    """SharedNameWatch and PassedCheckWatch both add their results to `faults`, whose visits are of `config`.
+class PageRecord:
+    """PageRequests and PassedCheckWatch both add their results to `faults`, whose visits are of `config`.
 
     `on_change` is called with the objects whose status shows a fault that has begun, changed or ended.
     """

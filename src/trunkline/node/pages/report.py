@@ -10,7 +10,7 @@ from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, Key
 from trunkline.documents.pool import Address
 from trunkline.health.web.name_faults import FAULT_TYPES, NameFaults
-from trunkline.impact.problems.left_pages import LeftPage
+from trunkline.impact.problems.avoided_pages import AvoidedPage
 from trunkline.impact.problems.lost_pages import (
     NO_LOST_PAGES,
     LostPage,
@@ -20,7 +20,7 @@ from trunkline.impact.problems.lost_pages import (
 )
 from trunkline.impact.problems.server_problems import first_names
 from trunkline.node.disk.name_faults_file import SavedFault
-from trunkline.node.name_problems import as_critical, finding_of
+from trunkline.node.pages.wording import as_critical, finding_of
 from trunkline.node.problems import Finding, NodeProblem
 from trunkline.reasons.reason import Reason
 from trunkline.results.problem_types import SERVER_CERTIFICATE_EXPIRES, UNEXPECTED_STATUS, WITHOUT_PAGE, ProblemType
@@ -121,5 +121,5 @@ class ReportedFaults:
         return replace(problem, reason=Reason("closed_unrepaired", cause=problem.reason))
 
 
-def _objects_of(pages: Iterable[LostPage | LeftPage]) -> set[Key]:
+def _objects_of(pages: Iterable[LostPage | AvoidedPage]) -> set[Key]:
     return {key for page in pages for key in ((Address.kind, page.address), (AccessDomain.kind, page.key))}

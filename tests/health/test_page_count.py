@@ -3,7 +3,7 @@
 import pytest
 
 from trunkline.health.observation import Observation
-from trunkline.health.web.leaving import Page, PageCount, pages_to_store
+from trunkline.health.web.page_count import Page, PageCount, pages_to_store
 from trunkline.reasons.reason import Reason
 
 FLAPPING = Page("192.0.2.1", "pay.example.com")

@@ -7,10 +7,10 @@ from dataclasses import replace
 from math import inf
 
 from trunkline.documents.access_domain import AccessDomain
-from trunkline.health.web.leaving import observation_of
 from trunkline.health.web.name_faults import NameFaults, StoredFailure, StoredPage
+from trunkline.health.web.page_count import observation_of
 from trunkline.impact.analyses import once_per_state
-from trunkline.impact.problems.left_pages import LeftPage, Stranded, in_words, left_pages_of, on_down_servers
+from trunkline.impact.problems.avoided_pages import AvoidedPage, Stranded, avoided_pages_of, in_words, on_down_servers
 from trunkline.impact.problems.lost_pages import common_cause
 from trunkline.node.events.reporter import PROBLEM_DELAY
 from trunkline.node.loops.loop import Loop, Now, Outcome, Trigger
@@ -19,7 +19,7 @@ from trunkline.reasons.reason import Reason
 from trunkline.results.problem_types import NAME_FAILED_OVER, ONLY_DOWN_SERVER
 from trunkline.runtime.threads import off_loop
 from trunkline.snapshot.state import EngineState
-from trunkline.steering.left import all_stored_failures, stored_failures
+from trunkline.steering.failing_pages import all_stored_failures, stored_failures
 
 STEP_SECONDS = 1.0
 """Seconds between two steps while it is unknown whether a move has helped."""
@@ -38,7 +38,7 @@ class LeftNameWatch(Loop):
         super().__init__()
         self._faults = faults
         self._published = published
-        self._pages: Sequence[LeftPage] | None = None
+        self._pages: Sequence[AvoidedPage] | None = None
         self._stranded: Finding | None = None
         self._stranded_ended = inf
 
@@ -55,7 +55,7 @@ class LeftNameWatch(Loop):
         self._faults.note_stored(stored)
         self._faults.settle(now.monotonic)
         unserved = self._faults.without_known_replacement()
-        pages = [page for page in left_pages_of(state) if page.name not in unserved]
+        pages = [page for page in avoided_pages_of(state) if page.name not in unserved]
         former = self._pages
         self._pages = pages
         if former and not pages:
@@ -102,7 +102,7 @@ class LeftNameWatch(Loop):
         names = dict(self._stranded.reason.parameters)["names"]
         return [replace(self._stranded, reason=Reason("page_not_yet_seen", names=names))]
 
-    def _works(self, page: LeftPage) -> bool:
+    def _works(self, page: AvoidedPage) -> bool:
         """Whether the server's last responses for the name were good. A name also returns if no server is better."""
         faults = self._faults
         server = self._published().config.servers.of(page.address).name
@@ -118,7 +118,7 @@ class LeftNameWatch(Loop):
 def _stored_failures(state: EngineState) -> Mapping[StoredPage, StoredFailure]:
     """What an operator overrules counts only as a part of a failure on all servers."""
     config = state.config
-    avoided = {(page.key, page.address, page.name) for page in left_pages_of(state)}
+    avoided = {(page.key, page.address, page.name) for page in avoided_pages_of(state)}
     moved = {key for key, _, _ in avoided}
     failures = {}
     for key in filter(state.compiled.choices.__contains__, config.left_addresses):

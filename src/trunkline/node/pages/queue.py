@@ -16,7 +16,7 @@ _Schedule = dict[Visit, float]
 """When visits are due."""
 
 
-class NameQueue:
+class PageQueue:
     """The visits to one server, which all count towards the same limits. Those that are due have this order:
 
     1. confirmations, for an alert

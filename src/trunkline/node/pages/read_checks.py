@@ -20,7 +20,7 @@ from trunkline.health.observation import Report, Task
 from trunkline.health.web.response import Response, differs_only_in_time
 from trunkline.health.web.visits import Visit, reports_of_up
 from trunkline.node.loops.loop import WATCH_CPU_SHARE, Loop, Now, Outcome, watch_slowdown
-from trunkline.node.name_record import NameRecord
+from trunkline.node.pages.record import PageRecord
 from trunkline.reasons.reason import Reason
 from trunkline.results.problem_types import UNEXPECTED_STATUS
 from trunkline.runtime.threads import MAX_OBJECTS_IN_LOOP, off_loop
@@ -63,13 +63,13 @@ class _Reading(NamedTuple):
 
 
 class PassedCheckWatch(Loop):
-    """It also reports what SharedNameWatch has added to the record."""
+    """It also reports what PageRequests has added to the record."""
 
     name = "passed_checks"
     interval = 1.0
     max_cpu_share = WATCH_CPU_SHARE
 
-    def __init__(self, health: HealthState, record: NameRecord) -> None:
+    def __init__(self, health: HealthState, record: PageRecord) -> None:
         super().__init__()
         self._health = health
         self._record = record

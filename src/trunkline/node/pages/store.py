@@ -9,12 +9,12 @@ from math import inf
 
 from trunkline.documents.config import Config
 from trunkline.documents.node_documents import LeftAddress, LeftAddresses
-from trunkline.health.web.leaving import Page, PageCount, pages_to_store
 from trunkline.health.web.name_faults import NameFaults
+from trunkline.health.web.page_count import FAILING_PAGES, Page, PageCount, pages_to_store
 from trunkline.health.web.shared_names import REQUEST_GAP
 from trunkline.impact.name_counts import names_of
 from trunkline.node.loops.loop import DerivedChange, Loop, Now, Outcome, watch_slowdown
-from trunkline.node.page_counts import PageCounts
+from trunkline.node.pages.count import PageCounts
 from trunkline.reasons.reason import Reason
 from trunkline.snapshot.advance import advance
 from trunkline.snapshot.braking import holds_names
@@ -33,7 +33,7 @@ Records = dict[str, dict[Page, LeftAddress]]
 """By the key of the access domain."""
 
 
-class LeavingNames(Loop):
+class PageStorer(Loop):
     """Only the node that sends alerts has counts, and so only that node decides."""
 
     name = "leaving_names"

@@ -11,14 +11,14 @@ from trunkline.documents.monitors.http import GATE_STATUSES
 from trunkline.health.observation import Report
 from trunkline.health.steadiness import CALM_TIME
 from trunkline.health.tally import Tally
-from trunkline.health.web.leaving import CONSECUTIVE, REPEAT_SECONDS, Page, PageCount, observation_of
 from trunkline.health.web.name_faults import NameFaults
+from trunkline.health.web.page_count import CONSECUTIVE, REPEAT_SECONDS, Page, PageCount, observation_of
 from trunkline.health.web.response import Response
 from trunkline.health.web.visits import Visit
 from trunkline.impact.analyses import once_per_state
 from trunkline.results.checks import TaskState
 from trunkline.snapshot.state import EngineState
-from trunkline.steering.left import candidates, may_move_alone
+from trunkline.steering.failing_pages import candidates, may_move_alone
 
 
 class Repeat(NamedTuple):

@@ -32,7 +32,7 @@ from trunkline.results.problem_types import (
     WITHOUT_PAGE,
     ProblemType,
 )
-from trunkline.steering.left import could_move_alone
+from trunkline.steering.failing_pages import could_move_alone
 
 MAX_DRAINED = 10
 """The most servers in the command that a message advises."""

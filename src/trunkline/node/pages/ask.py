@@ -1,4 +1,4 @@
-"""Asks servers for the names that share the checks of another name. `leaving_names` moves users by the results.
+"""Asks servers for the names that share the checks of another name. `store` moves users by the results.
 
 Each node asks for itself, so that it can explain a fault, and knows it when another node is lost. The node that sends
 alerts asks at the full rate, and the others divide the same rate among them.
@@ -24,10 +24,10 @@ from trunkline.health.web.symptoms import Symptom
 from trunkline.health.web.visits import Visit
 from trunkline.node.cluster import Cluster
 from trunkline.node.loops.loop import WATCH_CPU_SHARE, Loop, Now, Outcome
-from trunkline.node.name_problems import address_warning
-from trunkline.node.name_queue import NameQueue
-from trunkline.node.name_record import NameRecord
-from trunkline.node.page_counts import PageCounts
+from trunkline.node.pages.count import PageCounts
+from trunkline.node.pages.queue import PageQueue
+from trunkline.node.pages.record import PageRecord
+from trunkline.node.pages.wording import address_warning
 from trunkline.reasons.reason import Reason, reason_of
 from trunkline.results.checks import TaskState
 from trunkline.results.problem_types import SHARED_NAME_FAILS, ProblemType
@@ -39,14 +39,14 @@ MAX_STARTS = 10
 """The most checks that one step starts, so that very many servers do not delay health checks."""
 
 
-class SharedNameWatch(Loop):
+class PageRequests(Loop):
     """Adds its results to the record, whose faults PassedCheckWatch reports."""
 
     name = "shared_names"
     interval = 5.0
     max_cpu_share: float | None = WATCH_CPU_SHARE
 
-    def __init__(self, prober: Prober, health: HealthState, record: NameRecord, cluster: Callable[[], Cluster]) -> None:
+    def __init__(self, prober: Prober, health: HealthState, record: PageRecord, cluster: Callable[[], Cluster]) -> None:
         super().__init__()
         self.running: dict[Visit, asyncio.Task[NameReply]] = {}
         self._prober = prober
@@ -58,7 +58,7 @@ class SharedNameWatch(Loop):
         self._asked_at: dict[Visit, float] = {}
         self._queued: Mapping[Visit, str] = {}
         self._visit_of: Mapping[NameCheck, Visit] = {}
-        self._queues: dict[str, NameQueue] = {}
+        self._queues: dict[str, PageQueue] = {}
         self._needs_get: dict[Visit, bool] = {}
         self._passed_at: dict[Visit, float] = {}
         """The time of the server's last sign of life when each visit had its last result."""
@@ -109,7 +109,7 @@ class SharedNameWatch(Loop):
             for visit, server in server_of.items():
                 if visit.domain:
                     visits.setdefault(server, []).append(visit)
-            self._queues = {server: self._queues.get(server) or NameQueue() for server in visits}
+            self._queues = {server: self._queues.get(server) or PageQueue() for server in visits}
             for server, queue in self._queues.items():
                 queue.expect(visits[server], quick=counts.of_visit)
         for visit in sorted(self._faults.to_repeat):
