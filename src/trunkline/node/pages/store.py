@@ -10,7 +10,7 @@ from math import inf
 from trunkline.documents.config import Config
 from trunkline.documents.node_documents import LeftAddress, LeftAddresses
 from trunkline.health.web.name_faults import NameFaults
-from trunkline.health.web.page_count import FAILING_PAGES, Page, PageCount, pages_to_store
+from trunkline.health.web.page_count import Page, PageCount, pages_to_store
 from trunkline.health.web.shared_names import REQUEST_GAP
 from trunkline.impact.name_counts import names_of
 from trunkline.node.loops.loop import DerivedChange, Loop, Now, Outcome, watch_slowdown
