@@ -18,8 +18,9 @@ from trunkline.documents.kind_names import ACCESS_DOMAIN_TYPES
 from trunkline.health.availability import NO_ENABLED_ADDRESS
 from trunkline.health.counting import DELIVERY_TIME
 from trunkline.health.web.shared_names import ROUND_SECONDS
+from trunkline.impact.history.developments import Developments, Seen, developments_since
 from trunkline.impact.history.exposure import Audience, Exposure, caught_users, recovered_lines, users_of_pages
-from trunkline.impact.history.failing import Statuses, cut_lines, fails_in, further_parts, has_relapsed, is_worse
+from trunkline.impact.history.failing import Statuses, cut_lines, fails_in, further_parts
 from trunkline.impact.history.failures import (
     Failure,
     FailureId,
@@ -151,62 +152,28 @@ class IncidentTracker:
         """
         for failure in [failure for name in proven for failure in self.incidents.lasting_of(("address", name))]:
             self.incidents.store(replace(failure.cut_off(at, at), ended=Bounds(at, at)))
-        before = self._follower.state
-        lost_before = self._follower.lost
-        if self.corrected or before is None or before.config.revision != state.config.revision:
-            corrected = corrected_addresses(self.incidents.open.values(), state.config).difference(proven)
-            self.corrected = {name: self.corrected.get(name, at) for name in sorted(corrected)}
+        before = Seen(self._follower.state, self._follower.lost)
+        self._note_revision(before.state, state, at, proven)
         difference = self._follower.take(state, at, lost, self.corrected, proven)
-        known = before.current.addresses if before else {}
-        failing = self._follower.failing
-        changed = {name: failing[name] for name in difference.addresses if name in failing}
-        worse = {name: status for name, status in changed.items() if is_worse(known.get(name), status)}
-        worse |= {name: failing[name] for name in (*difference.new_suspects, *proven) if name in failing}
-        if before is None:  # a failure that an earlier process has recorded merely continues
-            worse = {name: status for name, status in worse.items() if not self.incidents.lasting_of(("address", name))}
-        elif before.config.revision != state.config.revision:
-            self._changes.append(_Change(at, before.config.revision + 1, state.config.revision))
-        began = {("address", name): self._since_edit(name, onset_of(name)) for name in worse}
-        known_pages = {(page.key, page.address) for page in lost_before.pages}
-        for page in self._follower.lost.pages:
-            if (page.key, page.address) not in known_pages:
-                began.setdefault(("address", page.address), Onset(page.began))
-        known_pages.update((page.key, page.address) for page in lost_before.left)
-        unknown = (page for page in self._follower.lost.left if (page.key, page.address) not in known_pages)
-        just_left = [page for page in unknown if before and not page.is_stored_in(before.config)]
-        for left in sorted(just_left, key=lambda page: page.began.low):
-            began.setdefault(("address", left.address), Onset(left.began))
-        step = _Step(state, known, difference, at, began, lost_before)
-        if before is None:
+        news = developments_since(
+            before, self._follower.lost, self._follower.failing, difference, proven, self._is_recorded
+        )
+        step = _Step(state, before.statuses, difference, at, self._onsets(news, onset_of), before.pages)
+        if before.state is None:
             step.reviewed = dict.fromkeys(failure.id for failure in self.incidents.lasting())
         step.reviewed |= dict.fromkeys(sorted({id for name in step.names for id in self._suffering.pop(name, ())}))
-        for cause, onset in step.began.items():
-            self.returns.pop(cause, None)
-            self._note_failure(cause, onset, step)
-        for name in changed.keys() - worse.keys():
-            if changed[name].is_unsteady_somewhere:
-                self._note_share(("address", name), onset_of(name))
-        for name in changed.keys() - worse.keys():
-            if has_relapsed(known.get(name), changed[name]) and self.incidents.lasting_of(("address", name)):
-                worse[name] = changed[name]
-                step.began["address", name] = relapse_onset(name, state.config, at)
-        unnoticed = difference.worsened - worse.keys()
-        for name in sorted(unnoticed):
-            worse[name] = changed[name]
-            self._note_worsening(name, step)
-        if before and worse:
-            self._add_failovers(caught_users(before, worse, state, self._follower.proofs, unnoticed), step)
-        if before and just_left:
-            self._add_failovers(users_of_pages(before, just_left), step, certain_since=self._last_move)
+        self._note_failures(news, onset_of, step)
+        if before.state:
+            self._note_moved_users(news, before.state, step)
         if step.addresses:
             self._last_move = at
         self._begin_interruptions(self._end_interruptions(step), step)
         self._note_returns(step)
         self._note_lines_up_again(step)
         self._note_moves(state.config)
-        addresses = [*step.addresses, *self._follow_awaited(state), *lost_before.failing_at]
+        addresses = [*news.may_have_ended, *self._follow_awaited(state)]
         causes = [*(("address", name) for name in addresses), *(cause for cause, _ in step.reviewed)]
-        self._end_failures(dict.fromkeys(causes), state.config, at, known)
+        self._end_failures(dict.fromkeys(causes), state.config, at, step.known)
         self.incidents.publish()
         if len(self.incidents) - self.incidents.lasting_count > MAX_FAILURES:
             self.forget(before=0.0, now=at)
@@ -292,18 +259,54 @@ class IncidentTracker:
         failures = (failure for incident in incidents.all() for failure in incident.failures)
         self._names = {period.names: period.names for failure in failures for period in failure.interruptions}
 
+    def _note_revision(
+        self, before: EngineState | None, state: EngineState, at: float, proven: Collection[str]
+    ) -> None:
+        """Notes a change of the configuration, and the checks that it has corrected."""
+        is_changed = before is None or before.config.revision != state.config.revision
+        if self.corrected or is_changed:
+            corrected = corrected_addresses(self.incidents.open.values(), state.config).difference(proven)
+            self.corrected = {name: self.corrected.get(name, at) for name in sorted(corrected)}
+        if before and is_changed:
+            self._changes.append(_Change(at, before.config.revision + 1, state.config.revision))
+
+    def _is_recorded(self, address: str) -> bool:
+        return bool(self.incidents.lasting_of(("address", address)))
+
+    def _onsets(self, news: Developments, onset_of: Callable[[str], Onset]) -> dict[Key, Onset]:
+        """When the new failures began. That of a check stands for those of the address's pages."""
+        onsets = {("address", name): self._since_edit(name, onset_of(name)) for name in news.began}
+        for page in (*news.lost_pages, *news.avoided_pages):
+            onsets.setdefault(("address", page.address), Onset(page.began))
+        return onsets
+
+    def _note_failures(self, news: Developments, onset_of: Callable[[str], Onset], step: _Step) -> None:
+        """Records the failures that have begun, and what has changed about those that last."""
+        for cause, onset in step.began.items():
+            self.returns.pop(cause, None)
+            self._note_failure(cause, onset, step)
+        for name in news.unsteady:
+            self._note_share(("address", name), onset_of(name))
+        for name in (*news.relapsed, *news.worsened):
+            step.began["address", name] = relapse_onset(name, step.state.config, step.at)
+        for name, status in news.worsened.items():  # as when a server dies that has refused only its checks
+            for failure in self.incidents.lasting_of(("address", name)):
+                self.incidents.store(replace(failure, reason=status.reason))
+
+    def _note_moved_users(self, news: Developments, before: EngineState, step: _Step) -> None:
+        """Records the users who had a failing server or page until this state."""
+        if worse := news.worse:
+            caught = caught_users(before, worse, step.state, self._follower.proofs, news.worsened.keys())
+            self._add_failovers(caught, step)
+        if news.avoided_pages:
+            self._add_failovers(users_of_pages(before, news.avoided_pages), step, certain_since=self._last_move)
+
     def _since_edit(self, address: str, onset: Onset) -> Onset:
         """A machine that was dead already can have hurt the users of this address from the edit on."""
         suspicion = self._follower.dead.suspects.get(address)
         if suspicion is None:
             return onset
         return onset._replace(began=Bounds(suspicion.since, max(suspicion.since, onset.began.high)))
-
-    def _note_worsening(self, address: str, step: _Step) -> None:
-        """A server that has refused only its checks has died, for example. Its failure goes on with that cause."""
-        step.began["address", address] = relapse_onset(address, step.state.config, step.at)
-        for failure in self.incidents.lasting_of(("address", address)):
-            self.incidents.store(replace(failure, reason=self._follower.failing[address].reason))
 
     def _note_moves(self, config: Config) -> None:
         for name in self._follower.dead.moved:
