@@ -18,6 +18,7 @@ from nicegui import Client, app, context
 
 from trunkline.console.unsaved_input import FORGET_INPUT_SCRIPT
 from trunkline.reasons.reason import Reason
+from trunkline.runtime.disk import write_whole
 
 MAX_AGE = 30 * 86_400
 """Seconds after which a login and its cookie expire."""
@@ -77,10 +78,8 @@ def remove_former_logins(folder: Path) -> None:
         with suppress(OSError, ValueError):
             stored = json.loads(path.read_text(encoding="utf-8"))
             if "token" in stored:
-                temporary = path.with_suffix(".new")
                 cleaned = {name: value for name, value in stored.items() if name not in LEGACY_KEYS}
-                temporary.write_text(json.dumps(cleaned), encoding="utf-8")
-                temporary.replace(path)
+                write_whole(path, json.dumps(cleaned).encode())
 
 
 def register_tab(user: str, use_token: Callable[[str], None]) -> None:

@@ -14,7 +14,6 @@ from trunkline.documents.config import Config
 from trunkline.health.events import AlertReasons
 from trunkline.impact.gaps.installation import Installation
 from trunkline.impact.gaps.rules import examine
-from trunkline.node.disk.journal import write_whole
 from trunkline.node.loops.loop import Loop, Now, Outcome
 from trunkline.node.node import Node
 from trunkline.reasons.durations import DAY
@@ -23,6 +22,7 @@ from trunkline.results import problem_kinds as kinds
 from trunkline.results.doctor import Gap
 from trunkline.results.nodes import Member
 from trunkline.results.problems import ListedProblem
+from trunkline.runtime.disk import write_whole
 from trunkline.runtime.logs import log
 
 LAST_REMINDER = "last-reminder"

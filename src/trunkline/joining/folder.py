@@ -20,8 +20,8 @@ from trunkline.documents.kind_names import SECTION_OF
 from trunkline.documents.role import MemberRole
 from trunkline.errors import Conflict, StoreUnreadable
 from trunkline.reasons.reason import Reason
-from trunkline.runtime.disk import sync_folder
-from trunkline.runtime.member_file import MEMBER_TOKEN, SavedMember, read_member, save_member, save_private
+from trunkline.runtime.disk import sync_folder, write_whole
+from trunkline.runtime.member_file import MEMBER_TOKEN, SavedMember, read_member, save_member
 from trunkline.runtime.trusted_authority import AUTHORITY_FILE
 from trunkline.serve.privileges import Identity, make_folder
 from trunkline.store.sqlite.damage import connect_read_only
@@ -124,7 +124,7 @@ class MemberFolder:
             if in_use.exists() and member and member.invitation == invitation:
                 return in_use.read_text("ascii").strip()
             if not pending.exists():
-                save_private(pending, f"{token_urlsafe(TOKEN_BYTES)}\n")
+                write_whole(pending, f"{token_urlsafe(TOKEN_BYTES)}\n".encode(), sync_name=True)
             return pending.read_text("ascii").strip()
 
     def set_empty_store_aside(self) -> None:
@@ -140,8 +140,8 @@ class MemberFolder:
     def save(self, member: SavedMember, authority: str, token: str) -> None:
         """Saves all that the member needs to start. `authority` is the certificate, as PEM."""
         with self._as_owner():
-            save_private(self.path / AUTHORITY_FILE, authority)
-            save_private(self.path / MEMBER_TOKEN, f"{token}\n")
+            write_whole(self.path / AUTHORITY_FILE, authority.encode(), sync_name=True)
+            write_whole(self.path / MEMBER_TOKEN, f"{token}\n".encode(), sync_name=True)
             save_member(self.path, member)
             (self.path / PENDING_TOKEN).unlink(missing_ok=True)
             sync_folder(self.path)

@@ -17,9 +17,9 @@ from pathlib import Path
 from pydantic import TypeAdapter
 
 from trunkline.errors import LineTableUnreadable
-from trunkline.line_tables.generation import read_info, read_json_file, write_file
+from trunkline.line_tables.generation import read_info, read_json_file
 from trunkline.reasons.reason import reason_of
-from trunkline.runtime.disk import sync_folder
+from trunkline.runtime.disk import PUBLIC_MODE, write_whole
 
 EMBEDDED = 0
 """The number of the embedded table."""
@@ -116,14 +116,7 @@ class Folder:
 
     def _write(self, name: str, content: bytes) -> None:
         self.path.mkdir(parents=True, exist_ok=True)
-        draft = self.path / f"{name}.new"
-        try:
-            write_file(draft, [content])
-            draft.replace(self.path / f"{name}.json")
-        except OSError:
-            draft.unlink(missing_ok=True)
-            raise
-        sync_folder(self.path)
+        write_whole(self.path / f"{name}.json", content, mode=PUBLIC_MODE, sync_name=True)
 
     def delete_unused(self) -> None:
         """Deletes unused generations: old, incomplete and refused ones. Does nothing if `in_use.json` is damaged."""

@@ -31,7 +31,7 @@ from trunkline.lines.table_file import layer_from_bytes, layer_to_bytes, table_f
 from trunkline.lines.western_us import WESTERN_US
 from trunkline.reasons.reason import Reason, reason_of
 from trunkline.results.line_table import FETCHED_PROVINCES, TableInfo
-from trunkline.runtime.disk import sync_folder
+from trunkline.runtime.disk import PUBLIC_MODE, sync_folder, write_new
 
 Parsed = TypeVar("Parsed")
 
@@ -102,14 +102,14 @@ def write_generation(
     shutil.rmtree(folder, ignore_errors=True)
     try:
         folder.mkdir(parents=True)
-        write_file(folder / "table", table_to_bytes(table))
+        write_new(folder / "table", table_to_bytes(table), mode=PUBLIC_MODE)
         for layer in layers:
             content = layer_to_bytes(layer)
             name = f"{layer.name}.layer"
             is_linked = before is not None and _link_if_same(before / name, folder / name, content)
             if not is_linked:
-                write_file(folder / name, content)
-        write_file(folder / "made.json", [_INFO.dump_json(info)])
+                write_new(folder / name, content, mode=PUBLIC_MODE)
+        write_new(folder / "made.json", _INFO.dump_json(info), mode=PUBLIC_MODE)
         sync_folder(folder)
         sync_folder(folder.parent)
     except BaseException:
@@ -177,14 +177,6 @@ def _link_if_same(old: Path, new: Path, content: Iterable[bytes]) -> bool:
         return False
     os.link(old, new)
     return True
-
-
-def write_file(path: Path, parts: Iterable[bytes]) -> None:
-    """Writes a file, and waits until its content is on the disk."""
-    with path.open("wb") as file:
-        file.writelines(parts)
-        file.flush()
-        os.fsync(file.fileno())
 
 
 def _read(path: Path, parse: Callable[[memoryview], Parsed]) -> Parsed:

@@ -44,6 +44,7 @@ from trunkline.lines.table_diff import LineTableDiff, diff_tables, limited_to
 from trunkline.lines.western_us import WESTERN_US, rows_of_western_us
 from trunkline.reasons.reason import Reason, reason_of
 from trunkline.results.line_table import FETCHED_PROVINCES
+from trunkline.runtime.disk import write_whole
 from trunkline.runtime.resource_limits import MAX_MEMORY, job_memory_limit
 
 ANNOUNCED_NETWORKS_SINCE = "2026-09-16"
@@ -69,8 +70,7 @@ def main() -> None:
     request = REQUEST_JSON.validate_json((job_folder / "request.json").read_bytes())
     result = _run_catching_errors(request, folder, job_folder)
     try:
-        (job_folder / "result.new").write_bytes(RESULT_JSON.dump_json(result))
-        (job_folder / "result.new").replace(job_folder / "result.json")
+        write_whole(job_folder / "result.json", RESULT_JSON.dump_json(result))
     except OSError:
         raise SystemExit(EXIT_NO_RESULT) from None
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import os
 from collections.abc import Mapping
 from dataclasses import asdict, dataclass, field
 from pathlib import Path
@@ -12,7 +11,7 @@ from typing import Any
 from trunkline.documents.role import MemberRole
 from trunkline.errors import StoreUnreadable
 from trunkline.reasons.reason import Reason
-from trunkline.runtime.disk import sync_folder
+from trunkline.runtime.disk import write_whole
 
 MEMBER_FILE = "member.json"
 
@@ -53,16 +52,5 @@ def read_member(state: Path) -> SavedMember | None:
 
 def save_member(state: Path, member: SavedMember) -> None:
     """Raises OSError."""
-    save_private(state / MEMBER_FILE, json.dumps(asdict(member), ensure_ascii=False, indent=2) + "\n")
-
-
-def save_private(path: Path, text: str) -> None:
-    """Replaces a file in one step, which survives a crash. Only its owner can read it. Raises OSError."""
-    draft = path.with_name(f"{path.name}.new")
-    draft.unlink(missing_ok=True)
-    with os.fdopen(os.open(draft, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "w", encoding="utf-8") as file:
-        file.write(text)
-        file.flush()
-        os.fsync(file.fileno())
-    draft.rename(path)
-    sync_folder(path.parent)
+    text = json.dumps(asdict(member), ensure_ascii=False, indent=2)
+    write_whole(state / MEMBER_FILE, f"{text}\n".encode(), sync_name=True)

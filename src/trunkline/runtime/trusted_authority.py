@@ -2,11 +2,10 @@
 
 from __future__ import annotations
 
-import os
 from functools import cached_property
 from pathlib import Path
 
-from trunkline.runtime.disk import sync_folder
+from trunkline.runtime.disk import PUBLIC_MODE, write_whole
 
 AUTHORITY_FILE = "authority.pem"
 
@@ -30,15 +29,8 @@ class TrustedAuthority:
     def save(self) -> None:
         """Writes the certificate to the file, unless it is there already. Raises OSError."""
         certificate = self.certificate
-        if certificate == self._saved():
-            return
-        new_path = self.path.with_suffix(".new")
-        with new_path.open("w", encoding="ascii") as file:
-            file.write(f"{certificate}\n")
-            file.flush()
-            os.fsync(file.fileno())
-        new_path.replace(self.path)
-        sync_folder(self.path.parent)
+        if certificate != self._saved():
+            write_whole(self.path, f"{certificate}\n".encode(), mode=PUBLIC_MODE, sync_name=True)
 
     def _saved(self) -> str:
         try:

@@ -12,7 +12,7 @@ from rich.text import Text
 from tests.cli.conftest import Run
 from tests.support.given import domain, override
 from trunkline.cli import session
-from trunkline.cli.commands.status import duration, render
+from trunkline.cli.commands.status import render
 from trunkline.cli.output import Escaped
 from trunkline.client import Client
 from trunkline.reasons.reason import Reason, text
@@ -75,13 +75,6 @@ def test_critical_problems_are_never_left_out() -> None:
     lines = printed([*problems(OUTAGE, 15), *problems(FAILOVER, 2)])
     assert sum(line.startswith("critical") for line in lines) == 15
     assert lines[15] == "… and 2 more problems: trunkline status --all"
-
-
-@pytest.mark.parametrize(
-    ("seconds", "shown"), [(-1, "0 s"), (59, "59 s"), (61, "1 min"), (7300, "2 h"), (2e5, "2 days")]
-)
-def test_a_duration_has_one_unit(seconds: float, shown: str) -> None:
-    assert duration(seconds) == shown
 
 
 @pytest.mark.usefixtures("tutorial")

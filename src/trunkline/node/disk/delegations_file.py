@@ -8,8 +8,8 @@ from pathlib import Path
 from typing import Any
 
 from trunkline.health.delegation import DelegationState, Fault
-from trunkline.node.disk.journal import write_whole
 from trunkline.reasons.reason import Reason, read_reason
+from trunkline.runtime.disk import write_whole
 from trunkline.runtime.logs import log
 
 DELEGATIONS = "delegations.json"

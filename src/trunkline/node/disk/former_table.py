@@ -17,7 +17,7 @@ from trunkline.lines.embedded import read_data
 from trunkline.lines.ranges import ClientClasses, Ranges, pairwise_ranges, ranges_of
 from trunkline.lines.table import LineTable
 from trunkline.lines.table_file import unpack_table
-from trunkline.node.disk.journal import write_whole
+from trunkline.runtime.disk import write_whole
 from trunkline.runtime.logs import log
 from trunkline.snapshot.format import read_client_classes
 

@@ -20,10 +20,8 @@ from pathlib import Path
 from threading import Lock
 from typing import Any, cast
 
+from trunkline.runtime.disk import PRIVATE_MODE, write_beside
 from trunkline.store.json_object import JsonObject
-
-PRIVATE_MODE = 0o600
-"""File mode: only the owner may read and write. Snapshots and documents contain keys and passwords."""
 
 LINES_PER_WRITE = 1000
 """Lines that are written together. Encoding all lines at once may take much memory."""
@@ -130,25 +128,6 @@ def _lines(rows: Iterable[Row], end: object) -> Iterator[bytes]:
     while part := "".join(islice(lines, LINES_PER_WRITE)):
         yield part.encode()
     yield f"{json.dumps(end)}\n".encode()
-
-
-def write_whole(path: Path, content: bytes | Iterable[bytes]) -> None:
-    """Replaces a file atomically. If this raises OSError, the file still has its old content."""
-    write_beside(path, content).replace(path)
-
-
-def write_beside(path: Path, content: bytes | Iterable[bytes]) -> Path:
-    """Writes `content` with fsync to a temporary file next to `path`, and returns the path of that file. If the disk is
-    full, the partial file is deleted, so that it does not take space from the store."""
-    beside = path.with_suffix(".new")
-    try:
-        with open(beside, "wb", opener=_open_private) as file:
-            os.fchmod(file.fileno(), PRIVATE_MODE)  # a file that a crash left behind may have another mode
-            _write(file.fileno(), content)
-    except OSError:
-        beside.unlink(missing_ok=True)
-        raise
-    return beside
 
 
 def append(path: Path, content: bytes | Iterable[bytes], *, sync: bool = True) -> None:

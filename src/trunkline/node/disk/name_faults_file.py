@@ -14,9 +14,9 @@ from trunkline.health.web.response import Cause, Grade, Response
 from trunkline.health.web.shared_names import NameCheck
 from trunkline.health.web.symptoms import SeenWithout, Symptom
 from trunkline.health.web.visits import Visit
-from trunkline.node.disk.journal import write_whole
 from trunkline.reasons.check_results import FLAWS
 from trunkline.reasons.reason import Reason, read_reason
+from trunkline.runtime.disk import write_whole
 from trunkline.runtime.logs import log
 
 NAME_FAULTS = "shared-names.json"

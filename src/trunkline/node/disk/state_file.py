@@ -16,11 +16,12 @@ from trunkline.engine import Engine
 from trunkline.errors import SnapshotUnreadable
 from trunkline.health.observation import Report
 from trunkline.node.disk.documents_file import DOCUMENTS
-from trunkline.node.disk.journal import Journal, Row, append, write_whole
+from trunkline.node.disk.journal import Journal, Row, append
 from trunkline.node.disk.saved_state import RELEASED, SavedState, health_rows, read_released, rows_of, state_of
 from trunkline.node.problems import Problems
 from trunkline.reasons.reason import Reason
 from trunkline.results.problem_types import STATE_NOT_SAVED
+from trunkline.runtime.disk import write_whole
 from trunkline.runtime.logs import log
 from trunkline.runtime.threads import in_background, is_set_within
 from trunkline.snapshot.format import append_frame, encode, whole

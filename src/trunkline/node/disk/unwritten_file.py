@@ -8,9 +8,9 @@ from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from trunkline.node.disk.journal import write_whole
 from trunkline.node.sent_changes import SENT_CHANGES, as_sent, read_changes
 from trunkline.node.unwritten_changes import Stamp, UnwrittenChange
+from trunkline.runtime.disk import write_whole
 from trunkline.runtime.logs import log
 
 UNWRITTEN = "revocations.json"

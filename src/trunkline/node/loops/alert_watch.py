@@ -12,11 +12,11 @@ from trunkline.alerts.channels import destination_of
 from trunkline.alerts.subscriptions import why_no_recipient
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import Channel, ContactGroup
-from trunkline.node.disk.journal import write_whole
 from trunkline.node.loops.loop import Loop, Now, Outcome, Trigger
 from trunkline.node.problems import Finding
 from trunkline.reasons.reason import Reason
 from trunkline.results.problem_types import CHANNEL_FAILS, NO_RECIPIENT
+from trunkline.runtime.disk import write_whole
 from trunkline.runtime.logs import log
 from trunkline.runtime.threads import off_loop
 

@@ -21,13 +21,13 @@ from trunkline.engine import Engine
 from trunkline.health.recent import CheckCounts, Recent
 from trunkline.impact.load.counted import Counted
 from trunkline.impact.load.counted_loads import divide_as_counted
-from trunkline.node.disk.journal import write_whole
 from trunkline.node.traffic.query_rates import SAMPLE_INTERVAL, name_text, type_text
 from trunkline.node.traffic.query_sum import QuerySum
 from trunkline.node.traffic.series import MAX_SERIES, STEP, SeriesTable, Sums
 from trunkline.node.traffic.total_rate import TotalRate
 from trunkline.results.answers import DomainQueries, Traffic
 from trunkline.results.series import DEFAULT_RANGE, RANGES, SeriesKind
+from trunkline.runtime.disk import write_whole
 from trunkline.runtime.logs import log
 from trunkline.snapshot.state import EngineState
 
