@@ -9,7 +9,9 @@ from trunkline.health.verdict import Verdict
 from trunkline.impact.history.exposure import Audience
 from trunkline.impact.history.failures import Failure, Interruption
 from trunkline.impact.problems.effects import ANY
+from trunkline.impact.problems.grid import GridMaker
 from trunkline.impact.problems.proof import foreign_check, is_unproven, proofs_of, proves_more
+from trunkline.impact.typed_names import Naming
 from trunkline.node.events.incident_entries import failure_entry, failure_of
 from trunkline.node.problem_list import ProblemLister, ProblemSources
 from trunkline.reasons.reason import Reason, text
@@ -46,9 +48,9 @@ def domain_of(name):
     return name.removeprefix("*.").replace(".example.com", ".gtm.example.com")
 
 
-def state_with(results):
+def state_with(results, config=None):
     """`results` has what the check of each host gets from both servers; None if it passes."""
-    config = config_with(*results)
+    config = config or config_with(*results)
     verdicts = dict(given.verdicts(config))
     for task in verdicts:
         if result := results[config.monitors[task.monitor].host]:
@@ -193,3 +195,40 @@ def test_the_flag_of_an_earlier_release_holds_for_all_interruptions_of_its_failu
         del period["is_unproven"]
     earlier = replace(entry, body={**entry.body, **of_failure})
     assert failure_of(earlier, {"key": frozenset({WWW})}) == failure_with(flag, flag)
+
+
+BARE = "example.com"
+
+
+def state_of_two_names(names, results):
+    """One access domain has these public names. See `state_with` for the `results`."""
+    domain = given.domain(domain_of(WWW), ["all"], public_names=names)
+    shared = config_with(*results)
+    others = (kind.values() for kind in (shared.zones, shared.monitors, shared.addresses, shared.pools))
+    return state_with(results, given.config(*others, domain))
+
+
+@pytest.mark.parametrize("names", [[WWW, BARE], [BARE, WWW]])
+@pytest.mark.parametrize(
+    "results",
+    [
+        {WWW: BAD_GATEWAY},
+        {WWW: SILENCE},
+        {WWW: BAD_GATEWAY, BARE: None},
+        {BARE: FORBIDDEN, WWW: BAD_GATEWAY},
+    ],
+)
+def test_the_public_name_whose_check_fails_is_down_in_any_order(names, results) -> None:
+    state = state_of_two_names(names, results)
+    listed = ProblemLister().list(ProblemSources(state, state.config, None, (), (), {}))
+    (problem,) = listed.problems
+    assert (listed.headline, problem.is_unproven) == (f"{WWW} is down", False)
+    assert problem.summary.startswith(f"no working server for {WWW}")
+    assert GridMaker(state, {}, lambda address: []).grid(problem, lambda address: True).typed_name == WWW
+    assert foreign_check(["left"], 7, state.config) is None
+
+
+@pytest.mark.parametrize("names", [[WWW, BARE], [BARE, WWW]])
+def test_incidents_and_alerts_show_the_checked_public_name(names) -> None:
+    config = state_of_two_names(names, {WWW: BAD_GATEWAY}).config
+    assert Naming(config).typed(domain_of(WWW)) == WWW

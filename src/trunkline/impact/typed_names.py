@@ -68,8 +68,15 @@ def typed_names(name: str, config: Config) -> tuple[str, ...]:
 
 
 def typed_name(name: str, config: Config) -> str:
-    """The first of `typed_names`, which messages show."""
-    return typed_names(name, config)[0]
+    """The one of `typed_names` that messages show: one that the checks ask for, or else the first."""
+    first, *others = typed_names(name, config)
+    return (asked_name(name, _checked_hosts(name, config), config) if others else None) or first
+
+
+def asked_name(name: str, hosts: Iterable[str], config: Config) -> str | None:
+    """The one of `typed_names` that requests for these hosts ask for. Their order has no effect."""
+    asked = set(hosts)
+    return min((typed for typed in typed_names(name, config) if host_for(typed) in asked), default=None)
 
 
 def _guessed_name(name: str, config: Config) -> str:
@@ -92,20 +99,20 @@ def name_behind(typed: str, config: Config) -> str:
     for zone in config.zones:
         if (parent := parent_of(zone)) in parents:
             for name in (typed.removesuffix(parent) + zone, zone):
-                if typed_name(name, config) == typed:
+                if typed in typed_names(name, config):
                     return name
     keys = config.domains_of_public_name.get(typed)
     return config.access_domains[keys[0]].name if keys else typed
 
 
 def names_for_host(host: str, config: Config) -> frozenset[str]:
-    """The names of the access domains that are shown as the host which a check asks for."""
+    """The names of the access domains whose users type the host which a check asks for."""
     label, _, parent = host.partition(".")
     names = set()
     for typed in (host, f"*.{parent}") if label == "any" else (host,):
         stating = (config.access_domains[key].name for key in config.domains_of_public_name.get(typed, ()))
         for name in {name_behind(typed, config), *stating}:
-            if config.domains_named(name) and typed in (name, typed_name(name, config)):
+            if config.domains_named(name) and typed in (name, *typed_names(name, config)):
                 names.add(name)
     return frozenset(names)
 

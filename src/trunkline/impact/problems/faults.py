@@ -12,7 +12,7 @@ from trunkline.health.availability import Availability
 from trunkline.health.status import Health
 from trunkline.impact.name_counts import names_of
 from trunkline.impact.problems.effects import MAX_IN_SENTENCE
-from trunkline.impact.typed_names import typed_name
+from trunkline.impact.problems.proof import failing_name
 from trunkline.reasons.reason import Reason
 
 
@@ -27,9 +27,16 @@ class NameFault(NamedTuple):
 
 
 class Faults:
-    """Describes failed addresses at one moment. `works` says whether an address is known to work."""
+    """Describes failed addresses at one moment. `works` says whether an address is known to work, and
+    `reason_of` why it does not."""
 
-    def __init__(self, config: Config, works: Callable[[str], bool] = lambda address: False) -> None:
+    def __init__(
+        self,
+        config: Config,
+        works: Callable[[str], bool] = lambda address: False,
+        reason_of: Callable[[str], Reason | None] = lambda address: None,
+    ) -> None:
+        self._reason_of = reason_of
         self.config = config
         self._works = works
         self._names_in = cache(self._find_names_in)
@@ -42,7 +49,11 @@ class Faults:
             status = availability.addresses.get(address)
             return status is not None and status.health is Health.OK and status.available and not status.is_split
 
-        return cls(config, works)
+        def reason_of(address: str) -> Reason | None:
+            status = availability.addresses.get(address)
+            return status.reason if status else None
+
+        return cls(config, works, reason_of)
 
     def names_on(self, addresses: Iterable[str]) -> frozenset[str]:
         """The enabled names that use these addresses."""
@@ -85,7 +96,8 @@ class Faults:
         titles = tuple(server.name for server in groups)
         listed = Reason("first_names", names=titles[:MAX_IN_SENTENCE], more=len(titles[MAX_IN_SENTENCE:]) or None)
         where = Reason("on_all_servers") if is_everywhere else Reason("on_servers", servers=listed)
-        name = typed_name(min(names), self.config)
+        failures = ((address, reason) for address in addresses if (reason := self._reason_of(address)))
+        name = failing_name(min(names), failures, self.config)
         more = len(names) - 1 or None
         working = 0 if is_everywhere else min(map(self.working_names, groups))
         code = "names_fail_on" if more else "name_fails_on"

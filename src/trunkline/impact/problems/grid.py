@@ -34,8 +34,9 @@ from trunkline.health.status import Health
 from trunkline.impact.name_counts import names_of
 from trunkline.impact.problems.effects import ANY, EffectFinder, widest_lines
 from trunkline.impact.problems.faults import Faults
+from trunkline.impact.problems.proof import failing_name
 from trunkline.impact.problems.server_problems import first_names
-from trunkline.impact.typed_names import checked_names, leading_name, typed_name
+from trunkline.impact.typed_names import checked_names, leading_name
 from trunkline.lines.catalogue import DEFAULT, Category, ancestors, chain
 from trunkline.reasons.causes import spares_users
 from trunkline.reasons.line_effect import line_effect
@@ -128,9 +129,10 @@ class GridMaker:
         shown = sorted(rows, key=lambda row: EFFECTS.index(row.effect))[:MAX_LINES]
         on_servers = {address for server in servers for address in (*server.types, *failed.get(server, ()))}
         hidden_causes = max(problem.address_count - sum(map(is_cause, on_servers)), 0)
+        failures = ((cause, self._state.current.addresses[cause].reason) for cause in causes)
         return Grid(
             access_domain=key,
-            typed_name=typed_name(name, config),
+            typed_name=failing_name(name, failures, config),
             servers=tuple(column[0] for column in columns),
             rows=tuple(row for row in rows if row in shown),
             more_servers=hidden_causes + sum(not is_cause(address) for address in answered.keys() - on_servers),

@@ -2,15 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from itertools import chain
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, Key
 from trunkline.health.availability import Availability, can_serve, missed_pools
+from trunkline.health.status import Status
 from trunkline.impact.changes.dead_ends import DeadEnds
 from trunkline.impact.problems.effects import keys_by_choices, widest_lines
+from trunkline.reasons.reason import Reason
 from trunkline.snapshot.compile import Choices, Compiled
 from trunkline.steering.choice import distinct_choices
 
@@ -19,13 +21,21 @@ from trunkline.steering.choice import distinct_choices
 class Outage:
     """Access domains that are down for the same causes: addresses, empty pools, or the access domain itself.
 
-    `keys` are down for all clients, and `partial_keys` only for the clients on some of the `lines`.
+    `keys` are down for all clients, and `partial_keys` only for the clients on some of the `lines`. `statuses` has
+    those of all addresses, if a server is among the causes.
     """
 
     causes: set[Key]
     keys: list[str] = field(default_factory=list)
     partial_keys: list[str] = field(default_factory=list)
     lines: set[str] = field(default_factory=set)
+    statuses: Mapping[str, Status] = field(default_factory=dict, compare=False, repr=False)
+
+    @property
+    def failures(self) -> Iterator[tuple[str, Reason]]:
+        """The addresses among the causes, with the reasons of their statuses."""
+        names = (name for kind, name in self.causes if kind == "address" and name in self.statuses)
+        return ((name, self.statuses[name].reason) for name in names)
 
     def absorb(self, other: Outage) -> None:
         """Adds the causes and access domains of another outage."""
@@ -33,6 +43,7 @@ class Outage:
         self.keys += other.keys
         self.partial_keys += other.partial_keys
         self.lines |= other.lines
+        self.statuses = self.statuses or other.statuses
 
 
 def find_outages(compiled: Compiled, availability: Availability, dead_ends: DeadEnds) -> list[Outage]:
@@ -83,10 +94,10 @@ def _without_server(groups: Iterable[list[str]], compiled: Compiled, availabilit
         failed = [name for name in enabled if availability.addresses[name].lines or not _is_up(name, availability)]
         causes = {("address", name) for name in failed or enabled}
         if is_total:
-            yield Outage(causes, keys)
+            yield Outage(causes, keys, statuses=availability.addresses)
         else:
             lines = widest_lines(view[0] if view else "default" for view in down_views)
-            yield Outage(causes, partial_keys=keys, lines=set(lines))
+            yield Outage(causes, partial_keys=keys, lines=set(lines), statuses=availability.addresses)
 
 
 def _missed(domain: AccessDomain, config: Config, availability: Availability) -> set[str]:

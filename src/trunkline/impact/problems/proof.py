@@ -15,7 +15,7 @@ from trunkline.documents.monitors.http import WebMonitor
 from trunkline.health.status import Status
 from trunkline.health.tally import RECOVERING
 from trunkline.impact.problems.outages import Outage
-from trunkline.impact.typed_names import names_for_host
+from trunkline.impact.typed_names import asked_name, names_for_host, typed_name
 from trunkline.reasons.causes import FailedCheck, doubted_refusal, failed_checks
 from trunkline.reasons.check_results import KINDS, Kind
 from trunkline.reasons.reason import Reason
@@ -79,6 +79,22 @@ def foreign_check(addresses: Iterable[str], revision: int, config: Config) -> Re
     return Reason("check_of_foreign_name", revision=revision, host=min(hosts))
 
 
+def failing_name(name: str, failures: Iterable[tuple[str, Reason]], config: Config) -> str:
+    """What users type for an access domain: of several such names, one that the checks prove to fail. `failures` has
+    addresses with the reasons of their statuses."""
+    if not any(len(domain.public_names) > 1 for domain in config.domains_named(name)):
+        return typed_name(name, config)
+    own = {address.name for address in config.addresses_of(config.domains_named(name))}
+    hosts = (
+        _asked_host(address, monitor, config)
+        for address, reason in failures
+        if address in own
+        for monitor, result in failed_checks(reason)
+        if not _may_concern_only_check(result)
+    )
+    return asked_name(name, hosts, config) or typed_name(name, config)
+
+
 def _given_addresses(key: str, compiled: Compiled) -> Iterator[str]:
     """What the users without a server get. After an empty answer, that is the other IP version of any server."""
     config = compiled.config
@@ -94,15 +110,20 @@ def _failing_names(
 ) -> frozenset[str] | None:
     """None stands for all names. A check without a host asks for the server as a whole."""
     names: set[str] = set()
-    monitors = [reference.monitor for reference in config.addresses[address].monitors]
     for monitor, result in checks:
         if _may_concern_only_check(result):
             continue
-        host = _host_of(monitor or next(iter(monitors), ""), config)
+        host = _asked_host(address, monitor, config)
         if not (host and _concerns_one_site(result)):
             return None
         names |= names_for(host)
     return frozenset(names)
+
+
+def _asked_host(address: str, monitor_name: str | None, config: Config) -> str:
+    """The result of an address with a single monitor does not name that monitor."""
+    monitors = (reference.monitor for reference in config.addresses[address].monitors)
+    return _host_of(monitor_name or next(monitors, ""), config)
 
 
 def _host_of(monitor_name: str, config: Config) -> str:

@@ -19,8 +19,8 @@ from trunkline.impact.problems.faults import Faults
 from trunkline.impact.problems.lost_sites import as_sites, site_failure
 from trunkline.impact.problems.object_problems import ObjectProblem
 from trunkline.impact.problems.outages import Outage, only_version
-from trunkline.impact.problems.proof import foreign_check
-from trunkline.impact.typed_names import checked_names, leading_name, typed_name, with_subject
+from trunkline.impact.problems.proof import failing_name, foreign_check
+from trunkline.impact.typed_names import checked_names, leading_name, with_subject
 from trunkline.reasons.causes import DEAD_ENDS, causes_in, doubted_refusal, spares_users
 from trunkline.reasons.flapping import Flaps
 from trunkline.reasons.reason import Reason, several
@@ -117,7 +117,8 @@ def headline(
     lines = None if down else _first_lines(line for outage in outages for line in outage.lines)
     version = only_version([*keys, *partial_keys], config)
     if len(names) == 1:
-        return 1, Reason("name_is_down", name=typed_name(min(names), config), version=version, lines=lines)
+        name = _leading_name(min(names), names, outages, config)
+        return 1, Reason("name_is_down", name=name, version=version, lines=lines)
     partly = len(partly_down) if down else 0
     return len(names), Reason("names_are_down", count=len(names), version=version, lines=lines, partly=partly or None)
 
@@ -125,7 +126,7 @@ def headline(
 def _doubt(keys: Set[str], outages: Sequence[Outage], config: Config) -> Reason:
     """What is known of access domains whose outage is unproven."""
     names = names_of(keys)
-    name = _leading_name(min(names), names, config)
+    name = _leading_name(min(names), names, outages, config)
     if only_version(keys, config):
         return with_subject("users_may_be_affected", name, len(names), users=Reason("some_users"))
     if any(not keys.isdisjoint(outage.keys) for outage in outages):
@@ -134,8 +135,9 @@ def _doubt(keys: Set[str], outages: Sequence[Outage], config: Config) -> Reason:
     return with_subject("users_may_be_affected", name, len(names), users=users)
 
 
-def _leading_name(first: str, names: Set[str], config: Config) -> str:
-    return typed_name(leading_name(first, checked_names(first, config), names), config)
+def _leading_name(first: str, names: Set[str], outages: Sequence[Outage], config: Config) -> str:
+    name = leading_name(first, checked_names(first, config), names)
+    return failing_name(name, (failure for outage in outages for failure in outage.failures), config)
 
 
 def critical_addresses(outages: Sequence[Outage], problems: Sequence[ObjectProblem]) -> set[str]:
@@ -159,12 +161,16 @@ class _Rows:
         self._flapping = flapping
         self._failed_by_pool = _failed_by_pool(problems, config)
         self._first_failures: dict[Hashable, ObjectProblem] = {}
-        self._troubled = set(_addresses(problems))
+        self._troubled = {problem.name: problem.reason for problem in problems if problem.kind == "address"}
 
     @cached_property
     def _faults(self) -> Faults:
         addresses = self._config.addresses
-        return Faults(self._config, lambda name: name not in self._troubled and bool(addresses[name].monitors))
+
+        def works(name: str) -> bool:
+            return name not in self._troubled and bool(addresses[name].monitors)
+
+        return Faults(self._config, works, self._troubled.get)
 
     def of_outage(self, outage: Outage, problems: Sequence[ObjectProblem], unproven: Set[str]) -> ListedProblem:
         """The row that says which names are down, and because of which problems. It counts the proven ones, if any."""
@@ -179,7 +185,7 @@ class _Rows:
         if proven:
             summary = Reason(
                 "no_working_server",
-                name=_leading_name(first_name, names, self._config),
+                name=_leading_name(first_name, names, [outage], self._config),
                 more=extent.name_count - 1 or None,
                 version=only_version(keys, self._config),
                 lines=None if keys.intersection(outage.keys) else _first_lines(outage.lines),
