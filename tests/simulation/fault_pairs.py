@@ -2,23 +2,34 @@
 
 One node, three servers and three names, as in Going live. The check asks for the home page of app0. The second fault
 begins 40 s after the first, on the same server or its replacement. They are repaired in either order.
+
+The name of a story says what happens: its faults as `KIND@WHERE:BEGINS-ENDS`, and any of the words in `VARIANTS`.
 """
 
 import argparse
 import random
+import re
 import sys
-from collections import Counter
+from collections import defaultdict
 from concurrent.futures import ProcessPoolExecutor
 from dataclasses import replace
 from functools import partial
 from itertools import permutations
+from math import inf
+from multiprocessing import get_context
 from typing import NamedTuple
 
 from tests.simulation.installation import CARRIERS, on, server_of
-from tests.simulation.name_stage import ONE_NODE, TWO_NODES, Failure, going_live, play_names
-from tests.simulation.promises import WatchedStage, broken_promises
+from tests.simulation.name_stage import ONE_NODE, TWO_NODES, Failure, going_live, name_of, play_names
+from tests.simulation.processes import FIRST_DAY
+from tests.simulation.promises import broken_promises
 from tests.simulation.story import loses_power, stops
+from tests.simulation.transcript import transcript
+from tests.simulation.truth import CALM_SECONDS, failures_in, has_relapse
+from tests.simulation.watched_stage import WatchedStage
 from tests.support import given
+from trunkline.documents.accepted_gap import AcceptedGap, name_for
+from trunkline.runtime.memory import tune_gc
 
 START = 30
 """By then the node has seen all pages work."""
@@ -32,11 +43,42 @@ RESPONSES = {
     "www-502": {"response": 502, "names": CHECKED},
     "www-503": {"response": 503, "names": CHECKED},
     "403": {"response": 403, "names": ALL_NAMES, "only_for_nodes": True},
+    "expired": {"response": "expired", "names": ALL_NAMES},
+    "shop-third": {"response": 500, "names": SHOP, "share": 1 / 3},
+    "shop-accepted": {"response": 502, "names": SHOP},
 }
+"""`shop-accepted` is not repaired: at its end, the operator accepts it."""
+
 ON_ONE_SERVER = "silence", "502", "shop-502", "www-502", "403", "drain"
 ON_ALL_SERVERS = "shop-502", "www-503", "403", "mistyped-path"
 AS_INSTALLED = replace(ONE_NODE, flapping_seconds=300)
 AGENTS = on("telecom", "agent-1"), on("unicom", "agent-2")
+
+ALIAS = "app0.example.org"
+PUBLIC_NAMES = {
+    "alias-second": {"public_names": (name_of(0), ALIAS)},
+    "alias-first": {"public_names": (ALIAS, name_of(0))},
+    "checked-alias-second": {"public_names": (name_of(0), ALIAS), "host": ALIAS},
+    "checked-alias-first": {"public_names": (ALIAS, name_of(0)), "host": ALIAS},
+}
+VARIANTS = {**PUBLIC_NAMES, "www-without-unicom": {"unused": {0: "unicom"}}}
+
+FURTHER_STORIES = [
+    *(f"www-503@all:30-165 {variant}" for variant in PUBLIC_NAMES),
+    "silence@unicom:30-245 silence@telecom:55-305 silence@mobile:80-185",
+    "shop-502@mobile:30-305 shop-502@telecom:70-185 shop-502@unicom:70-305",
+    "shop-502@all:30-90 shop-502@all:230-290",
+    "shop-502@all:30-90 shop-502@all:130-280",
+    "shop-502@mobile:30-90 shop-502@mobile:230-290",
+    "silence@mobile:30-90 silence@mobile:130-190",
+    "shop-accepted@all:30-165",
+    "shop-502@mobile:30-165 shop-accepted@all:70-165",
+    "silence@mobile:30-245 shop-accepted@all:70-165",
+    "expired@all:30-165",
+    "drain@unicom:30-245 expired@mobile:70-165 expired@telecom:70-165 www-without-unicom",
+    "shop-third@mobile:30-330",
+]
+"""Other public names, partial repairs, relapses, acceptances, expired certificates, and scattered failures."""
 
 
 class Fault(NamedTuple):
@@ -55,21 +97,35 @@ def story_of(faults, /, **details):
     story = going_live(**{"installation": AS_INSTALLED, **details})
     failures = []
     machines = list(story.faults)
-    writes = {}
+    writes = defaultdict(list)
     for kind, where, begins, ends in faults:
         servers = CARRIERS if where == "all" else [where]
         if kind == "silence":
-            machines.append(loses_power(server_of(where)).at(begins, ends - begins))
+            machines += [loses_power(server_of(server)).at(begins, ends - begins) for server in servers]
         elif kind == "drain":
             drains = [given.override(f"{where} {record_type}", "drain") for record_type in story.types]
-            writes |= {begins: drains, ends: [(drain.kind, drain.key) for drain in drains]}
+            writes[begins] += drains
+            writes[ends] += [(drain.kind, drain.key) for drain in drains]
         elif kind == "mistyped-path":
-            writes |= {begins: [partial(_with_path, "/helth")], ends: [partial(_with_path, "/")]}
+            writes[begins].append(partial(_with_path, "/helth"))
+            writes[ends].append(partial(_with_path, "/"))
+            story = replace(story, mistyped=(*story.mistyped, (begins, ends)))
         else:
             failures += [Failure(server, begins, ends, **RESPONSES[kind]) for server in servers]
+        if kind == "shop-accepted":
+            writes[ends].append(_acceptance(ends))
+            failures += [Failure(server, ends, inf, **RESPONSES[kind], is_accepted=True) for server in servers]
+        if kind == "shop-third":
+            story = replace(story, check=story.check | {"avoid_unsteady": True})
+    story = replace(story, failures=tuple(failures), faults=tuple(machines), writes=dict(writes))
     last_change = max([*(fault.ends for fault in faults), *(end for fault in machines for _, end in fault.spans)])
-    seconds = 5 * (last_change // 5) + 75
-    return replace(story, failures=tuple(failures), faults=tuple(machines), writes=writes, seconds=seconds)
+    calm_seconds = CALM_SECONDS if has_relapse(failures_in(story)) else 0
+    return replace(story, seconds=5 * (last_change // 5) + 75 + calm_seconds)
+
+
+def _acceptance(time):
+    gap = f"fails_everywhere:{name_of(1)}:5xx"
+    return AcceptedGap(name=name_for(gap), gap=gap, why="it is closed", by="the operator", at=FIRST_DAY + time)
 
 
 def _with_path(path, config):
@@ -106,39 +162,104 @@ def draw(seed):
     restarts = (stops("ns1").at(restart_at, 3),) if chance.random() < 0.3 and not is_writing else ()
     types = chance.choice([("A",), ("A", "AAAA")])
     details = {"installation": installation, "types": types, "has_sites": chance.random() < 0.5, "faults": restarts}
-    return faults, details | {"seed": seed}
+    details |= chance.choice([{}, *PUBLIC_NAMES.values()])
+    return faults + _rare_faults(chance, faults), details | {"seed": seed}
 
 
-def judge(name, log=None):
-    """The broken promises of a story: one of the catalogue by its name, or a random one by its seed."""
-    faults, details = draw(name) if isinstance(name, int) else (catalogue()[name], {})
-    stage = play_names(story_of(faults, **details), log, WatchedStage)
+def _rare_faults(chance, faults):
+    """A quarter of the stories have a fourth fault."""
+    repeated = chance.choice(faults)
+    again = repeated.ends + chance.randrange(40, 120)
+    begins = chance.randrange(START, START + 100)
+    ends = chance.randrange(START + 135, START + 260)
+    last_end = max(fault.ends for fault in faults)
+    possible = [
+        repeated._replace(begins=again, ends=again + chance.randrange(60, 150)),
+        Fault("expired", "all", begins, ends),
+        Fault("shop-accepted", "all", begins, last_end + 60),
+        Fault("shop-third", chance.choice(CARRIERS), begins, ends),
+    ]
+    return [chance.choice(possible)] if chance.random() < 0.25 else []
+
+
+def read(name):
+    """The faults and the details of a story, from its name."""
+    faults = []
+    details = {}
+    for word in name.split():
+        if fault := re.fullmatch(r"(.+)@(.+):(\d+)-(\d+)", word):
+            faults.append(Fault(fault[1], fault[2], int(fault[3]), int(fault[4])))
+        else:
+            details |= VARIANTS[word]
+    return faults, details
+
+
+def play(name, log=None):
+    """Plays a story by its name, or a random one by its seed."""
+    faults, details = draw(name) if isinstance(name, int) else read(name)
     if log:
-        log(*faults, *stage.story.faults, stage.story.types, f"sites: {stage.story.has_sites}", sep="\n")
-        log(stage.story.installation)
-    return broken_promises(stage)
+        log(*faults, details)
+    return play_names(story_of(faults, **details), log, WatchedStage)
+
+
+def judge(name):
+    """The broken promises of a story."""
+    return broken_promises(play(name))
+
+
+def _tell(name, *, has_logs):
+    stage = play(name, print if has_logs else None)
+    if isinstance(name, int):
+        story = stage.story
+        print(*draw(name)[0], *story.faults, story.installation, sep="\n")
+        print(f"{story.types}; sites: {story.has_sites}; {story.public_names}; checked: {story.check['host']}")
+    print(*transcript(stage), "== broken promises", sep="\n")
+    broken = broken_promises(stage)
+    print(*(f"{promise}: {what}" for promise, what in broken), sep="\n")
+    return bool(broken)
+
+
+def _breaks_of(name):
+    """An error in a node, or in the judge, ends only its story."""
+    try:
+        return judge(name)
+    except Exception as error:
+        return [("P13", repr(error))]
+
+
+def _search(names, workers, shown):
+    breaks = defaultdict(list)
+    with ProcessPoolExecutor(workers, get_context("fork")) as pool:
+        for name, broken in zip(names, pool.map(_breaks_of, names), strict=True):
+            for promise, what in broken:
+                breaks[promise].append((name, what))
+    for promise in sorted(breaks, key=lambda promise: int(promise[1:])):
+        print(f"{promise}: {len(breaks[promise])} stories")
+        print(*(f"    {name}: {what}" for name, what in breaks[promise][:shown]), sep="\n")
+    broken_names = {name for stories in breaks.values() for name, _ in stories}
+    print(f"{len(broken_names)} of {len(names)} stories break a promise")
+    return bool(breaks)
 
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--story", help="play only the story with this name or seed, and print the logs of its nodes")
-    parser.add_argument("--stories", type=int, help="play so many random stories in place of the catalogue")
+    parser.add_argument("--story", help="play only the story with this name or seed, and print what operators get")
+    parser.add_argument("--logs", action="store_true", help="with --story: print the logs of its nodes too")
+    parser.add_argument("--stories", type=int, help="play so many random stories in place of the written ones")
     parser.add_argument("--first", type=int, default=1, help="the seed of the first random story")
+    parser.add_argument("--match", default="", help="play only the stories whose names match this regular expression")
+    parser.add_argument("--every", type=int, default=1, help="play only every nth story")
+    parser.add_argument("--shown", type=int, default=3, help="how many stories are printed for each broken promise")
     parser.add_argument("--workers", type=int, help="the number of processes; by default one for each core")
     options = parser.parse_args()
-    names = list(range(options.first, options.first + options.stories) if options.stories else catalogue())
+    tune_gc()
     if options.story:
-        names = [int(options.story) if options.story.isdigit() else options.story]
-    counts = Counter()
-    with ProcessPoolExecutor(options.workers) as pool:
-        results = pool.map(partial(judge, log=print if options.story else None), names)
-        for name, broken in zip(names, results, strict=True):
-            counts.update([promise for promise, _ in broken] + ["stories"] * bool(broken))
-            for promise, what in broken:
-                print(f"{name}: {promise}: {what}", flush=True)
-    by_promise = "".join(f"; {promise}: {count}" for promise, count in sorted(counts.items()) if promise != "stories")
-    print(f"{counts['stories']} of {len(names)} stories break a promise{by_promise}")
-    return bool(counts)
+        return _tell(int(options.story) if options.story.isdigit() else options.story, has_logs=options.logs)
+    names = (
+        range(options.first, options.first + options.stories) if options.stories else [*catalogue(), *FURTHER_STORIES]
+    )
+    chosen = [name for name in names if re.search(options.match, str(name))]
+    return _search(chosen[:: options.every], options.workers, options.shown)
 
 
 if __name__ == "__main__":

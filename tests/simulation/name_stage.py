@@ -6,6 +6,7 @@ home page of the first name, as in `going_live`.
 
 import asyncio
 import socket
+import ssl
 from bisect import bisect_right
 from collections import defaultdict
 from contextlib import ExitStack, contextmanager
@@ -27,6 +28,7 @@ from tests.simulation.members import HealthNode
 from tests.simulation.play import MEMORY_FOLDER, Stage
 from tests.simulation.story import Story
 from tests.support import given
+from trunkline.checks.errors import describe_error
 from trunkline.checks.prober import NetworkProber
 from trunkline.control.incidents import list_incidents
 from trunkline.documents.monitors.requests import HttpReply, SeenCertificate
@@ -43,6 +45,7 @@ from trunkline.store.document_codec import edit_of
 
 TIMING = TIMINGS[30]
 LOOPS = ("shared_names", "leaving_names", "left_names", "passed_checks", "blind_spots", "active_members")
+PAGE_LOOPS = "trunkline.node.pages."
 ONE_NODE = Installation((on("mobile", "ns1"),))
 TWO_NODES = Installation((on("mobile", "ns1"), on("telecom", "ns2")))
 SITES = dict(zip(CARRIERS, ("beijing", "shanghai", "guangzhou"), strict=True))
@@ -53,8 +56,16 @@ def name_of(number):
     return f"app{number}.example.com"
 
 
+def number_of(name):
+    """Also for another public name, and for the key of an access domain."""
+    return int(name.partition(".")[0].removeprefix("app"))
+
+
 class Failure(NamedTuple):
-    """What a carrier's server gives for some names: a status, `silence`, `untrusted` or `challenge`."""
+    """What a carrier's server gives for some names: a status, `silence`, `untrusted`, `expired` or `challenge`.
+
+    It hits a `share` of the requests. If it `is_accepted`, the operator has said that the response is meant.
+    """
 
     carrier: str
     begins: float
@@ -62,6 +73,16 @@ class Failure(NamedTuple):
     response: int | str = 502
     names: range = range(1)
     only_for_nodes: bool = False
+    share: float = 1.0
+    is_accepted: bool = False
+
+
+class Request(NamedTuple):
+    """A node or an agent has asked a server for a home page."""
+
+    at: float
+    method: str
+    has_failed: bool
 
 
 def everywhere(*arguments, **details):
@@ -72,7 +93,8 @@ def everywhere(*arguments, **details):
 @dataclass(frozen=True)
 class NameStory:
     """`faults` are those of machines. `writes` has the operator's documents by time, or the key of one to
-    delete. All names get the `fields`."""
+    delete. All names get the `fields`, and the first one the `public_names`. `unused` has the carrier whose server a
+    name lacks, by its number. During the spans in `mistyped`, the `writes` have given the check a wrong path."""
 
     failures: tuple[Failure, ...]
     faults: tuple = ()
@@ -84,6 +106,9 @@ class NameStory:
     types: tuple[str, ...] = ("A",)
     nodes_have_ipv6: bool = True
     has_sites: bool = False
+    public_names: tuple[str, ...] = (name_of(0),)
+    unused: dict = field(default_factory=dict)
+    mistyped: tuple = ()
     seconds: float = 240
     seed: int = 0
 
@@ -91,13 +116,13 @@ class NameStory:
         """The first that applies. A firewall stands in front of the application."""
         of_page = (one for one in self.failures if one.carrier == carrier and number in one.names)
         present = [one for one in of_page if one.begins <= time < one.ends and not (for_users and one.only_for_nodes)]
-        return max(present, key=lambda one: one.only_for_nodes, default=None)
+        return max(present, key=lambda one: (one.only_for_nodes, not one.is_accepted, one.share), default=None)
 
 
-def going_live(*failures, fields=(), **details):
+def going_live(*failures, fields=(), host=None, **details):
     """A story with the settings of a scenario whose `--check` is the home page of the first name."""
     fields = {"all_down": "responding", **dict(fields)}
-    return NameStory(failures, fields=fields, check=advised_check(f"https://{name_of(0)}/"), **details)
+    return NameStory(failures, fields=fields, check=advised_check(f"https://{host or name_of(0)}/"), **details)
 
 
 def play_names(story, log=None, stage_class=None):
@@ -108,19 +133,29 @@ def play_names(story, log=None, stage_class=None):
     return stage
 
 
+def _expiry():
+    error = ssl.SSLCertVerificationError(1, "certificate verify failed")
+    error.reason = "CERTIFICATE_VERIFY_FAILED"
+    error.verify_code = 10
+    error.verify_message = "certificate has expired"
+    return error
+
+
 @cache
 def _query(number, record_type):
     return dns.message.make_query(name_of(number), record_type).to_wire()
 
 
 class NameStage(Stage):
-    """`answers` has the times and the servers of the three carriers' users, by node, name and record type."""
+    """`answers` has the times and the servers of the three carriers' users, by node, name and record type.
+    `asked` has the requests for home pages, by name and carrier."""
 
     def __init__(self, story, folder, log):
         super().__init__(Story(story.installation, story.faults, story.seconds, story.seed), folder, log)
         self.story = story
         self.answers = defaultdict(list)
         self.requests = defaultdict(int)
+        self.asked = defaultdict(list)
         self._stores = {name: PrimaryStore() for name in self._stores}
         self._carrier_of = {self._addresses.of[server_of(carrier)]: carrier for carrier in CARRIERS}
         self._carrier_of |= {ip: carrier for carrier, ip in IPV6.items()}
@@ -194,15 +229,27 @@ class NameStage(Stage):
             fields = {"policy": "source_nearest", "ttl": TIMING.ttl, "fail_over_alone": True} | self.story.fields
             if record_type == "AAAA":
                 fields["all_down"] = "empty"
-            for name in map(name_of, range(self.story.name_count)):
-                yield given.domain(name, pools, type=record_type, **{"public_names": [name]} | fields)
+            for number in range(self.story.name_count):
+                own_pools = pools
+                if unused := self.story.unused.get(number):
+                    others = [member for member in members if member != f"{unused} {record_type}"]
+                    rest = given.pool(f"rest {number} {record_type}", others, policy="sequence", type=version)
+                    yield rest
+                    own_pools = [pool for pool in pools if pool["pool"] in others]
+                    own_pools.append({"pool": rest.name, "lines": ["default"]})
+                public_names = [name_of(number)] if number else list(self.story.public_names)
+                yield given.domain(
+                    name_of(number), own_pools, type=record_type, **{"public_names": public_names} | fields
+                )
 
     async def _check(self, monitor, endpoint, port, ip=""):
         if ":" in endpoint and not self.story.nodes_have_ipv6:
             raise CannotProbe(Reason("no_route", address=endpoint))
         carrier = self._carrier_of.get(endpoint)
-        number = int(monitor.host.partition(".")[0].removeprefix("app"))
+        number = number_of(monitor.host)
         failure = self.story.failure_at(self._timeline.now, number, carrier) if monitor.path != "/health" else None
+        if failure and self._network._chance(endpoint, monitor.host) >= failure.share:
+            failure = None
         self.requests[carrier] += monitor.path == "/"
         response = 200 if monitor.path in ("/", "/health") else 404
         if server_of(carrier) in self._network.world.off:
@@ -210,14 +257,18 @@ class NameStage(Stage):
         elif failure:
             response = failure.response
         await asyncio.sleep(monitor.timeout if response == "silence" else 0.05)
+        if monitor.path == "/" and self._is_recording:
+            self.asked[number, carrier].append(Request(self._timeline.now, monitor.method, response != 200))
         if server_of(carrier) in self._network.world.stopped:
             return Observation(False, Reason("refused"))
         if response == "silence":
             return Observation(False, Reason("no_answer", seconds=monitor.timeout))
+        if response == "expired" and monitor.verify:
+            return Observation(False, describe_error(_expiry()))
         refusal = Reason("certificate_self_signed") if response == "untrusted" else None
         headers = {"cf-mitigated": "challenge"} if response == "challenge" else {}
-        status = {"untrusted": 200, "challenge": 503}.get(response, response)
-        certificate = SeenCertificate(80 * DAY, 90 * DAY, refusal=refusal)
+        status = {"untrusted": 200, "expired": 200, "challenge": 503}.get(response, response)
+        certificate = SeenCertificate(-1 if response == "expired" else 80 * DAY, 90 * DAY, refusal=refusal)
         reply = HttpReply(status, 0.05, headers, certificate=certificate)
         result = monitor.judge(reply)
         if result.says_nothing:
@@ -235,7 +286,8 @@ class NameStage(Stage):
     def _replacements(self):
         def all_loops(node):
             health_loops(node)  # stops the samplers
-            return [loop for loop in Node._all_loops(node) if loop.name in LOOPS]
+            loops = Node._all_loops(node)
+            return [loop for loop in loops if loop.name in LOOPS or loop.__module__.startswith(PAGE_LOOPS)]
 
         health_loops = HealthNode._all_loops
         for time, documents in self.story.writes.items():

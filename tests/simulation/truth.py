@@ -1,0 +1,180 @@
+"""What happens to users in a story of names, and what a node can know of it. Names are numbers here."""
+
+from functools import cache, cached_property
+from itertools import groupby, product
+from math import inf
+
+from tests.simulation.installation import CARRIERS, server_of
+from tests.simulation.name_stage import Failure
+from tests.simulation.story import World
+
+NOTICE_SECONDS = 30
+"""A node needs up to this long to learn that a page has failed or works again: a round, and three requests."""
+
+CALM_SECONDS = 300
+"""What fails again within this time may be distrusted for as long after its repair."""
+
+CHECKED = 0
+
+
+def runs(seconds, length=1):
+    """The ranges of at least so many consecutive seconds."""
+    for _, run in groupby(enumerate(sorted(seconds)), key=lambda pair: pair[1] - pair[0]):
+        (_, first), *others = run
+        if len(others) + 1 >= length:
+            yield range(first, first + len(others) + 1)
+
+
+def last_seconds(time, count=NOTICE_SECONDS):
+    return range(max(0, int(time) - count), int(time) + 1)
+
+
+def has_relapse(failures):
+    """Whether a page fails again soon after its repair, or fails only some of its requests."""
+    pairs = ((first, second) for first, second in product(failures, repeat=2) if first.carrier == second.carrier)
+    repeats = ((first, second) for first, second in pairs if set(first.names) & set(second.names))
+    is_repeated = any(0 < second.begins - first.ends < CALM_SECONDS for first, second in repeats)
+    return is_repeated or any(failure.share < 1 for failure in failures)
+
+
+def failures_in(story):
+    """All that is wrong with servers. One without power is silent for all names."""
+    failures = [failure for failure in story.failures if not failure.is_accepted]
+    for fault in story.faults:
+        world = World(story.installation)
+        fault.apply(world)
+        for carrier in CARRIERS:
+            if world.is_dead(server_of(carrier)):
+                failures += [Failure(carrier, *span, "silence", range(story.name_count)) for span in fault.spans]
+    return failures
+
+
+class Truth:
+    """Users have no caches, and take IPv6 if the answer has it."""
+
+    def __init__(self, stage):
+        self.stage = stage
+        self.story = stage.story
+        self.numbers = range(self.story.name_count)
+        self.users = list(product(self.numbers, CARRIERS))
+        self.seconds = range(int(self.story.seconds))
+        self.failures = failures_in(self.story)
+        self.failure = cache(self._failure)
+        self.server = cache(self._server)
+        self.is_drained = cache(self._is_drained)
+
+    # Servers
+
+    def _failure(self, second, number, server, for_users=True):
+        """What keeps users, or else the node, from getting a page. A firewall stands in front of the application."""
+        of_page = (one for one in self.failures if one.carrier == server and number in one.names)
+        present = [one for one in of_page if one.begins <= second < one.ends and not (for_users and one.only_for_nodes)]
+        return max(present, key=lambda one: (one.response == "silence", one.only_for_nodes, one.share), default=None)
+
+    def gives_page(self, second, number, server, *, for_users=True):
+        return self.story.unused.get(number) != server and not self.failure(second, number, server, for_users)
+
+    def is_hidden(self, second, number, server):
+        """Whether a firewall keeps the node from seeing the page."""
+        failure = self.failure(second, number, server, False)
+        return bool(failure and failure.only_for_nodes)
+
+    def is_mistyped(self, second):
+        return any(begins <= second < ends for begins, ends in self.story.mistyped)
+
+    def passes_check(self, second, server):
+        return not (self.is_mistyped(second) or self.failure(second, CHECKED, server, False))
+
+    def _is_drained(self, second, server):
+        written = (one for at, documents in sorted(self.story.writes.items()) if at <= second for one in documents)
+        key = "override", f"{server} A"
+        is_drained = False
+        for one in written:
+            if one == key or (getattr(one, "kind", None), getattr(one, "key", None)) == key:
+                is_drained = one != key
+        return is_drained
+
+    def has_seen_failure(self, time, number, server):
+        """Whether the last two requests for this page have failed."""
+        requests = [request for request in self.stage.asked[number, server] if request.at < time]
+        return [request.has_failed for request in requests[-2:]] == [True, True]
+
+    # Users
+
+    def _server(self, second, number, carrier):
+        """The one that these users get."""
+        answers = (self.stage.servers_at(second + 0.5, number, type_) for type_ in reversed(self.story.types))
+        return next(filter(None, (servers[CARRIERS.index(carrier)] for servers in answers)))
+
+    @cached_property
+    def met(self):
+        """The failure that users meet in each second, by name and carrier."""
+        met = {users: {} for users in self.users}
+        for number, carrier in self.users:
+            of_name = (failure for failure in self.failures if number in failure.names)
+            for second in {second for one in of_name for second in self.seconds if one.begins <= second < one.ends}:
+                if failure := self.failure(second, number, self.server(second, number, carrier)):
+                    met[number, carrier][second] = failure
+        return met
+
+    @cached_property
+    def hurt(self):
+        """The seconds in which some or all requests fail, by name and carrier."""
+        return {users: set(met) for users, met in self.met.items()}
+
+    @cached_property
+    def lost(self):
+        """The seconds without a page, by name and carrier."""
+        return {users: {at for at, failure in met.items() if failure.share == 1} for users, met in self.met.items()}
+
+    @cached_property
+    def visibly_hurt(self):
+        """Like `hurt`, without what a firewall hides, and what no request has met yet."""
+        return {
+            (number, carrier): {at for at, failure in met.items() if self._is_visible(at, number, failure)}
+            for (number, carrier), met in self.met.items()
+        }
+
+    def _is_visible(self, second, number, failure):
+        has_shown = failure.share == 1 or second >= self.first_failed_request(number, failure)
+        return has_shown and not self.is_hidden(second, number, failure.carrier)
+
+    def first_failed_request(self, number, failure):
+        """An error for HEAD proves nothing, because servers may ban that method."""
+        failed = (one for one in self.stage.asked[number, failure.carrier] if one.has_failed and one.method == "GET")
+        return next((request.at for request in failed if request.at >= failure.begins), inf)
+
+    def hurt_names(self, since, until):
+        """The names of which some users have lacked a page between these times."""
+        return {number for (number, _), hurt in self.hurt.items() if any(since <= at < until for at in hurt)}
+
+    def would_hear(self, channel, failure):
+        """Whether the events of a channel cover a failure. One of the checked page is an event of pools."""
+        return channel != ("nodes" if CHECKED in failure.names else "pools")
+
+    def is_well(self, second):
+        """Whether all users get a server that works for them, and for the node."""
+        answered = {(number, self.server(second, number, carrier)) for number, carrier in self.users}
+        have_pages = all(self.gives_page(second, *page, for_users=False) for page in answered)
+        return have_pages and all(self.passes_check(second, server) for _, server in answered)
+
+    # The whole story
+
+    @cached_property
+    def last_change(self):
+        ends = [failure.ends for failure in self.failures]
+        return max([*ends, *self.story.writes, *(end for fault in self.story.faults for _, end in fault.spans)])
+
+    @cached_property
+    def calm_seconds(self):
+        return CALM_SECONDS if has_relapse(self.failures) else 0
+
+    @cached_property
+    def spans(self):
+        """The beginning and the end of each failure, of servers or of the check."""
+        return {*((failure.begins, failure.ends) for failure in self.failures), *self.story.mistyped}
+
+    @property
+    def stopped_seconds(self):
+        """For how long the node that shows the reports has not been running."""
+        return self.stage.availabilities[0].unknown_seconds
