@@ -63,12 +63,15 @@ def _with_grids(node: Node, problems: Sequence[ListedProblem], count: int) -> tu
         rates[key] += sum(by_line)
     maker = GridMaker(published, rates, partial(_results_on, node, published))
     open_incidents = node.alerting.incidents.open
+    guard = node.problem_sources.guard
 
     def with_grid(problem: ListedProblem) -> ListedProblem:
         incident = open_incidents.get(problem.incident)
         failing = incident.failing if incident else frozenset()
-        grid = maker.grid(problem, lambda name: name in problem.addresses or ("address", name) in failing)
-        return replace(problem, grid=grid)
+        with guard():
+            grid = maker.grid(problem, lambda name: name in problem.addresses or ("address", name) in failing)
+            return replace(problem, grid=grid)
+        return problem
 
     failures = [problem.id for problem in problems if problem.cause][:count]
     return tuple(with_grid(problem) if problem.id in failures else problem for problem in problems)

@@ -278,6 +278,7 @@ class Node:
             senders=self.watches.overload.main_senders,
             open_incidents=self.alerting.incidents.open,
             lost_pages=self.lost_pages,
+            guard=partial(self._observers.guard, "problem_list"),
         )
 
     @property

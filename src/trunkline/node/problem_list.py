@@ -5,6 +5,7 @@ from __future__ import annotations
 import time
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from contextlib import contextmanager, nullcontext
 from dataclasses import dataclass, field, replace
 from functools import cache, partial
 from threading import Lock
@@ -17,13 +18,16 @@ from trunkline.impact.history.incident import Incident, corrected_addresses, new
 from trunkline.impact.problems.effects import MAX_EXAMPLES
 from trunkline.impact.problems.lost_pages import NO_LOST_PAGES, LostPages
 from trunkline.impact.problems.lost_sites import lost_sites
+from trunkline.impact.problems.outages import Outage
 from trunkline.impact.problems.proof import proofs_of, unproven_keys
 from trunkline.impact.problems.server_problems import (
+    Guard,
     OpenIncident,
     first_names,
     headline,
     newest_incident,
     server_problems,
+    undescribed,
 )
 from trunkline.node.problems import NodeProblem
 from trunkline.reasons.flapping import Flaps
@@ -67,6 +71,8 @@ class ProblemSources:
     open_incidents: Mapping[str, Incident] = field(default_factory=dict)
     """The recorded incidents that last, by ID."""
     lost_pages: LostPages = NO_LOST_PAGES
+    guard: Guard = nullcontext
+    """Keeps an internal error in one description from costing the others."""
 
     def node_problem(self, problem_type: ProblemType) -> NodeProblem | None:
         """The node's problem of this type, if it exists."""
@@ -85,6 +91,8 @@ class _ServerProblems:
     headline: Reason | None
     outage_without: Callable[[frozenset[str]], Reason | None]
     """`outage_while_drained` for this publication, with a cache."""
+    is_complete: bool
+    """False after an internal error."""
 
 
 class ProblemLister:
@@ -99,13 +107,15 @@ class ProblemLister:
         inputs = sources.published, sources.flapping, sources.open_incidents, sources.lost_pages
         with self._lock:
             servers = self._latest.of(inputs, lambda: _examine(sources))
+            if not servers.is_complete:  # so that the error is reported for as long as it lasts
+                self._latest = Latest()
         problems = [
             *servers.problems,
             *_node_problems(sources),
-            *_brake(sources, servers.problems),
-            *_overloads(sources),
-            *_spills(sources),
-            *_maintenance(sources.config, time.time(), servers),
+            *_guarded(_brake(sources, servers.problems), BRAKE.kind, BRAKE.code, sources),
+            *_guarded(_overloads(sources), OVERLOAD.kind, OVERLOAD.code, sources),
+            *_guarded(_spills(sources), SPILLING.kind, SPILLING.code, sources),
+            *_guarded(_maintenance(sources.config, time.time(), servers), kinds.MAINTENANCE, "maintenance", sources),
         ]
         problems.sort(key=kinds.rank)
         names_down = servers.names_down
@@ -123,20 +133,52 @@ class ProblemLister:
 
 
 def _examine(sources: ProblemSources) -> _ServerProblems:
+    """If a step has an internal error, the others do without its result."""
+    errors: list[Exception] = []
+
+    @contextmanager
+    def guard() -> Iterator[None]:
+        with sources.guard():
+            try:
+                yield
+            except Exception as error:
+                errors.append(error)
+                raise
+
     published = sources.published
-    outages = outages_of(published)
-    recorded = _just_failed(published) | _by_failing_object(sources.open_incidents.values(), published.config)
-    recorded |= _of_lost_sites(recorded, published)
-    recorded |= _of_same_servers(recorded, published)
+    config = published.compiled.config
+    outages: Sequence[Outage] = ()
+    recorded: dict[Key, OpenIncident] = {}
+    unproven: set[str] = set()
+    problems: list[ListedProblem] = []
+    names_down = 0
+    title = None
+    with guard():
+        outages = outages_of(published)
+    with guard():
+        recorded = _just_failed(published) | _by_failing_object(sources.open_incidents.values(), published.config)
+        recorded |= _of_lost_sites(recorded, published)
+        recorded |= _of_same_servers(recorded, published)
+    with guard():
+        unproven = _unproven(outages, sources)
+    with guard():
+        problems = server_problems(
+            outages, object_problems_of(published), sources.flapping, config, recorded, unproven, guard
+        )
+    with guard():
+        names_down, title = headline(outages, config, sources.lost_pages.everywhere, unproven)
+    outage_without = cache(partial(outage_while_drained, published))
+    return _ServerProblems(problems, names_down, title, outage_without, is_complete=not errors)
+
+
+def _unproven(outages: Sequence[Outage], sources: ProblemSources) -> set[str]:
+    """The access domains whose users may be well despite their outage."""
+    published = sources.published
     config = published.compiled.config
     causes = {name for outage in outages for kind, name in outage.causes if kind == "address"}
     corrected = corrected_addresses(sources.open_incidents.values(), config)
     proofs = proofs_of({name: published.current.addresses[name] for name in causes}, config, corrected)
-    unproven = set[str]().union(*(unproven_keys(outage, published.compiled, proofs) for outage in outages))
-    problems = server_problems(outages, object_problems_of(published), sources.flapping, config, recorded, unproven)
-    names_down, title = headline(outages, config, sources.lost_pages.everywhere, unproven)
-    outage_without = cache(partial(outage_while_drained, published))
-    return _ServerProblems(problems, names_down, title, outage_without)
+    return set[str]().union(*(unproven_keys(outage, published.compiled, proofs) for outage in outages))
 
 
 def _just_failed(published: EngineState) -> dict[Key, OpenIncident]:
@@ -191,8 +233,21 @@ def own_problems(sources: ProblemSources) -> Iterator[tuple[ListedProblem, bool]
     yield from ((row, False) for row in _not_ready(sources))
     for problem in sources.node_problems:
         if problem.type is not OVERLOAD:
-            yield from ((row, problem.type.shared) for row in _rows_of(problem, sources))
-    yield from ((row, True) for row in _overloads(sources))
+            yield from ((row, problem.type.shared) for row in _guarded_rows_of(problem, sources))
+    yield from ((row, True) for row in _guarded(_overloads(sources), OVERLOAD.kind, OVERLOAD.code, sources))
+
+
+def _guarded(
+    rows: Iterator[ListedProblem], kind: kinds.Kind, subject: str, sources: ProblemSources
+) -> list[ListedProblem]:
+    """The rows of a generator. After an internal error, one without a description takes their place."""
+    with sources.guard():
+        return list(rows)
+    return [undescribed(kind, subject)]
+
+
+def _guarded_rows_of(problem: NodeProblem, sources: ProblemSources) -> list[ListedProblem]:
+    return _guarded(_rows_of(problem, sources), problem.type.kind, problem.code, sources)
 
 
 def _not_ready(sources: ProblemSources) -> Iterator[ListedProblem]:
@@ -239,7 +294,7 @@ def _node_problems(sources: ProblemSources) -> Iterator[ListedProblem]:
     yield from _not_ready(sources)
     for problem in sources.node_problems:
         if problem.type not in (BRAKE, OVERLOAD, SPILLING):  # `_brake`, `_overloads` and `_spills` make their rows
-            yield from _rows_of(problem, sources)
+            yield from _guarded_rows_of(problem, sources)
 
 
 def _brake(sources: ProblemSources, listed: Iterable[ListedProblem]) -> Iterator[ListedProblem]:

@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, Mapping, Sequence, Set
+from contextlib import AbstractContextManager, nullcontext
 from dataclasses import replace
-from functools import cached_property, lru_cache
+from functools import cached_property, lru_cache, partial
 from heapq import nsmallest
-from itertools import islice
+from itertools import chain, islice
 from operator import attrgetter
 from typing import NamedTuple, TypeVar
 
@@ -29,6 +30,9 @@ from trunkline.results.problem_kinds import Kind
 from trunkline.results.problems import ListedProblem
 
 T = TypeVar("T")
+
+Guard = Callable[[], AbstractContextManager[None]]
+"""Makes a block whose internal error is reported, and ends only that block."""
 
 MAX_DETAILED = 10
 """The maximum number of objects that the details of one row describe."""
@@ -71,6 +75,7 @@ def server_problems(
     config: Config,
     recorded: Mapping[Key, OpenIncident] = NO_OPEN_INCIDENTS,
     unproven: Set[str] = frozenset(),
+    guard: Guard = nullcontext,
 ) -> list[ListedProblem]:
     """The problems of servers, pools and access domains. `flapping` has the flapping addresses by name.
 
@@ -85,15 +90,35 @@ def server_problems(
     parts = []
     for outage in _joined_outages(outages, recorded):
         causes = [unlisted.pop(cause) for cause in sorted(outage.causes) if cause in unlisted]
-        parts.append(_Part(rows.of_outage(outage, causes, unproven), causes))
+        key = next(chain(outage.keys, outage.partial_keys))
+        row = described(guard, partial(rows.of_outage, outage, causes, unproven), kinds.OUTAGE, key)
+        parts.append(_Part(row, causes))
     for related in _grouped(unlisted.values(), rows.cause_of):
-        parts.append(_Part(rows.of_problems(related), related))
-    listed = [rows.joined(related) for related in _grouped(parts, lambda part: part.row.incident or id(part))]
+        row = described(guard, partial(rows.of_problems, related), rows.kind_of(related[0]), related[0].name)
+        parts.append(_Part(row, related))
+    listed = []
+    for joinable in _grouped(parts, lambda part: part.row.incident or id(part)):
+        of_incident = [part.row for part in joinable]
+        with guard():
+            of_incident = [rows.joined(joinable)]
+        listed += of_incident
     with_problem = {problem.name for problem in problems if problem.kind == "address"}
     recovered = sorted(flapping.keys() - with_problem)
     for names in _grouped(recovered, lambda name: (config.servers.of(name), name in config.silences)):
-        listed.append(rows.of_flapping(names))
+        listed.append(described(guard, partial(rows.of_flapping, names), kinds.FLAPPING, names[0]))
     return listed
+
+
+def described(guard: Guard, describe: Callable[[], ListedProblem], kind: Kind, subject: str) -> ListedProblem:
+    """The row that `describe` makes. After an internal error, the problem keeps its kind and its subject."""
+    with guard():
+        return describe()
+    return undescribed(kind, subject)
+
+
+def undescribed(kind: Kind, subject: str) -> ListedProblem:
+    """The row of a problem whose description has failed."""
+    return kind.problem(subject, Reason("problem_undescribed", name=subject))
 
 
 def _is_failed_leftover(problem: ObjectProblem, config: Config) -> bool:
@@ -240,7 +265,7 @@ class _Rows:
         It groups the addresses that the brake holds, the addresses that an operator took out for the same reason, and
         the addresses of one recorded incident. Other addresses must be in the same pools and fail in the same way.
         """
-        kind = self._kind_of(problem)
+        kind = self.kind_of(problem)
         if problem.state == "held":
             return kind, problem.state
         recorded = self._recorded.get((problem.kind, problem.name))
@@ -260,7 +285,7 @@ class _Rows:
     def of_problems(self, problems: Sequence[ObjectProblem]) -> ListedProblem:
         """The row for problems with one cause and one kind of effect."""
         widest = max(problems, key=lambda problem: problem.access_domains)
-        kind = self._kind_of(widest)
+        kind = self.kind_of(widest)
         extent = self._extent_of(problems)
         count = extent.name_count
         state = several(self._states(problems))
@@ -316,7 +341,8 @@ class _Rows:
         pools = {pool for name in _addresses(problems) for pool in self._config.pools_of_address.get(name, ())}
         return sorted({name for pool in pools for name in self._failed_by_pool.get(pool, ())})
 
-    def _kind_of(self, problem: ObjectProblem) -> Kind:
+    def kind_of(self, problem: ObjectProblem) -> Kind:
+        """The kind of a problem that causes no outage."""
         if problem.state in ("drain", "forced_down"):
             return kinds.DRAIN
         if _is_answered(problem):

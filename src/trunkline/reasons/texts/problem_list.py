@@ -33,6 +33,10 @@ TEXTS = {
         "no working server for {name}[ and {more:,} more][ over {version}][ on {lines:, }][: {causes:; }]",
         "{name} [及另外 {more:,} 个域名][通过 {version} 访问时][对{lines:、}]没有可用的服务器[：{causes:；}]",
     ),
+    "problem_undescribed": Text(
+        "{name} has a problem, which an internal error keeps from being described | see the node's log",
+        "{name} 存在问题，但因内部错误而无法给出说明 | 请查看节点日志",
+    ),
     "drained_would_help": Text(
         "no check fails on {servers}, so `trunkline undrain {name}` would help",
         "{servers} 的检查没有失败，可运行 `trunkline undrain {name}` 恢复服务",
