@@ -15,6 +15,7 @@ from tests.support.given import (
     carriers,
     config,
     domain,
+    left_addresses,
     monitor,
     override,
     pool,
@@ -94,7 +95,7 @@ def listed(documents: Config, down: Iterable[str], flapping: Mapping[str, Flaps]
             [
                 "n0.example.com is down",
                 "outage: no working server for n0.example.com: u drained (disks); "
-                "no check fails on u, so `trunkline undrain u` would help",
+                "no check fails on u, so `trunkline undrain u` would help n0.example.com",
             ],
         ),
         (
@@ -262,3 +263,20 @@ def test_a_cname_that_leads_nowhere_beside_one_that_works_is_no_outage() -> None
 def test_an_outage_names_a_drained_server_that_would_help(down: str, is_advised: bool) -> None:
     _, row = listed(config(SERVERS, names(1, T, U, D), override("t", "drain")), down)
     assert ("`trunkline undrain t` would help" in row) == is_advised
+
+
+@pytest.mark.parametrize(
+    ("canary_pool", "more", "helped"),
+    [
+        pytest.param({}, [], "pay0.example.com", id="only the name that has the server"),
+        pytest.param({"judgement": "all_ok"}, [], None, id="its pool stays down"),
+        pytest.param({}, [left_addresses("192.0.2.77", "pay0.example.com/A")], None, id="the page fails there"),
+    ],
+)
+def test_the_end_of_a_drain_is_advised_only_for_names_that_it_helps(
+    canary_pool: dict[str, str], more: list[Document], helped: str | None
+) -> None:
+    canary = address("canary", "192.0.2.77", monitors=["web"]), pool("C", ["canary", "u"], **canary_pool)
+    domains = names(1, "U") + names(1, "C", prefix="pay", fail_over_alone=True)
+    _, row = listed(config(SERVERS, canary, domains, override("canary", "drain"), more), "u")
+    assert row.endswith(f"`trunkline undrain canary` would help {helped}") if helped else "undrain" not in row

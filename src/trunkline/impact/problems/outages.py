@@ -8,13 +8,16 @@ from itertools import chain
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, Key
-from trunkline.health.availability import Availability, can_serve, missed_pools
-from trunkline.health.status import Status
+from trunkline.health.availability import Availability, can_serve, missed_pools, pool_status
+from trunkline.health.status import Health, Status
 from trunkline.impact.changes.dead_ends import DeadEnds
 from trunkline.impact.problems.effects import keys_by_choices, widest_lines
 from trunkline.reasons.reason import Reason
 from trunkline.snapshot.compile import Choices, Compiled
 from trunkline.steering.choice import distinct_choices
+from trunkline.steering.failing_pages import all_stored_failures
+
+_UP = Status(Health.OK, True, Reason("assumed"))
 
 
 @dataclass(slots=True)
@@ -36,6 +39,25 @@ class Outage:
         """The addresses among the causes, with the reasons of their statuses."""
         names = (name for kind, name in self.causes if kind == "address" and name in self.statuses)
         return ((name, self.statuses[name].reason) for name in names)
+
+    def helped_by(self, addresses: Collection[str], config: Config) -> set[str]:
+        """The access domains that would get a pool back if these addresses were up, unless their page fails there."""
+        if not self.statuses:
+            return set()
+        pools = {name for address in addresses for name in config.pools_of_address.get(address, ())}
+        regained = set()
+        for pool in map(config.pools.__getitem__, pools):
+            present = {member.address: self.statuses[member.address] for member in pool.addresses}
+            is_missed = not pool_status(pool, config, present).is_available_everywhere
+            if is_missed and pool_status(pool, config, present | dict.fromkeys(addresses, _UP)).available:
+                regained.update(config.domains_of_pool.get(pool.name, ()))
+
+        def has_page(key: str) -> bool:
+            return all(
+                address not in addresses for address, _ in all_stored_failures(config.access_domains[key], config)
+            )
+
+        return set(filter(has_page, regained.intersection(chain(self.keys, self.partial_keys))))
 
     def absorb(self, other: Outage) -> None:
         """Adds the causes and access domains of another outage."""

@@ -223,11 +223,26 @@ class _Rows:
             recorded = newest_incident(outage.causes, self._recorded)
             if recorded and recorded.revision:
                 summary = foreign_check(_addresses(problems), recorded.revision, self._config) or summary
-        if idle := self._config.servers.names(_addresses([*filter(self._works_while_drained, problems)])):
-            summary = several([summary, Reason("drained_would_help", servers=first_names(idle), name=idle[0])])
+        if advice := self._advice_to_undrain(outage, problems):
+            summary = several([summary, advice])
         subject = problems[0].name if problems else examples[0]
         row = self._row(kinds.OUTAGE, subject, summary, problems, extent, names_sites=proven == all_keys)
         return replace(row, is_unproven=not proven)
+
+    def _advice_to_undrain(self, outage: Outage, problems: Sequence[ObjectProblem]) -> Reason | None:
+        """The drained server whose return would help the most names of an outage, with those names."""
+        config = self._config
+        idle = config.servers.grouped(_addresses([*filter(self._works_while_drained, problems)]))
+        helped = {
+            server.name: names_of(outage.helped_by(addresses, config))
+            for server, addresses in islice(idle.items(), MAX_DETAILED)
+        }
+        best = max(helped, key=lambda server: len(helped[server]), default=None)
+        if best is None or not helped[best]:
+            return None
+        typed = tuple(failing_name(name, outage.failures, config) for name in nsmallest(MAX_IN_SENTENCE, helped[best]))
+        names = Reason("first_names", names=typed, more=len(helped[best]) - len(typed) or None)
+        return Reason("drained_would_help", name=best, names=names)
 
     def _works_while_drained(self, problem: ObjectProblem) -> bool:
         reason = problem.reason

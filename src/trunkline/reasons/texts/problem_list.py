@@ -38,8 +38,8 @@ TEXTS = {
         "{name} 存在问题，但因内部错误而无法给出说明 | 请查看节点日志",
     ),
     "drained_would_help": Text(
-        "no check fails on {servers}, so `trunkline undrain {name}` would help",
-        "{servers} 的检查没有失败，可运行 `trunkline undrain {name}` 恢复服务",
+        "no check fails on {name}, so `trunkline undrain {name}` would help {names}",
+        "{name} 的检查没有失败，可运行 `trunkline undrain {name}` 恢复 {names} 的服务",
     ),
     "users_get_failing": Text(
         "users of {count:name|names} get a failing server: {cause}",
@@ -98,6 +98,10 @@ TEXTS = {
     "name_fails_on": Text(
         "{name} fails[ over {version}] {servers}[, where {count:other name works|other names work}]",
         "{name} [的 {version} ]{servers}异常[，其上另外 {count} 个域名正常]",
+    ),
+    "pages_fail_on": Text(
+        "{name} fail {servers}, where {count:other name works|other names work}",
+        "{name} {servers}异常，其上另外 {count} 个域名正常",
     ),
     "names_fail_on": Text(
         "checks for {name} and {more:,} more fail[ over {version}] {servers}"
