@@ -42,7 +42,7 @@ def test_a_trial_of_a_layout_has_the_choices_of_the_real_failure() -> None:
         down = monitored(config, situation.down)
         state = given.state(config, down)
         for key in [key for key, choices in state.compiled.choices.items() if choices]:
-            groups = Groups(config, state.availability, TABLE, frozenset())
+            groups = Groups(config, state.availability, TABLE, frozenset(), {})
             groups.add(config.access_domains[key])
             group = groups.by_key[key]
             for name in sorted(monitored(config, group.addresses)):

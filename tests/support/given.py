@@ -29,12 +29,16 @@ from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Task
 from trunkline.health.verdict import Verdict
 from trunkline.health.voting import Voting
+from trunkline.health.web.visits import Visit
 from trunkline.impact.present import Present
+from trunkline.impact.problems.lost_pages import LostPage, LostPages
 from trunkline.lines.catalogue import ALIASES, catalogue
 from trunkline.lines.embedded import embedded_layers
 from trunkline.lines.table import LineTable
-from trunkline.reasons.reason import text
+from trunkline.reasons.reason import Reason, text
 from trunkline.results.checks import TaskState
+from trunkline.results.incidents import Bounds
+from trunkline.results.problem_types import SHARED_NAME_FAILS
 from trunkline.snapshot.advance import advance
 from trunkline.snapshot.state import EngineState
 from trunkline.snapshot.step import Inputs
@@ -94,6 +98,17 @@ def left_addresses(endpoint: str, key: str = "gtm.example.com/A") -> LeftAddress
     times = {"worked_at": 0, "failed_at": 0, "alerted_at": 0}
     failure = LeftAddress(endpoint=endpoint, name=key.partition("/")[0], cause={"code": "hung_up"}, **times)
     return LeftAddresses(name=key, addresses=(failure,))
+
+
+def lost_pages(state: EngineState, key: str, addresses: Iterable[str]) -> LostPages:
+    """The users of an access domain meet a failing page on these addresses."""
+    config = state.config
+    name = key.partition("/")[0]
+    tasks = (task for address in addresses for task in tasks_of(config.addresses[address], config))
+    visits = (Visit(name, key, task, config.addresses[task.address].endpoint, "here", name) for task in tasks)
+    failure = SHARED_NAME_FAILS, Reason("hung_up"), "", Bounds(0, 0)
+    pages = [LostPage(key, visit, *failure, visit.task.address) for visit in visits]
+    return LostPages(pages).within(state)
 
 
 def limits(**numbers: int) -> Settings:

@@ -96,6 +96,8 @@ def _time(row: AnswerChange | Fallback | LostLine | LoggedSwitch) -> float:
 
 def _key(row: AnswerChange | Fallback | LostLine | LoggedSwitch) -> Hashable:
     """What the rows of a group have in common: line, answers, TTLs, shares and causes, if the rows have them."""
+    if isinstance(row, results.diagnostics.Fallback) and row.lacks_page:
+        return row.reason
     line = None if isinstance(row, results.diagnostics.Fallback) else row.line
     before = row.before if isinstance(row, results.answers.AnswerChange | results.logs.LoggedSwitch) else ()
     ttls = (row.ttl_before, row.ttl_after) if isinstance(row, results.answers.AnswerChange) else ()

@@ -20,6 +20,7 @@ def present_without_queries(node: Node) -> Present:
         now=time.time(),
         monotonic=time.monotonic(),
         waiting=node.stored if node.storage.staged.waits else None,
+        lost_pages=node.lost_pages,
     )
 
 

@@ -11,8 +11,11 @@ from trunkline.documents.host import Host
 from trunkline.health.health_state import HealthState
 from trunkline.health.resolution import Resolution, Resolutions
 from trunkline.impact.assumed_checks import AssumedChecks
+from trunkline.impact.known_page_failures import known_page_failures
 from trunkline.impact.load.counted import NO_QUERIES, Counted
+from trunkline.impact.problems.lost_pages import NO_LOST_PAGES, LostPages
 from trunkline.snapshot.state import EngineState
+from trunkline.steering.failing_pages import Failures
 
 
 @dataclass(frozen=True)
@@ -37,11 +40,17 @@ class Present:
     """The hosts that a change adds, as they resolve now."""
     parent_has_ds: Mapping[str, bool] = field(default_factory=dict)
     """For the zones whose signing a change ends, as far as their parents have answered."""
+    lost_pages: LostPages = NO_LOST_PAGES
 
     @property
     def resolutions(self) -> Resolutions:
         """The resolutions of the present hosts and the new ones."""
         return self.state.current.resolutions.with_further(self.new_hosts)
+
+    @cached_property
+    def page_failures(self) -> Mapping[str, Failures]:
+        """See `known_page_failures`."""
+        return known_page_failures(self.state.config, self.lost_pages)
 
     @cached_property
     def checks(self) -> AssumedChecks:

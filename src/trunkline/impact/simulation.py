@@ -9,10 +9,15 @@ from itertools import chain
 from trunkline.documents.node_documents import Ranking
 from trunkline.health.status import Health, Status
 from trunkline.impact.assumed_checks import Cut
+from trunkline.impact.known_page_failures import answered_addresses, loses_page
 from trunkline.impact.load.loads import changed_loads
 from trunkline.impact.present import Present
+from trunkline.impact.problems.effects import MAX_IN_SENTENCE, widest_lines
+from trunkline.impact.problems.server_problems import first_names
+from trunkline.lines.catalogue import DEFAULT
 from trunkline.policies import find_policy
 from trunkline.policies.proximity import OWN_REGION
+from trunkline.reasons.reason import Reason
 from trunkline.results.diagnostics import Fallback, LostLine, Simulation
 from trunkline.snapshot.advance import advance, settle
 from trunkline.snapshot.braking import brake_refusal
@@ -21,6 +26,7 @@ from trunkline.snapshot.compile import Compiled
 from trunkline.snapshot.step import Inputs
 from trunkline.snapshot.views import values_for, view_of
 from trunkline.steering.choice import FALLBACK_RULES, FALLBACK_TO_OTHER_LINES, distinct_choices
+from trunkline.steering.failing_pages import Failures
 from trunkline.steering.ranking import Ranker, ranked_lists
 
 OTHER_LINE_RULES = FALLBACK_TO_OTHER_LINES.union(FALLBACK_RULES)
@@ -68,6 +74,9 @@ def simulate_failures(
     reranked_names = [name for name, changed_orders in rankings.items() if changed_orders]
     noticed = {*down_lines_by_address, *failed_names, *reranked_names}
     old_pools = before.availability.pools
+    fallbacks = list(_fallbacks(before.compiled, after.compiled, sorted(keys)))
+    for key in sorted((keys & present.page_failures.keys()) - {fallback.access_domain for fallback in fallbacks}):
+        fallbacks += _without_page(key, before.compiled, after.compiled, present.page_failures[key])
     return Simulation(
         revision=config.revision,
         addresses_out=tuple(name for name in failed_names if not statuses[name].available),
@@ -80,7 +89,7 @@ def simulate_failures(
         ),
         answers=answer_changes(before.compilation, after.compilation, keys),
         own_lines_lost=tuple(dict.fromkeys(_lost_lines(before.compiled, after.compiled, sorted(keys)))),
-        fallen_back=tuple(_fallbacks(before.compiled, after.compiled, sorted(keys))),
+        fallen_back=tuple(fallbacks),
         brake=str(refusal or ""),
         brake_reason=refusal,
         traffic=changed_loads(present.counted, before, after, present.learned),
@@ -128,6 +137,31 @@ def _lost_lines(before: Compiled, after: Compiled, keys: Iterable[str]) -> Itera
                 leaves_line |= new.served != old.served
             if is_on_own_line and leaves_line:
                 yield LostLine(key, old.line or "", new.endpoints, new.rule, new.rule_name, str(new.reason), new.reason)
+
+
+def _without_page(key: str, before: Compiled, after: Compiled, failures: Failures) -> Iterator[Fallback]:
+    """One entry if clients of an access domain would get only servers on which a page fails that they have now."""
+    config = after.config
+    new_choices = after.choices.get(key, {})
+    old_choices = list(values_for(tuple(new_choices), before.choices.get(key, {})))
+    for name, failing in sorted(failures.items()):
+        pairs = zip(new_choices.items(), old_choices, strict=True)
+        lost = {view: new for (view, new), old in pairs if old and loses_page(old, new, [failing])}
+        if not lost:
+            continue
+        addresses = set[str]().union(*map(answered_addresses, lost.values()))
+        is_total = all(answered_addresses(choice) <= failing for choice in new_choices.values())
+        lines = () if is_total else widest_lines(view[0] if view else DEFAULT for view in lost)
+        reason = Reason(
+            "would_lose_page",
+            name=name if len(config.access_domains[key].public_names) > 1 else None,
+            lines=lines[:MAX_IN_SENTENCE] or None,
+            more=len(lines[MAX_IN_SENTENCE:]) or None,
+            servers=first_names(config.servers.names(sorted(addresses))),
+        )
+        choice = next(iter(lost.values()))
+        yield Fallback(key, choice.rule, choice.rule_name, choice.endpoints, str(reason), reason, lacks_page=True)
+        return
 
 
 def _fallbacks(before: Compiled, after: Compiled, keys: Iterable[str]) -> Iterator[Fallback]:

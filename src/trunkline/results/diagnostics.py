@@ -180,7 +180,8 @@ class Fallback:
     """An access domain that would have nothing available, and what it would answer then.
 
     With the rule `as_if_up` or with health by line, only some lines may be affected. `after` is then the answer for one
-    of the affected lines.
+    of the affected lines. With `lacks_page`, servers would be available, but the page of the name fails on those that
+    users would get.
     """
 
     access_domain: str
@@ -189,6 +190,7 @@ class Fallback:
     after: tuple[str, ...]
     because: str
     reason: Reason
+    lacks_page: bool = False
 
 
 @dataclass(frozen=True)

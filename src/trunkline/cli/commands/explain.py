@@ -265,6 +265,9 @@ def _render_simulation(result: Simulation, moves: Output | None = None, *, list_
 
 def _losses(result: Simulation, *, list_all: bool) -> Iterator[Text]:
     for fallback in groups_of(result.fallen_back, list_all=list_all):
+        if fallback.row.lacks_page:
+            yield Text(f"{first_names(fallback.access_domains)}: {fallback.row.because}", "red")
+            continue
         answer = f"{', '.join(fallback.row.after) or 'nothing'} ({fallback.row.rule_name})"
         extent = " on some lines" if fallback.row.reason.codes & {"nothing_on_own_lines", "nothing_for_line"} else ""
         left = "only unsteady servers" if "only_unsteady" in fallback.row.reason.codes else "nothing available"

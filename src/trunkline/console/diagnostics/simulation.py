@@ -180,6 +180,11 @@ class SimulateView:
         fallback_groups = group_answers(simulation.fallen_back).groups
         title_of = t.titles().title
         effects = {
+            t("No page"): [
+                f"{_first_and_count(group.access_domains)} ({t.reason(group.row.reason)})"
+                for group in fallback_groups
+                if group.row.lacks_page
+            ],
             t("Addresses down"): [*map(title_of, simulation.addresses_out)],
             t("Down for some lines"): [
                 f"{title_of(name)} ({', '.join(map(t.line, lines))})" for name, lines in simulation.down_for.items()
@@ -198,7 +203,9 @@ class SimulateView:
                 f"{_first_and_count(group.access_domains)} · {t.line(group.row.line)}" for group in lost_pool_groups
             ],
             t("All down, with a fallback answer"): [
-                f"{_first_and_count(group.access_domains)} ({t.reason(group.row.reason)})" for group in fallback_groups
+                f"{_first_and_count(group.access_domains)} ({t.reason(group.row.reason)})"
+                for group in fallback_groups
+                if not group.row.lacks_page
             ],
             t("Held back by the brake"): [t.reason(simulation.brake_reason)] if simulation.brake_reason else [],
         }

@@ -9,10 +9,12 @@ from dataclasses import replace
 from weakref import WeakKeyDictionary
 
 from trunkline.control.present import read_present
+from trunkline.documents.node_documents import LeftAddresses
 from trunkline.errors import NotReady
 from trunkline.health.health_state import HealthState
 from trunkline.health.verdict import Verdict
 from trunkline.impact.present import Present
+from trunkline.impact.problems.lost_pages import NO_LOST_PAGES
 from trunkline.impact.weak_points.report import report
 from trunkline.impact.weak_points.search import Search, take_steps
 from trunkline.node.node import Node
@@ -52,7 +54,7 @@ async def find_weak_points(
 ) -> WeakPoints:
     """Tries every failure of these kinds with the current documents and health. A node runs one search at a time.
 
-    With `ignores_health`, it starts as if no check failed.
+    With `ignores_health`, it starts as if no check and no page failed.
     The search ends early after `seconds`, or when `is_abandoned` says that the result is no longer wanted.
     Raises DocumentError if there are too many pairs. Raises NotReady if the node does not answer queries yet, or if
     other searches keep it busy.
@@ -88,12 +90,21 @@ async def _new_search(node: Node, *, ignores_health: bool) -> Search:
 
 def _without_failures(present: Present) -> Present:
     """An address without verdicts counts as up."""
+    present = _without_page_failures(present)
     failing = {task.address for task, verdict in present.health.verdicts.items() if _has_failure(verdict)}
     changed = failing & present.state.config.addresses.keys()
     if not changed:
         return present
     repaired = advance(present.state, Inputs(changed=changed | present.state.awaiting_brake), release=True)
     return replace(present, state=repaired.state, health=HealthState())
+
+
+def _without_page_failures(present: Present) -> Present:
+    state = present.state
+    config = state.config
+    if emptied := [LeftAddresses(name=key) for key, record in config.left_addresses.items() if record.addresses]:
+        state = advance(state, Inputs(config=config.changed(emptied, (), config.revision))).state
+    return replace(present, state=state, lost_pages=NO_LOST_PAGES)
 
 
 def _has_failure(verdict: Verdict) -> bool:

@@ -19,6 +19,7 @@ from trunkline.documents.config import Config
 from trunkline.health.availability import Availability, pool_status
 from trunkline.health.demand import Lines
 from trunkline.health.status import Status
+from trunkline.impact.known_page_failures import lacks_page, loses_page
 from trunkline.impact.weak_points.balance import Reach
 from trunkline.lines.catalogue import DEFAULT
 from trunkline.lines.table import LineTable
@@ -30,6 +31,7 @@ from trunkline.steering.candidates import AnswerKey, answer_key
 from trunkline.steering.choice import Choice
 from trunkline.steering.choose import choose_for_each, configured_lines, named_lines, seen_by, split_lines
 from trunkline.steering.contents import Content, Contents
+from trunkline.steering.failing_pages import Failures
 from trunkline.steering.flatten import flatten, resolved_hosts, without_records
 from trunkline.steering.shares import shares
 from trunkline.steering.spill_order import SpillOrder
@@ -37,8 +39,14 @@ from trunkline.steering.spill_order import SpillOrder
 Positions = tuple[int, ...]
 """The positions of the addresses that some clients can get. Only with spill-over there are several."""
 
+FailingSets = frozenset[frozenset[str]]
+"""For each public name whose page fails: the addresses on which it does."""
+
 Moves = Mapping[Positions, Sequence[float]]
 """For the addresses at these positions: the part of each counted line's queries that they gain. Losses are negative."""
+
+
+_NO_FAILURES: FailingSets = frozenset()
 
 
 def steering_of(status: Status) -> Hashable:
@@ -60,6 +68,7 @@ class Trial:
     clients: CountedClients
     reachable: Callable[[View, Choice], Iterable[tuple[Iterable[str], float]]]
     """Finds the addresses that each part of the clients with a choice can get."""
+    failing_sets: FailingSets
     before: Trial | None = None
     _parts: dict[Lines, list[dict[int, float]]] = field(default_factory=dict)
     _reaches: dict[Lines, list[dict[Positions, float]]] = field(default_factory=dict)
@@ -69,10 +78,15 @@ class Trial:
 
     @cached_property
     def lost_views(self) -> frozenset[View]:
-        """The clients that had a working server before the failure, and have none now."""
+        """The clients that had a working server before the failure, and have none now, or none with their page."""
         before = self.before or self
-        lacking = (view for view, choice in self.choices.items() if choice.lacks_server)
-        return frozenset(view for view in lacking if not before.choices[view_of(view, before.lines)].lacks_server)
+        lost = set()
+        for view, choice in self.choices.items():
+            if self._is_unserved(choice):
+                old = before.choices[view_of(view, before.lines)]
+                if (choice.lacks_server and not old.lacks_server) or loses_page(old, choice, self.failing_sets):
+                    lost.add(view)
+        return frozenset(lost)
 
     @cached_property
     def lacks_servers(self) -> bool:
@@ -82,7 +96,7 @@ class Trial:
     @cached_property
     def lost_lines(self) -> frozenset[str]:
         """The lines of `lost_views`; empty if no client has a working server."""
-        if self.lacks_servers:
+        if all(map(self._is_unserved, self.choices.values())):
             return frozenset()
         return frozenset(view[0] if view else DEFAULT for view in self.lost_views)
 
@@ -131,6 +145,9 @@ class Trial:
         classes = self.clients.classes(counted_lines, frozenset(self.choices))
         return [classes.get(line) or classes[DEFAULT] for line in counted_lines]
 
+    def _is_unserved(self, choice: Choice) -> bool:
+        return choice.lacks_server or any(lacks_page(choice, failing) for failing in self.failing_sets)
+
     def _reaches_of(self, view_parts: Mapping[View, float]) -> dict[Positions, float]:
         """The part of these clients' queries that each set of addresses gets."""
         views_by_choice = {id(self.choices[view]): view for view in view_parts}
@@ -173,7 +190,10 @@ class Layout:
     """Computes the choices of one access domain, `example`, which stands for all access domains with the same layout.
     `addresses` are the names of the example's addresses."""
 
-    def __init__(self, example: AccessDomain, addresses: Sequence[str], groups: Groups) -> None:
+    def __init__(
+        self, example: AccessDomain, addresses: Sequence[str], failing_sets: FailingSets, groups: Groups
+    ) -> None:
+        self._failing_sets = failing_sets
         self.example = example
         self._addresses = addresses
         self._positions = {name: position for position, name in enumerate(addresses)}
@@ -204,7 +224,8 @@ class Layout:
         lines = before.lines if before else self.path_lines | configured_lines(self.example, config)
         lines |= split_lines(self.example, config, availability)
         choices = choose_for_each(self.example, self._views(lines).distinct, config, availability)
-        return Trial(choices, lines, self._positions, self._clients, partial(self._reachable, availability), before)
+        reachable = partial(self._reachable, availability)
+        return Trial(choices, lines, self._positions, self._clients, reachable, self._failing_sets, before)
 
     def _reachable(self, availability: Availability, view: View, choice: Choice) -> Iterator[tuple[list[str], float]]:
         if self._order is None or choice.lacks_server:
@@ -260,11 +281,17 @@ class Group:
 
 class Groups:
     """The groups of the access domains that have been added. For every group, the search also tries failures of the
-    paths from `location_lines`."""
+    paths from `location_lines`. `page_failures` says where the pages of access domains fail."""
 
     def __init__(
-        self, config: Config, availability: Availability, table: LineTable, location_lines: frozenset[str]
+        self,
+        config: Config,
+        availability: Availability,
+        table: LineTable,
+        location_lines: frozenset[str],
+        page_failures: Mapping[str, Failures],
     ) -> None:
+        self._page_failures = page_failures
         self.config = config
         self.availability = availability
         self.location_lines = location_lines
@@ -272,19 +299,21 @@ class Groups:
         self.clients = CountedClients(table)
         self.by_key: dict[str, Group] = {}
         self.layouts: dict[Hashable, Layout] = {}
-        self.by_content: dict[Content, Group] = {}
-        self._by_settings: dict[AnswerKey, Group] = {}
+        self.by_content: dict[tuple[Content, FailingSets], Group] = {}
+        self._by_settings: dict[tuple[AnswerKey, FailingSets], Group] = {}
         self._contents = Contents(config)
         self._address_traits: dict[str, Hashable] = {}
 
     def add(self, domain: AccessDomain) -> None:
         """Adds an enabled access domain to its group."""
-        settings = answer_key(domain, self.config)
+        key = domain.key
+        failures = self._page_failures.get(key)
+        failing_sets = frozenset(map(frozenset, failures.values())) if failures else _NO_FAILURES
+        settings = answer_key(domain, self.config), failing_sets
         group = self._by_settings.get(settings)
         if group is None:
-            group = self._group_of(domain)
+            group = self._group_of(domain, failing_sets)
             self._by_settings[settings] = group
-        key = domain.key
         group.keys.append(key)
         self.by_key[key] = group
 
@@ -292,10 +321,10 @@ class Groups:
         """Whether an address is available to any clients now."""
         return self.availability.addresses[address].anywhere.available
 
-    def _group_of(self, domain: AccessDomain) -> Group:
+    def _group_of(self, domain: AccessDomain, failing_sets: FailingSets) -> Group:
         """The group of an access domain. The group and its layout are created if they do not exist yet."""
         content, pool_names = self._contents.of(domain)
-        group = self.by_content.get(content)
+        group = self.by_content.get((content, failing_sets))
         if group:
             return group
 
@@ -309,16 +338,17 @@ class Groups:
             tuple(map(self._traits_of, addresses)),
             tuple(map(endpoints.index, endpoints)),  # equal endpoints are answered once
             None if last_good is None else tuple(name in last_good for name in addresses),
+            frozenset(tuple(name in failing for name in addresses) for failing in failing_sets),
         )
         if layout_key not in self.layouts:
-            self.layouts[layout_key] = Layout(domain, addresses, self)
+            self.layouts[layout_key] = Layout(domain, addresses, failing_sets, self)
         pools = {
             frozenset(filter(self.can_fail, pool.addresses)): name
             for name, pool in zip(pool_names, pool_contents, strict=True)
             if self.config.pools[name].enabled
         }
         group = Group(self.layouts[layout_key], addresses, pools)
-        self.by_content[content] = group
+        self.by_content[content, failing_sets] = group
         return group
 
     def _traits_of(self, name: str) -> Hashable:

@@ -83,7 +83,7 @@ class Search:
         """The number of failures to try; 0 until the access domains are sorted into groups."""
         checked_lines = [line for line, _ in location_lines(self.config)] if self.config.settings.by_line else []
         path_lines = frozenset(main_lines(checked_lines))
-        self.groups = Groups(self.config, state.availability, state.compiler.table, path_lines)
+        self.groups = Groups(self.config, state.availability, state.compiler.table, path_lines, present.page_failures)
         self.overloads = Overloads(present, self._addresses)
         self._state = state
         self._checks = present.checks

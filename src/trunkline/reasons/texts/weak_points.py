@@ -10,6 +10,10 @@ TEXTS = {
         "no working server[ for {lines:, }][ and {more} more lines]",
         "[{lines:、}][及另外 {more} 条线路]没有可用的服务器",
     ),
+    "would_lose_page": Text(
+        "users[ on {lines:, }][ and {more} more lines] would get no page[ of {name}], because it fails on {servers}",
+        "[{lines:、}][及另外 {more} 条线路]用户将无法打开[ {name} 的]页面，因为它在 {servers} 上访问失败",
+    ),
     "weak_overload": Text("{causes:; }[; and {more} more]", "{causes:；}[；另有 {more} 个]"),
     "unnoticed_no_monitor": Text(
         "nothing would notice, because {name} has no monitor | give it one",
