@@ -167,3 +167,21 @@ def test_a_server_without_the_page_is_drained_from_its_card(open_page: Open, con
         page.get_by_label("Reason (visible to all users)").fill("no page")
         button(page.get_by_role("dialog"), "Drain").click()
         eventually(lambda: client.server("web-1").state == "drained")
+
+
+def test_a_name_that_fails_beside_others_is_named_on_its_servers(open_page: Open, console: TutorialConsole) -> None:
+    node = console.tutorial.node
+    statuses = {f"{label}.example.org": 200 for label in ("blog", "shop", "pay")}
+    with virtual_hosts(statuses) as port, node.client() as client:
+        monitor = given.monitor("shared", protocol="http", host="blog.example.org", port=port, interval=1, timeout=1)
+        address = given.address("shared 1", "127.0.0.1", server="web-2", monitors=["shared"])
+        domains = [
+            given.domain(name.replace(".org", ".com"), ["shared"], public_names=[name], fail_over_alone=True)
+            for name in statuses
+        ]
+        client.apply([monitor, address, given.pool("shared", ["shared 1"]), *domains])
+        page = open_page("/")
+        eventually(lambda: any("shop.example.org" in path.read_text() for path in node.state.rglob(NAME_FAULTS)))
+        statuses["shop.example.org"] = 502
+        row = page.locator(".server-group li").filter(has_text="web-2")
+        expect(row).to_contain_text(re.compile("Degraded.*Fails for shop.example.org.*2 other names work"))

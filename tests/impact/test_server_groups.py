@@ -7,7 +7,7 @@ import pytest
 from tests.support import given
 from trunkline.control.server_groups import server_groups
 from trunkline.control.server_status import server_statuses
-from trunkline.impact.problems.lost_pages import NO_LOST_PAGES
+from trunkline.impact.problems.lost_pages import NO_LOST_PAGES, LostPages
 from trunkline.node.problem_list import ProblemLister, ProblemSources
 from trunkline.node.problems import NodeProblem
 from trunkline.node.traffic.series import STEP, SeriesTable
@@ -94,3 +94,27 @@ def test_a_server_that_one_name_has_left_keeps_the_users_of_the_others(leaving):
     assert [len(row.left_by) for group in groups(config) for row in group.rows] == [1, 0]
     left, other = server_statuses(map(config.servers.of, "ab"), given.state(config), Loads())
     assert (left.state, "page_fails" in left.reason.codes, "page_fails" in other.reason.codes) == ("up", True, False)
+
+
+@pytest.mark.parametrize(
+    ("failing", "state", "working"), [(["shop"], "degraded", 2), (["pay", "shop", "www"], "no page", 0)]
+)
+def test_a_server_has_no_page_only_if_none_of_its_names_works(failing, state, working):
+    config = given.config(
+        given.monitor(),
+        given.addresses("a", "b", monitors=["web"]),
+        given.pool("all", ["a", "b"]),
+        [given.domain(f"{label}.example.com", ["all"]) for label in ("pay", "shop", "www")],
+    )
+    published = given.state(config)
+    pages = [page for label in failing for page in given.lost_pages(published, f"{label}.example.com/A", "a").pages]
+    lost = LostPages(pages)
+    rows = [row for group in server_groups(published, lost, SeriesTable()).groups for row in group.rows]
+    names = tuple(f"{label}.example.com" for label in failing)
+    assert [(row.state, row.failing_names, row.working_names) for row in rows] == [
+        (state, names, working),
+        ("up", (), 0),
+    ]
+    (status,) = server_statuses([config.servers.of("a")], published, Loads(), lost)
+    assert status.word == state
+    assert status.because.startswith("shop.example.com fails on a, where 2 other names work") == bool(working)

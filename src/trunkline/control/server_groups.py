@@ -10,7 +10,7 @@ from operator import attrgetter
 from typing import NamedTuple
 from weakref import WeakKeyDictionary
 
-from trunkline.control.server_status import server_state
+from trunkline.control.server_status import failing_pages_on, server_state, working_names_on
 from trunkline.documents.config import Config
 from trunkline.documents.line_names import lines_in
 from trunkline.documents.line_summary import summarise_clients
@@ -67,9 +67,9 @@ def server_groups(published: EngineState, lost: LostPages, day: SeriesTable) -> 
             alike = [server for server in places[place] if states[server] == state]
             are_few_in_trouble = state not in WITHOUT_TROUBLE and len(alike) <= MAX_NAMED_IN_TROUBLE
             if len(states) <= MAX_SINGLE_ROWS or are_few_in_trouble:
-                yield from (_row([server], state, published, day) for server in alike)
+                yield from (_row([server], state, published, lost, day) for server in alike)
             elif alike:
-                yield _row(alike, state, published, day)
+                yield _row(alike, state, published, lost, day)
 
     def rank(place: _Place) -> tuple[int, bool, _Place]:
         troubles = {states[server] for server in places[place]} - WITHOUT_TROUBLE
@@ -112,13 +112,15 @@ def _carriers_in(lines: tuple[str, ...]) -> tuple[str, ...]:
     return widest_lines(line for line in wider if category_of(line) is Category.ISP)
 
 
-def _row(servers: Sequence[Server], state: str, published: EngineState, day: SeriesTable) -> ServerRow:
+def _row(servers: Sequence[Server], state: str, published: EngineState, lost: LostPages, day: SeriesTable) -> ServerRow:
     addresses = dict.fromkeys(name for server in servers for name in sorted(server.types))
     statuses = filter(None, map(published.current.addresses.get, addresses)) if state == "partly down" else ()
     down_lines = {line for status in statuses for line in status.down_lines}
     steps = day.mean_of(SeriesKind.ADDRESS_UPTIME, addresses)
     bars = (_measured(steps[start : start + STEPS_PER_BAR]) for start in range(0, len(steps), STEPS_PER_BAR))
     left_by = {page.name for page in avoided_pages_of(published) if page.address in addresses}
+    failing_names = {page.visit.name for page in failing_pages_on(addresses, lost)}
+    working_names = (working_names_on(server, published, lost) for server in servers)
     return ServerRow(
         name=servers[0].name,
         address=next(iter(addresses)),
@@ -129,6 +131,8 @@ def _row(servers: Sequence[Server], state: str, published: EngineState, day: Ser
         day=tuple(min(bar, default=None) for bar in bars),
         uptime=mean_uptime(steps, STEP),
         left_by=tuple(sorted(left_by)[:MAX_EXAMINED]),
+        failing_names=tuple(sorted(failing_names)[:MAX_EXAMINED]),
+        working_names=min(working_names) if failing_names or left_by else 0,
         awaits_check=state == "up" and all(_awaits_check(name, published) for name in addresses),
     )
 

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import time
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Sequence, Set
+from collections.abc import Container, Iterable, Iterator, Sequence, Set
 from dataclasses import replace
 from functools import cache
-from itertools import islice
+from itertools import chain, islice
 
 from trunkline.control.documents.servers import domains_using, pools_using
 from trunkline.documents.config import Config
@@ -16,9 +16,12 @@ from trunkline.documents.pool import Pool
 from trunkline.documents.servers import Server
 from trunkline.health.address_status import Verdicts, latest_reason
 from trunkline.health.status import Health
-from trunkline.impact.analyses import dead_ends_of
-from trunkline.impact.problems.avoided_pages import avoided_pages_of
-from trunkline.impact.problems.lost_pages import NO_LOST_PAGES, LostPages
+from trunkline.impact.analyses import dead_ends_of, once_per_state
+from trunkline.impact.name_counts import names_of
+from trunkline.impact.problems.avoided_pages import AvoidedPage, avoided_pages_of
+from trunkline.impact.problems.faults import Faults
+from trunkline.impact.problems.lost_pages import NO_LOST_PAGES, LostPage, LostPages, common_cause
+from trunkline.impact.problems.server_problems import first_names
 from trunkline.impact.typed_names import Naming
 from trunkline.policies import find_policy
 from trunkline.reasons.reason import Reason, several
@@ -104,6 +107,8 @@ def server_state(
     faults = Health.OK_ALERT, Health.EXCEPTIONAL
     impaired = [name for name, status in statuses.items() if status.health in faults or not status.available]
     if impaired:
+        if fault := _fault_of_some_names(server, impaired, published, lost):
+            return "degraded", fault
         parts = server.titles(impaired)
         more = len(parts[MAX_NAMED_PARTS:]) or None
         worst = next(filter(lost.by_address.__contains__, impaired), impaired[0])
@@ -114,6 +119,37 @@ def server_state(
         if status.health is Health.OK:
             return "up", latest_reason(config.addresses[name], status, config, verdicts) if verdicts else status.reason
     return "not monitored", first.reason
+
+
+def failing_pages_on(addresses: Container[str], lost: LostPages) -> list[LostPage]:
+    """The failing pages that users meet on these addresses."""
+    return [page for page in lost.pages if page.address in addresses]
+
+
+def working_names_on(server: Server, published: EngineState, lost: LostPages) -> int:
+    """The number of names whose addresses on a server pass their checks, and whose pages do not fail there."""
+    faults = _faults_of(published)
+    pages: Iterable[LostPage | AvoidedPage] = chain(lost.pages, avoided_pages_of(published))
+    return faults.working_names(server, names_of(page.key for page in pages if page.address in server.types))
+
+
+@once_per_state
+def _faults_of(state: EngineState) -> Faults:
+    return Faults.at(state.config, state.current)
+
+
+def _fault_of_some_names(
+    server: Server, impaired: Sequence[str], published: EngineState, lost: LostPages
+) -> Reason | None:
+    """Which pages fail on a server; None unless it has failing pages, and other names work on it."""
+    if lost.by_address.keys().isdisjoint(impaired) or not (working := working_names_on(server, published, lost)):
+        return None
+    pages = failing_pages_on(server.types, lost)
+    names = first_names(sorted({page.visit.name for page in pages}))
+    where = Reason("on_servers", servers=server.name)
+    is_one_name = len({page.visit.name for page in pages}) == 1
+    title = Reason("name_fails_on" if is_one_name else "pages_fail_on", name=names, servers=where, count=working)
+    return Reason("fault_with_cause", title=title, cause=common_cause(pages))
 
 
 def _shares(addresses: Set[str], pools: Iterable[Pool], config: Config) -> Iterator[int]:

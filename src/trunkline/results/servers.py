@@ -30,8 +30,9 @@ class ServerRow:
     `users` says who gets them now, judged by the first ten access domains with different settings; null if that is
     unknown. `uptime` is the share of the last 24 hours in which checks found them up, and `day` has that share for the
     worst five minutes of each half hour. Both are null where nothing was recorded, and `uptime` also in the first hour.
-    `left_by` has the first names that have left them alone. `awaits_check` says that they are up only because they have
-    not been checked yet.
+    `left_by` has the first names that have left them alone, and `failing_names` the first whose users still get them,
+    but no page. If there are such names, `working_names` counts those that work on each of the servers. `awaits_check`
+    says that they are up only because they have not been checked yet.
     """
 
     name: str
@@ -44,6 +45,8 @@ class ServerRow:
     uptime: float | None
     left_by: tuple[str, ...] = ()
     awaits_check: bool = False
+    failing_names: tuple[str, ...] = ()
+    working_names: int = 0
 
 
 @dataclass(frozen=True)

@@ -109,6 +109,9 @@ def _build_graph(t: Translator, state: ConsoleState, id: DocumentId, draft: Draf
         shared = _card(t, document, (*_facts(t, document, domain), *full_note), state, draft)
         if shared.state is UP and _is_left(document, row):
             return replace(shared, state=NO_PAGE, reason=t.reason(Reason("name_has_left")))
+        has_own_page = state_of(row) is not NO_PAGE and not _is_left(document, row)
+        if shared.state is NO_PAGE and has_own_page:  # the page of another name fails there
+            return replace(shared, state=DEGRADED)
         return shared
 
     shares = (share for answer in row.answers for share in answer.shares)

@@ -20,6 +20,7 @@ from trunkline.console.readers import SERVERS_LIFETIME
 from trunkline.console.servers.dialogs import retire_site
 from trunkline.console.take_out.actions import put_site_back
 from trunkline.console.take_out.drain import drain_site
+from trunkline.reasons.reason import Reason
 from trunkline.results.servers import ServerGroup, ServerGroups, ServerRow
 from trunkline.results.traffic import rate_text
 
@@ -110,9 +111,18 @@ def row_markup(t: Translator, row: ServerRow) -> Markup:
     users = t.clients("", row.users) if row.users else ""
     lines = t(", ").join(map(t.line, row.down_lines))
     cut_off = span(t("Down for {lines}", lines=lines), "block refused") if lines else ""
-    left = span(t("Fails for {names}", names=t(", ").join(row.left_by)), "block refused") if row.left_by else ""
-    served = html_tag("span", {"class": "served", "title": users}, cut_off, left, users or ("" if lines else "–"))
-    return item(link, chip(t, state), served, *_last_day(t, row, state.code))
+    served = html_tag("span", {"class": "served", "title": users}, cut_off, users or ("" if lines else "–"))
+    return item(link, chip(t, state), served, *_last_day(t, row, state.code), _failing_names(t, row))
+
+
+def _failing_names(t: Translator, row: ServerRow) -> Markup:
+    """A line below the cells: the names whose pages fail there, and how many others work."""
+    names = t(", ").join(dict.fromkeys((*row.failing_names, *row.left_by)))
+    if not names:
+        return Markup()
+    failing = span(t("Fails for {names}", names=names), "refused")
+    working = t.reason(Reason("other_names_work", count=row.working_names)) if row.working_names else ""
+    return html_tag("span", {"class": "failing-names"}, failing, f" · {working}" if working else "")
 
 
 def _last_day(t: Translator, row: ServerRow, present: str) -> tuple[Markup, Markup]:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterable
+from collections.abc import Callable, Collection, Iterable, Set
 from functools import cache
 from typing import NamedTuple
 
@@ -59,10 +59,10 @@ class Faults:
         """The enabled names that use these addresses."""
         return self._names_in(self._pools_of(addresses))
 
-    def working_names(self, server: Server) -> int:
-        """The number of names whose addresses on this server all work."""
+    def working_names(self, server: Server, failing: Set[str] = frozenset()) -> int:
+        """The number of names whose addresses on this server all work, apart from the `failing` names."""
         working = set(filter(self._works, server.types))
-        return len(self.names_on(working) - self.names_on(server.types.keys() - working)) if working else 0
+        return len(self.names_on(working) - self.names_on(server.types.keys() - working) - failing) if working else 0
 
     def title(self, addresses: Collection[str]) -> Reason | None:
         """What it means that these addresses are down; None unless that is one fault of servers with several names."""
