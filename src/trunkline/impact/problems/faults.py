@@ -96,7 +96,8 @@ class Faults:
         titles = tuple(server.name for server in groups)
         listed = Reason("first_names", names=titles[:MAX_IN_SENTENCE], more=len(titles[MAX_IN_SENTENCE:]) or None)
         where = Reason("on_all_servers") if is_everywhere else Reason("on_servers", servers=listed)
-        failures = ((address, reason) for address in addresses if (reason := self._reason_of(address)))
+        reasons = zip(addresses, map(self._reason_of, addresses), strict=True)
+        failures = ((address, reason) for address, reason in reasons if reason)
         name = failing_name(min(names), failures, self.config)
         more = len(names) - 1 or None
         working = 0 if is_everywhere else min(map(self.working_names, groups))

@@ -45,7 +45,7 @@ class Outage:
         if not self.statuses:
             return set()
         pools = {name for address in addresses for name in config.pools_of_address.get(address, ())}
-        regained = set()
+        regained: set[str] = set()
         for pool in map(config.pools.__getitem__, pools):
             present = {member.address: self.statuses[member.address] for member in pool.addresses}
             is_missed = not pool_status(pool, config, present).is_available_everywhere
