@@ -38,12 +38,12 @@ def test_only_the_older_node_is_a_problem_and_the_previous_one_follows_drains_an
     for release in (TOO_OLD, PREVIOUS_RELEASE):
         (tmp_path / release).mkdir()
         sources[release] = source_of(release, tmp_path / release)
-    with running_node(tmp_path / "ns1", "--place", "ns1") as primary:
+    with running_node(tmp_path / "ns1", "--location", "ns1") as primary:
         eventually(primary.is_ready)
         follow = "--follow", f"http://127.0.0.1:{primary.http}", "--follow-token-file", str(primary.state / "token")
         with (
-            node_of(sources[PREVIOUS_RELEASE], tmp_path / "ns2", "--place", "ns2", *follow) as previous,
-            node_of(sources[TOO_OLD], tmp_path / "ns3", "--place", "ns3", *follow),
+            node_of(sources[PREVIOUS_RELEASE], tmp_path / "ns2", "--location", "ns2", *follow) as previous,
+            node_of(sources[TOO_OLD], tmp_path / "ns3", "--location", "ns3", *follow),
             primary.client() as client,
             socket.create_server((FRANKFURT, 0), backlog=1000) as first_server,
             socket.create_server((TOKYO, first_server.getsockname()[1]), backlog=1000) as second_server,
