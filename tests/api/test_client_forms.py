@@ -113,20 +113,9 @@ def test_every_type_of_result_can_be_a_dictionary() -> None:
     assert [shape for shape in project_shapes if hasattr(shape, "__slots__")] == [], "leave out slots=True"
 
 
-def test_methods_and_arguments_keep_their_earlier_names(gtm: Client) -> None:
-    client: Any = gtm
-    assert client.explain(NAME, asker=CLIENT) == gtm.explain(NAME, client=CLIENT)
-    assert client.asker(CLIENT) == gtm.lines_of(CLIENT)
-    assert client.statuses(kind="address") == client.statuses(shape=AddressStatus)
-    assert client.log(name="alerts", kind="pool") == client.log(shape=LoggedAlert, kind="pool")
-    assert Rows().of(client.status_pages("address")) == gtm.statuses("address")
-    assert client.ask("GET", "/v1/me").json() == gtm.me()
-    assert len(client.json("GET", "/v1/pools", asked={"limit": 1})) == 1
-    assert len(next(client.pages("/v1/pools", wanted={"contains": "Mobile"})).json()) == 1
-    assert client.write("PATCH", "/v1/pools/Mobile", asked={"why": "a test"}, json={"remark": "new"})["published"]
-    for call in (lambda: client.assignments(place="nowhere"), lambda: client.report(place="nowhere", reports=[])):
-        with pytest.raises(NotFound, match="nowhere"):
-            call()
+def test_a_kind_or_a_log_is_given_by_its_name_or_its_type(gtm: Client) -> None:
+    assert gtm.statuses("address") == gtm.statuses(AddressStatus) == Rows().of(gtm.status_pages("address"))
+    assert gtm.log("alerts", kind="pool") == gtm.log(LoggedAlert, kind="pool")
 
 
 def test_a_kind_without_a_status_is_refused_with_the_others(gtm: Client) -> None:

@@ -13,6 +13,7 @@ import typer
 
 import trunkline
 from trunkline.__main__ import command_line
+from trunkline.authority import AUTHORITY_NAME
 
 ROOT = typer.main.get_command(command_line())
 
@@ -62,7 +63,7 @@ def test_wrong_commands_are_found(text: str, unknown: list[str]) -> None:
 def test_all_suggested_commands_exist() -> None:
     sources = (path.read_text(encoding="utf-8") for path in Path(trunkline.__file__).parent.rglob("*.py"))
     texts = (text for source in sources if "trunkline " in source for text in texts_in(ast.parse(source)))
-    lines = {line for text in texts for line in COMMAND.findall(text)}
+    lines = {line for text in texts if text != AUTHORITY_NAME for line in COMMAND.findall(text)}
     assert len(lines) > 200
     wrong = sorted(line for line in lines if set(unknown_words(line)) - PROSE)
     assert not wrong, "\n".join(wrong)

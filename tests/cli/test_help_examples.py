@@ -67,8 +67,8 @@ def test_no_help_shows_a_type_or_repeats_the_common_options() -> None:
     [
         ("rollback", "Usage: trunkline rollback [OPTIONS] REVISION\n"),
         ("show", "Usage: trunkline show [OPTIONS] [KIND] [NAME]\n"),
-        ("history", "  --since TIME "),
-        ("history", "  --limit, -n N Number of writes. Values: 1 to 1,000. Default: 20."),
+        ("log history", "  --since TIME "),
+        ("log history", "  --limit, -n N Number of writes. Values: 1 to 1,000. Default: 20."),
         ("explain", "  --from IP IP address of the client. Required."),
         ("drain", "  --repeat daily|weekly "),
         ("agent", "  --url URL "),

@@ -207,4 +207,4 @@ def test_without_arguments_all_commands_are_listed_on_one_screen(trunkline: Trun
     assert len(listed) <= 44
     assert {"agent", "console", "share"} < listed
     assert {"invite", "join", "listen", "doctor", "set", "status", "drain", "undrain", "undo", "demo"} < listed
-    assert not listed & {"get", "list", "ls", "history", "cookies"}
+    assert not listed & {"get", "list", "ls", "cookies"}

@@ -1,7 +1,6 @@
-"""Scripts have the same effects with the commands of earlier releases as with today's, at today's node."""
+"""Scripts have the same effects with the commands of the previous release as with today's, at today's node."""
 
 import json
-import shlex
 from contextlib import ExitStack
 from pathlib import Path
 
@@ -9,16 +8,16 @@ import dns.edns
 import dns.message
 import dns.query
 import pytest
-import yaml
 
-from tests.support.middleboxes import name_filter
-from tests.support.processes import CLIENTS, GTM, MOBILE
+from tests.support.processes import CLIENTS, GTM
 from tests.support.releases import ROOT, command_line_of, node_of, source_of
+from trunkline.replication.schema import PREVIOUS_RELEASE
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("tutorial", "files")]
 
-RELEASES = OLDER, PRECEDING = "3b085823", "c06590c5"
 TODAY = "today"
+WITHOUT_SERVERS = "3b085823"
+"""A release that has no routes for servers."""
 
 SHOP = "shop.example.com"
 FILES = {
@@ -41,7 +40,8 @@ override server-unicom clear
 silence server-unicom --reason noise --for 1h
 disable pool Telecom
 enable pool Telecom
-add-server second 127.4.4.4 --beside server-mobile
+server add second 127.4.4.4 --beside server-mobile
+set settings global rate_limit.responses_per_second=100
 rename address server-telecom beijing
 delete domain {SHOP}
 apply start.yaml --prune
@@ -52,16 +52,14 @@ rollback FIRST
 
 
 @pytest.fixture(scope="module")
-def sources(tmp_path_factory):
-    return {release: source_of(release, tmp_path_factory.mktemp(release)) for release in RELEASES}
-
-
-@pytest.fixture(scope="module")
-def commands(sources, shared_node):
+def commands(tmp_path_factory, shared_node):
     node = shared_node()
     with ExitStack() as stack:
-        all_sources = sources | {TODAY: ROOT / "src"}
-        yield {release: stack.enter_context(command_line_of(source, node)) for release, source in all_sources.items()}
+        sources = {
+            PREVIOUS_RELEASE: source_of(PREVIOUS_RELEASE, tmp_path_factory.mktemp("previous")),
+            TODAY: ROOT / "src",
+        }
+        yield {release: stack.enter_context(command_line_of(source, node)) for release, source in sources.items()}
 
 
 @pytest.fixture
@@ -104,26 +102,13 @@ def effects_of_script(trunkline, node, gtm):
 
 def test_each_step_of_a_script_leaves_the_same_objects_and_answers(commands, node, gtm, first_documents):
     expected = list(effects_of_script(commands[TODAY], node, gtm))
-    for release in RELEASES:
-        node.reset(gtm, first_documents)
-        effects = effects_of_script(commands[release], node, gtm)
-        for line, effect, effect_today in zip(SCRIPT, effects, expected, strict=True):
-            assert effect == effect_today, (release, line)
+    node.reset(gtm, first_documents)
+    effects = effects_of_script(commands[PREVIOUS_RELEASE], node, gtm)
+    for line, effect, effect_today in zip(SCRIPT, effects, expected, strict=True):
+        assert effect == effect_today, line
 
 
-@pytest.mark.parametrize(("release", "code", "stays"), [(OLDER, 0, True), (PRECEDING, 0, False), (TODAY, 3, True)])
-def test_only_the_preceding_release_prunes_the_name_in_a_hidden_file(commands, node, release, code, stays):
-    trunkline = commands[release]
-    Path("repo/.generated").mkdir(parents=True)
-    Path("repo/gtm.yaml").write_text(trunkline("export"))
-    Path("shop.yaml").rename("repo/.generated/shop.yaml")
-    trunkline("apply --prune repo repo/.generated")
-    codes = [trunkline.attempt(f"{command} --prune repo").code for command in ("plan", "apply")]
-    assert (MOBILE in answers(node, SHOP)["mobile"]) == stays
-    assert codes == [code, code]
-
-
-@pytest.mark.parametrize("release", [*RELEASES, TODAY])
+@pytest.mark.parametrize("release", [PREVIOUS_RELEASE, TODAY])
 def test_a_drained_server_that_an_export_creates_again_gets_no_users(commands, node, gtm, release):
     trunkline = commands[release]
     trunkline("drain server-mobile --reason disks")
@@ -135,57 +120,10 @@ def test_a_drained_server_that_an_export_creates_again_gets_no_users(commands, n
     assert (answers(node, GTM), stored(gtm)) == before
 
 
-@pytest.mark.parametrize(("release", "policy"), [(OLDER, "round_robin"), (PRECEDING, "weight"), (TODAY, "weight")])
-def test_a_weight_in_a_pool_without_weights_acts_as_the_upgrade_notes_say(commands, gtm, release, policy):
-    gtm.patch("pool", "Mobile", {"policy": "round_robin"})
-    commands[release]("add-server second 127.4.4.4 --beside server-mobile --weight 100")
-    assert gtm.get("pool", "Mobile").body["policy"] == policy
-
-
-@pytest.mark.parametrize(
-    ("field", "value", "too_old"),
-    [("public_names", ["www.example.org"], [OLDER]), ("all_down", "responding", RELEASES)],
-)
-@pytest.mark.parametrize("release", [*RELEASES, TODAY])
-def test_no_command_loses_what_it_does_not_know(commands, gtm, release, field, value, too_old):
-    trunkline = commands[release]
-    trunkline(f"set domain {GTM} {field}={shlex.quote(json.dumps(value))}")
-    before = stored(gtm)
-    for command in (
-        "show",
-        f"show {GTM}",
-        f"explain {GTM} --from 221.130.33.52",
-        "status",
-        "log history",
-        f"disable {GTM}",
-        f"enable {GTM}",
-    ):
-        trunkline(command)
-    code, export, errors = trunkline.attempt("export")
-    if release in too_old:
-        assert (code, export, field in errors) == (3, "", True)
-        export = trunkline("export --json")
-    assert yaml.safe_load(export)["access_domains"][0][field] == value
-    Path("gtm.yaml").write_text(export)
-    trunkline(f"delete domain {GTM}")
-    commands[TODAY if release in too_old else release]("apply gtm.yaml")
-    assert stored(gtm) == before
-
-
-def test_a_node_cannot_tell_the_exports_of_the_releases_apart(commands, node):
-    """So whatever it hid from the older command would be missing from the backups of the other."""
-    with name_filter(int(node.url.rpartition(":")[2])) as relay:
-        for release in RELEASES:
-            commands[release](f"export --url http://127.0.0.1:{relay.port}")
-    older, preceding = relay.seen
-    assert older.endswith(b"\r\n\r\n")
-    assert older == preceding
-
-
-def test_a_command_that_an_older_node_lacks_says_to_upgrade_the_node(commands, sources, tmp_path):
-    with node_of(sources[OLDER], tmp_path / "state") as older:
+def test_a_command_that_an_older_node_lacks_says_to_upgrade_the_node(commands, tmp_path):
+    with node_of(source_of(WITHOUT_SERVERS, tmp_path), tmp_path / "state") as older:
         options = f"--url {older.url} --token={older.token}"
-        for command in ("add-server second 127.4.4.4 --beside a", "server list", "server remove a", f"unshare {GTM}"):
+        for command in ("server add second 127.4.4.4 --beside a", "server list", "server remove a", f"unshare {GTM}"):
             outcome = commands[TODAY].attempt(f"{command} {options}")
             assert (outcome.code, "upgrade the node" in outcome.stderr) == (4, True), outcome
         Path("new.yaml").write_text(f"access_domains: [{{name: {SHOP}, all_down: responding}}]")

@@ -68,7 +68,7 @@ def test_every_printed_time_has_a_zone_beside_or_above_it(
         "drain server-mobile --reason disks --for 1h",
         "drain server-unicom --reason disks --at 3h --for 1h",
         "silence server-telecom --reason known --for 1h",
-        *("show addresses", "show overrides", "show maintenance", "show silences", "history", "undo"),
+        *("show addresses", "show overrides", "show maintenance", "show silences", "log history", "undo"),
         *("log", "log health", "log answers", "token list"),
     ]
     for command in commands:

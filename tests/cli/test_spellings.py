@@ -12,7 +12,7 @@ def test_a_cname_access_domain_is_found_by_its_bare_name(run: Run, gtm: Client) 
     gtm.apply([domain("cdn.example.com", ["C"], type="CNAME")])
     assert "cdn.example.com/CNAME is disabled" in run("disable", "CDN.example.com.").stdout
     assert "- access domain cdn.example.com/CNAME" in run("delete", "domain", "cdn.example.com").stdout
-    assert "cdn.example.com/CNAME" in run("history", "domain", "cdn.example.com").stdout
+    assert "cdn.example.com/CNAME" in run("log", "history", "domain", "cdn.example.com").stdout
 
 
 def test_an_address_is_overridden_by_its_ip_address(run: Run, gtm: Client) -> None:

@@ -89,7 +89,7 @@ def test_an_alert_is_set_up_with_three_clicks_and_delivered(open_page: Open, con
             admin.patch("settings", "global", {"alerts": {"flapping_seconds": 0}})
         console.tutorial.wait_until_failures_are_new()
         console.tutorial.servers["unicom"].kill()
-        console.go(page, "/alerts")
+        console.go(page, "/events?log=alerts")
         alert = page.get_by_role("listitem").filter(has_text="server-unicom is down").first
         expect(alert).to_contain_text("Delivered to Webhook (json)")
         assert "server-unicom" in posted.get(timeout=TIMEOUT)["title"]
@@ -110,7 +110,7 @@ def test_an_alert_is_set_up_with_three_clicks_and_delivered(open_page: Open, con
 
 
 def test_others_than_admins_see_no_contacts(open_page: Open) -> None:
-    page = open_page("/settings?part=channels", role="operator")
+    page = open_page("/contacts", role="operator")
     expect(page.get_by_role("link", name="Recent alerts")).to_be_visible()
     expect(page.get_by_role("button", name="Save contact")).to_have_count(0)
 

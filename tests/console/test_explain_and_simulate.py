@@ -112,7 +112,7 @@ def test_an_answer_is_explained_by_keyboard_and_the_url_contains_the_query(open_
 
 
 def test_a_link_to_an_answer_shows_the_same_answer_after_a_failover(open_page: Open, console: TutorialConsole) -> None:
-    page = open_page("/explain?name=gtm.example.com&from=221.130.33.52")  # the address of earlier versions
+    page = open_page("/probe?view=explain&name=gtm.example.com&from=221.130.33.52")
     answer = page.get_by_text("221.130.33.52 → 127.1.1.1: China Mobile line → Mobile → server-mobile")
     expect(answer).to_be_visible()
     link = page.get_by_role("link", name="Link to this answer").get_attribute("href")

@@ -57,7 +57,7 @@ def test_a_revision_is_restored_unless_someone_wrote_meanwhile(open_page: Open, 
         admin.put(Location(name="one"), why="the first location")
         wanted = admin.documents().revision
         admin.patch("place", "one", {"city": "北京"}, why="where it is")
-        page = open_page("/history")
+        page = open_page("/events?log=writes")
         write = page.get_by_role("listitem").filter(has_text="where it is")
         write.get_by_text("Location one").click()
         expect(write.get_by_text("none → 北京")).to_be_visible()
@@ -82,7 +82,7 @@ def test_a_revision_is_restored_unless_someone_wrote_meanwhile(open_page: Open, 
 def test_a_viewer_can_filter_the_history_but_not_roll_back(open_page: Open, console: TutorialConsole) -> None:
     with Client(f"http://127.0.0.1:{console.tutorial.node.http}", console.token) as admin:
         admin.put(Location(name="somewhere"), why="a location to search for")
-        page = open_page("/history", role="viewer")
+        page = open_page("/events?log=writes", role="viewer")
         expect(page.get_by_role("listitem").filter(has_text="a location to search for")).to_be_visible()
         expect(page.get_by_role("listitem").filter(has_text="token created").first).to_be_visible()
         expect(page.get_by_role("button", name=re.compile("Roll back|Undo"))).to_have_count(0)

@@ -19,7 +19,7 @@ def row(page: Page, name: str) -> Locator:
 def test_a_failed_server_is_found_from_home_with_its_error_and_everything_that_uses_it(
     open_page: Open, console: TutorialConsole
 ) -> None:
-    page = open_page("/health")
+    page = open_page("/addresses")
     expect(page).to_have_url(re.compile("/addresses$"))
     expect(row(page, "server-unicom")).to_contain_text(re.compile(r"Up.* ms"))
     console.tutorial.servers["unicom"].kill()
@@ -78,7 +78,7 @@ def test_the_page_of_a_monitor_without_addresses_has_no_empty_card(open_page: Op
 
 
 def test_an_address_is_drained_with_a_countdown_and_not_deleted_while_it_is_used(open_page: Open) -> None:
-    page = open_page("/health?address=server-mobile")
+    page = open_page("/addresses/server-mobile")
     expect(page).to_have_url(re.compile("/addresses/server-mobile$"))
     page.get_by_role("button", name="More", exact=True).click()
     page.get_by_role("menuitem", name="Delete …").click()

@@ -77,7 +77,7 @@ def test_an_agent_joins_from_a_file_and_no_secret_is_shown(ns1: Node, gtm: Clien
 
     second = run_join(printed, tmp_path / "second")
     assert (second.returncode, "was already used" in second.stderr) == (6, True)
-    as_node = ns1.run("history", "--json").stdout + ns1.run("export").stdout + json.dumps([ns1.log, ns1.audit])
+    as_node = ns1.run("log", "history", "--json").stdout + ns1.run("export").stdout + json.dumps([ns1.log, ns1.audit])
     stored = b"".join(path.read_bytes() for path in ns1.state.glob("store.sqlite*"))
     for secret in (read_invitation(printed).secret, printed.split()[-1], token_in(state)):
         assert secret not in as_node + second.stderr

@@ -44,7 +44,7 @@ def quoted_commands() -> list[tuple[str, str]]:
 
 
 def current_names(names: list[str]) -> list[str]:
-    """An option's names without those of earlier versions, which follow the current one: --reason, but not --why."""
+    """An option's names without a former one, which follows the current one: --location, but not --place."""
     return [name for name in names if name == names[0] or not name.startswith("--")]
 
 

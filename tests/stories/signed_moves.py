@@ -110,7 +110,7 @@ class MovingZone:
         self.check()
 
     def check(self) -> Any:
-        done = self._world.node.run("dnssec", self.name, "--resolver", RESOLVERS["Unbound"], "--json")
+        done = self._world.node.run("zone", "dnssec", self.name, "--resolver", RESOLVERS["Unbound"], "--json")
         assert done.stdout, done.stderr
         check = json.loads(done.stdout)["parent"]
         assert check["next_reason"], check

@@ -163,7 +163,7 @@ def test_the_history_has_the_client_of_an_update(node: Program, dnsdist: Dnsdist
     update = dns.update.UpdateMessage("example.com", keyring=dns.tsigkeyring.from_text({"certbot": SECRET}))
     update.add("_acme-challenge", 60, "TXT", client)
     assert dnsdist.rcode(client, update, tcp=tcp) == "NOERROR"
-    assert f"dynamic update from {client}" in node.run("history").stdout
+    assert f"dynamic update from {client}" in node.run("log", "history").stdout
 
 
 def test_lines_are_right_if_dnsdist_forwards_everything_over_tcp(node: Program, tmp_path: Path) -> None:

@@ -70,7 +70,7 @@ def test_disabled_access_domain_is_answered_from_the_zone_until_enabled(healthy:
     assert node.answers() == expected_answers(PLAIN)
     assert node.run("enable", GTM).returncode == 0
     assert node.answers() == OWN
-    history = node.run("history", "access_domain", GTM, "--json").stdout
+    history = node.run("log", "history", "access_domain", GTM, "--json").stdout
     assert '"maintenance"' in history
 
 

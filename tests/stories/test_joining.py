@@ -92,7 +92,7 @@ def test_nodes_are_added_and_replaced_without_touching_the_agent(tmp_path: Path)
 
             ns1.end(signal.SIGKILL)
             fail_over_and_back(server, ns2)
-            assert ns2.run("promote").returncode == 0
+            assert ns2.run("nodes", "promote").returncode == 0
             assert run_join(earlier_invitation, tmp_path / "wuhan").returncode == 0
             new_ns1 = stack.enter_context(joined_node(ns2, "ns1", tmp_path / "new-ns1"))
             eventually(lambda: urls_of_agent(agent_state), lambda urls: len(urls - first_urls) == len(urls) == 2)
@@ -112,7 +112,7 @@ def test_nodes_are_added_and_replaced_without_touching_the_agent(tmp_path: Path)
 def remove_the_primary_and_invite_it_again(ns2: Node, successor: Node) -> None:
     """It keeps its state folder, in which it is still the primary."""
     ns2.end(signal.SIGKILL)
-    assert successor.run("promote").returncode == 0
+    assert successor.run("nodes", "promote").returncode == 0
     assert "trunkline nodes authority replace" in successor.run("nodes", "remove", "ns2").stderr
     successor.end()
     with running_node(successor.state, "--follow", "") as ns1:  # so it no longer sends the promotion to ns2

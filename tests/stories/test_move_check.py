@@ -67,18 +67,19 @@ def test_the_wait_begins_with_an_operators_check_and_survives_a_restart(tmp_path
         with running_node(tmp_path / "node", *NO_RESOLVER) as node, client_of(node) as client:
             own_key = apply(node, shop("new"))
             assert (
-                "next: the parent delegates the zone to old.shop.example" in node.run("dnssec", SHOP, *options).stdout
+                "next: the parent delegates the zone to old.shop.example"
+                in node.run("zone", "dnssec", SHOP, *options).stdout
             )
             with pytest.raises(DocumentError, match="not moving"):
                 client.check_move(SHOP, **servers)
 
             moving = shop("new", move={"nameservers": "127.0.0.1", "keys": other_key.dnskey})
             apply(node, moving)
-            shown = node.run("dnssec", SHOP, *options)
+            shown = node.run("zone", "dnssec", SHOP, *options)
             assert shown.returncode == 0
             assert f"\n  {SHOP}. IN DNSKEY {own_key.dnskey}\n" in shown.stdout
             assert "the zone is moving" in client.delegation(SHOP, **servers).because
-            assert "finish the move first" in node.run("dnssec", "roll", SHOP).stderr
+            assert "finish the move first" in node.run("zone", "dnssec", "roll", SHOP).stderr
             query = dns.message.make_query(SHOP, "DNSKEY", want_dnssec=True)
             response = dns.query.udp(query, node.host, port=node.dns, timeout=60)
             assert len(response.wire or b"") == dnskey_response_size(moving, other_keys(moving, None), 1)
@@ -90,7 +91,7 @@ def test_the_wait_begins_with_an_operators_check_and_survives_a_restart(tmp_path
             with Client(f"http://127.0.0.1:{node.http}", secret) as viewer, pytest.raises(Forbidden):
                 viewer.check_move(SHOP, **servers)
             (tmp_path / "viewer").write_text(secret)
-            as_viewer = node.run("dnssec", SHOP, *options, "--token-file", str(tmp_path / "viewer"))
+            as_viewer = node.run("zone", "dnssec", SHOP, *options, "--token-file", str(tmp_path / "viewer"))
             assert "this wait has not begun" in as_viewer.stdout
             started = client.check_move(SHOP, **servers)
             assert started.move

@@ -45,7 +45,7 @@ def test_refused_apply_names_the_problem_and_changes_nothing(tutorial: Tutorial,
 
 def test_apply_at_an_outdated_revision_is_refused_and_changes_nothing(tutorial: Tutorial) -> None:
     before = state_of(tutorial)
-    done = tutorial.node.run("apply", str(tutorial.file), "--expect", f"{before[0] - 1}")
+    done = tutorial.node.run("apply", str(tutorial.file), "--if-revision", f"{before[0] - 1}")
     assert (done.returncode, f"is at revision {before[0]}" in done.stderr) == (5, True)
     assert state_of(tutorial) == before
 

@@ -83,17 +83,17 @@ def test_a_zone_is_signed_and_its_key_is_replaced(tmp_path: Path) -> None:
 
             (first,) = wait_for("publish_ds")
             publish_at_parent(parent, first)
-            assert "the parent has the DS record of key" in child.run("dnssec", SHOP, *servers).stdout
+            assert "the parent has the DS record of key" in child.run("zone", "dnssec", SHOP, *servers).stdout
             validate(child, first)
 
-            assert child.run("dnssec", "roll", SHOP, "--reason", "a new year").returncode == 0
+            assert child.run("zone", "dnssec", "roll", SHOP, "--reason", "a new year").returncode == 0
             validate(child, first)
-            assert "the parent still has the DS record" in child.run("dnssec", "retire", SHOP, *servers).stderr
+            assert "the parent still has the DS record" in child.run("zone", "dnssec", "retire", SHOP, *servers).stderr
             _, second = wait_for("replace_ds")
             publish_at_parent(parent, second)
             validate(child, second)
 
-            retired = child.run("dnssec", "retire", SHOP, *servers)
+            retired = child.run("zone", "dnssec", "retire", SHOP, *servers)
             assert (retired.returncode, retired.stdout.startswith("the old key is deleted at ")) == (0, True)
             assert wait_for("publish_ds") == [second]
             validate(child, second)

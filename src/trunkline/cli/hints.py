@@ -23,7 +23,7 @@ PROGRAM = "trunkline"
 
 FOR_A_MACHINE = (
     *("agent", "backup", "check", "console", "demo", "import", "join", "listen", "restore", "serve"),
-    *("nodes move-store", "nodes promote", "move-store", "promote", "alerts test"),
+    *("nodes move-store", "nodes promote", "alerts test"),
 )
 """Commands that get no options: they use no node, or messages tell the user to run them at a particular node."""
 

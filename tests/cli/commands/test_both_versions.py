@@ -173,9 +173,9 @@ def members(gtm, pool):
 def test_a_server_beside_two_others_joins_each_of_their_pools_once_and_one_undo_removes_it(run, gtm):
     create(run, "www", f"{CARRIERS} --unicom 127.3.3.3,2001:db8::3,127.3.3.4,2001:db8::4")
     before = servers(gtm)
-    arguments = "add-server", "new", "127.9.9.9,2001:db8::9", "--weight=10", "--beside=mobile-1", "--beside=unicom-2"
+    arguments = "server", "add", "new", "127.9.9.9,2001:db8::9", "--weight=10", "--beside=mobile-1", "--beside=unicom-2"
     assert run(*arguments, "--dry-run").exit_code == 0
-    assert "give both IP versions" in run("add-server", "new", "127.9.9.9", "--beside=mobile-1", "--dry-run").output
+    assert "give both IP versions" in run("server", "add", "new", "127.9.9.9", "--beside=mobile-1", "--dry-run").output
     assert servers(gtm) == before
     done = run(*arguments)
     assert done.exit_code == 0, done.output
@@ -192,12 +192,12 @@ def test_a_server_beside_two_others_joins_each_of_their_pools_once_and_one_undo_
 @pytest.mark.parametrize(
     ("command", "error"),
     [
-        ("add-server mobile-1 127.9.9.9 --beside mobile-1", "mobile-1 already exists"),
-        ("add-server new 127.9.9.9 --beside mobile-9", "mobile-9"),
-        ("add-server new 127.9.9.9 127.9.9.8 --beside mobile-1", "no pool suits 127.9.9.8"),
-        ("add-server new 2001:db8::9 --beside 127.1.1.1", "no pool suits 2001:db8::9"),
-        ("add-server new 127.9.9.999 --beside mobile-1", "127.9.9.999 is not an IPv4"),
-        ("add-server 127.9.9.9 2001:db8::9 --beside mobile-1", "127.9.9.9 is no name"),
+        ("server add mobile-1 127.9.9.9 --beside mobile-1", "mobile-1 already exists"),
+        ("server add new 127.9.9.9 --beside mobile-9", "mobile-9"),
+        ("server add new 127.9.9.9 127.9.9.8 --beside mobile-1", "no pool suits 127.9.9.8"),
+        ("server add new 2001:db8::9 --beside 127.1.1.1", "no pool suits 2001:db8::9"),
+        ("server add new 127.9.9.999 --beside mobile-1", "127.9.9.999 is not an IPv4"),
+        ("server add 127.9.9.9 2001:db8::9 --beside mobile-1", "127.9.9.9 is no name"),
     ],
 )
 def test_a_mistake_in_a_recipe_changes_nothing(run, gtm, command, error):

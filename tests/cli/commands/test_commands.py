@@ -43,7 +43,7 @@ OUTPUT = {
     "enable domain gtm.example.com": ["access domain gtm.example.com/A is already enabled"],
     "disable pool Mobile --reason service": ["pool Mobile is disabled", ": in effect"],
     "override server-mobile down --reason service": ["+ override server-mobile", "1 created", "in effect"],
-    "history zone example.com": ["+ zone example.com", "local"],
+    "log history zone example.com": ["+ zone example.com", "local"],
     "lines tree us": ["os_namerica_us", "os_namerica › oversea › default"],
     "lines tree united": ["os_asia_ae", "os_euro_gb  United Kingdom", "os_namerica_us"],
     "lines tree": ["mobile", "China Mobile", "中国移动", "cn_mobile_guangdong"],
@@ -102,7 +102,7 @@ def test_an_apply_does_what_the_plan_shows(run: Run) -> None:
     Path("gtm.yaml").write_text("pools: [{name: Telecom, addresses: [server-unicom]}]")
     assert run("apply", "gtm.yaml", "--reason", "a test").exit_code == 0
     assert "127.3.3.3" in run("explain", "gtm.example.com", "--from", "202.96.128.86").stdout
-    assert "a test" in run("history").stdout
+    assert "a test" in run("log", "history").stdout
 
 
 def test_an_export_is_applied_without_a_change(run: Run) -> None:
@@ -153,10 +153,10 @@ def test_an_override_ends_when_it_is_cleared(run: Run) -> None:
 
 def test_the_history_of_a_document_shows_values_before_and_after(run: Run) -> None:
     run("disable", "pool", "Mobile")
-    assert "enabled true → false" in run("history", "pool", "Mobile").stdout
+    assert "enabled true → false" in run("log", "history", "pool", "Mobile").stdout
     Path("gtm.yaml").write_text("pools: [{name: Mobile, addresses: [server-unicom], remark: moved}]")
     run("apply", "gtm.yaml")
-    output = run("history", "pool", "Mobile", "-n", "1").stdout
+    output = run("log", "history", "pool", "Mobile", "-n", "1").stdout
     assert "enabled false → true" in output
     assert "remark none → moved" in output
     assert "- addresses.server-mobile" in output
@@ -167,7 +167,7 @@ def test_a_deleted_document_has_a_history(run: Run, gtm: Client, type_: str) -> 
     name = f"gone-{type_.lower()}.example.net"
     gtm.apply([zone("example.net"), domain(name, type=type_)])
     gtm.delete("access_domain", f"{name}/{type_}")
-    assert f"- access domain {name}/{type_}" in run("history", "domain", name).stdout
+    assert f"- access domain {name}/{type_}" in run("log", "history", "domain", name).stdout
 
 
 def test_a_custom_line_is_shown_with_its_networks_and_title(run: Run, gtm: Client) -> None:
@@ -209,7 +209,7 @@ def test_documents_are_not_interpreted_as_markup(run: Run, gtm: Client) -> None:
 
 def test_control_characters_in_documents_are_escaped(run: Run, gtm: Client) -> None:
     gtm.put(zone("example.net", remark="\x1b[2J\u009b1Aall is well\u202e"), why="\x1b]0;hello\x07")
-    for typed in ("show zones", "history"):
+    for typed in ("show zones", "log history"):
         assert run(*typed.split()).stdout.replace("\n", "").isprintable()
     assert "[2J" in run("show", "zones").stdout
 
@@ -273,5 +273,5 @@ def test_a_plan_of_a_zone_names_its_record_sets(run: Run, gtm: Client) -> None:
 def test_the_history_shows_whether_something_was_enabled_or_disabled(run: Run) -> None:
     run("disable", "pool", "Mobile")
     run("enable", "pool", "Mobile")
-    enabled, disabled = re.findall(r"\b(?:en|dis)abled\b", run("history", "-n", "2").stdout)
+    enabled, disabled = re.findall(r"\b(?:en|dis)abled\b", run("log", "history", "-n", "2").stdout)
     assert (enabled, disabled) == ("enabled", "disabled")

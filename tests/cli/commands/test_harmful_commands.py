@@ -148,7 +148,7 @@ def test_the_history_sums_up_a_bulk_change(run: Run, gtm: Client) -> None:
     gtm.edit_many({"keys": keys, "ttl": 30})
     gtm.edit_many({"keys": keys[:7], "enabled": False})
     gtm.edit_many({"keys": keys[:9], "pool": {"old": "Unicom", "new": "Mobile"}})
-    history = " ".join(run("history", "-n", "4").stdout.split())
+    history = " ".join(run("log", "history", "-n", "4").stdout.split())
     assert "120 access domains created" in history
     assert "TTL → 30 on 120 access domains" in history
     assert "enabled → false on 7 access domains" in history

@@ -20,9 +20,9 @@ pytestmark = pytest.mark.usefixtures("tutorial")
 
 OUTPUT = {
     "simulate --address server-mobile": ["server-mobile: no monitor would notice", "0 steered answers would change"],
-    "references address server-mobile": ["Mobile", "directly", "gtm.example.com/A", "THROUGH", "pool Global"],
-    "references domain gtm.example.com": ["nothing refers to access domain gtm.example.com/A"],
-    "summary": ["4 pools", "3 addresses", "health tasks", "probe tasks"],
+    "show address server-mobile --references": ["Mobile", "directly", "gtm.example.com/A", "THROUGH", "pool Global"],
+    "show domain gtm.example.com --references": ["nothing refers to access domain gtm.example.com/A"],
+    "show --summary": ["4 pools", "3 addresses", "health tasks", "probe tasks"],
     "brake": ["the brake holds nothing; there is no limit"],
     "show pools --contains MOB": ["Mobile", "available"],
     "show overrides": ["ADDRESS", "UNTIL"],
@@ -144,7 +144,7 @@ def test_a_rollback_restores_all_documents(run: Run, gtm: Client) -> None:
     output = run("rollback", str(then.revision), "--reason", "too early").stdout
     assert "+ access domain gtm.example.com/A" in output
     assert gtm.documents().body == then.body
-    assert "too early" in run("history", "--since", "1h", "--by", "local").stdout
+    assert "too early" in run("log", "history", "--since", "1h", "--by", "local").stdout
 
 
 def test_a_past_answer_is_explained(run: Run, gtm: Client) -> None:
@@ -161,7 +161,7 @@ def test_a_past_answer_is_explained(run: Run, gtm: Client) -> None:
 
 def test_changed_answers_are_logged_with_their_reason(run: Run, gtm: Client) -> None:
     gtm.put(override("server-telecom", "down", "disk swap"))
-    wanted = ("log", "switches", "--key", "gtm.example.com", "--contains", "TELECOM", "--since", "1m")
+    wanted = ("log", "answers", "--key", "gtm.example.com", "--contains", "TELECOM", "--since", "1m")
     output = eventually(lambda: run(*wanted).stdout, lambda output: "127.2.2.2" in output)
     assert "telecom" in output
 
@@ -196,7 +196,7 @@ def test_an_invalid_channel_is_refused(run: Run) -> None:
     [
         (2, "show --contains x", "contains can only filter a list"),
         (2, "explain gtm.example.com --from 192.0.2.1 --at soon", "is not a time"),
-        (2, "history --since soon", "is not a time"),
+        (2, "log history --since soon", "is not a time"),
         (3, "explain gtm.example.com --from 192.0.2.1 --at 2999-01-01", "is in the future"),
         (3, "show zones --health ok", "query: health: unknown parameter"),
         (3, "show pools --health bad", "health"),
@@ -210,8 +210,8 @@ def test_an_invalid_channel_is_refused(run: Run) -> None:
         (4, "zone check exmple.com", "there is no zone exmple.com: did you mean example.com?"),
         (4, "zone check nowhere.example", "there is no zone nowhere.example"),
         (4, "rollback 999999", "there is no revision 999999 yet"),
-        (4, "references pool None", "there is no pool None"),
-        (5, "rollback 1 --expect 1", "the store is at revision"),
+        (4, "show pool None --references", "there is no pool None"),
+        (5, "rollback 1 --if-revision 1", "the store is at revision"),
     ],
 )
 def test_a_failed_command_has_a_code_and_a_message(run: Run, code: int, typed: str, expected: str) -> None:
@@ -263,5 +263,5 @@ def test_a_channel_that_fails_has_its_own_exit_code(run: Run) -> None:
 
 def test_the_log_of_a_deleted_access_domain_is_found_by_its_name(run: Run) -> None:
     run("delete", "domain", "gtm.example.com")
-    ended = run("log", "switches", "--key", "gtm.example.com")
+    ended = run("log", "answers", "--key", "gtm.example.com")
     assert (ended.exit_code, ended.stderr) == (0, "")

@@ -81,7 +81,7 @@ def test_servers_are_listed_and_shown(do, gtm):
     ("command", "client", "expected"),
     [
         (f"server add new {NEW} --beside mobile-1 --share 10", "221.130.33.52", {MOBILE: 0.9, NEW: 0.1}),
-        (f"add-server new {NEW} --beside mobile-1 --weight 10", "221.130.33.52", {MOBILE: 0.9, NEW: 0.1}),
+        (f"server add new {NEW} --beside mobile-1 --weight 10", "221.130.33.52", {MOBILE: 0.9, NEW: 0.1}),
         (f"server add new {NEW} --beside mobile-1 --line oversea", "8.8.8.8", {NEW: 1}),
         (f"server set mobile-1 {NEW}", "221.130.33.52", {NEW: 1}),
         ("server remove mobile-1", "221.130.33.52", {TELECOM: 1}),
