@@ -100,7 +100,7 @@ class Member:
     `schema_digest`  a digest of the fields and values that it can read; empty if it runs alone
     `configuration_digest`  a digest of the configuration that it answers from; empty unless the nodes' answers differ
     `agents`         the locations whose agents report to it directly; None for an earlier release
-    `unwritten`      a digest of its changes that the store lacks; empty if its release does not pass them on
+    `unwritten`      a digest of its changes that the store lacks
     `revoked_tokens`  the tokens that it refuses although its store has no revocation of them
     `drains`         the drains that it has applied, by the name of the address
     `dns`            where it answers DNS queries
