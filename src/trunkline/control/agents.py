@@ -20,7 +20,7 @@ from trunkline.health.report_delay import MANY_TASKS, MAX_DELAY
 from trunkline.health.report_order import is_new_report, sequence_gap
 from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason
-from trunkline.results.checks import AcceptedReports, CheckedTask, LocationStatus, TaskState
+from trunkline.results.checks import AcceptedReports, CheckedTask, LocationStatus
 
 
 def assignments_for(node: Node, location: str) -> Assignments:
@@ -47,19 +47,14 @@ def assignments_watch(node: Node) -> Callable[[], bool]:
 
 
 def with_reports(node: Node, assignments: Assignments) -> Assignments:
-    """Adds the location's last reports to its assignments, so that an agent that restarts continues from them.
-
-    An "up" of a host's IP address has a field of its own. It may be inherited, and an older agent, which does not count
-    failures across IP addresses, would repeat it for ever.
-    """
+    """Adds the location's last reports to its assignments, so that an agent that restarts continues from them."""
     now = time.time()
-    reports: dict[str, list[CheckReport]] = {"reports": [], "ip_reports": []}
+    reports = []
     for assignment in (*assignments.tasks, *assignments.ip_tasks):
         last_report = node.monitoring.health.reports.get(assignment.task, {}).get(assignments.place)
         if last_report:
-            field = "ip_reports" if assignment.ip and last_report.state is not TaskState.ALERT else "reports"
-            reports[field].append(CheckReport.of(last_report, assignment.endpoint, now))
-    return assignments.model_copy(update={field: tuple(of_field) for field, of_field in reports.items()})
+            reports.append(CheckReport.of(last_report, assignment.endpoint, now))
+    return assignments.model_copy(update={"reports": tuple(reports)})
 
 
 def accept_reports(node: Node, message: Reports) -> AcceptedReports:

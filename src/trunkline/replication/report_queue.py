@@ -167,7 +167,7 @@ class ReportQueue:
                 endpoint = endpoint_of(report.task, config)
                 if endpoint and len(by_location[location]) < MAX_REPORTS:
                     sent = _with_expiry_at_others(report, config)
-                    by_location[location].append(CheckReport.of(sent, endpoint, now, with_reason=True))
+                    by_location[location].append(CheckReport.of(sent, endpoint, now))
             except Exception as error:
                 note_internal_error("relaying a report", error)
         self._twins.clear()
