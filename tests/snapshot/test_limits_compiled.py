@@ -8,8 +8,8 @@ from trunkline.snapshot.compile import Compiler
 from trunkline.snapshot.snapshot import Limits, difference
 
 
-def floods(**fields: object) -> Settings:
-    return Settings.model_validate({"floods": fields})
+def rate_limit(**fields: object) -> Settings:
+    return Settings.model_validate({"rate_limit": fields})
 
 
 def test_the_default_limits_equal_those_of_the_engine() -> None:
@@ -19,13 +19,13 @@ def test_the_default_limits_equal_those_of_the_engine() -> None:
 
 def test_configured_limits_are_converted_to_the_units_of_the_engine() -> None:
     configuration = config(
-        floods(
-            alike_per_second=200,
-            responses_per_second=5000,
+        rate_limit(
+            responses_per_second=200,
+            all_per_second=5000,
             slip=3,
-            connections=9,
-            connections_per_network=4,
-            query_seconds=7,
+            tcp_connections=9,
+            tcp_connections_per_network=4,
+            tcp_query_timeout=7,
             exempt=["192.0.2.0/24", "2001:db8::/32"],
         )
     )
@@ -38,7 +38,11 @@ def test_a_change_has_limits_only_if_they_changed() -> None:
     compiler = Compiler(carriers())
     first = config()
     before = compiler.compile(first, availability(first))
-    for changed, expected in [(floods(slip=2), None), (floods(slip=9), Limits(slip=9)), (floods(slip=9), None)]:
+    for changed, expected in [
+        (rate_limit(slip=2), None),
+        (rate_limit(slip=9), Limits(slip=9)),
+        (rate_limit(slip=9), None),
+    ]:
         configuration = config(changed, revision=first.revision + 1)
         after = compiler.recompile(before, configuration, availability(configuration), ())
         assert difference(before.snapshot, after.snapshot).limits == expected

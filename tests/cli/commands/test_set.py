@@ -59,7 +59,7 @@ def test_bad_assignments_are_refused_without_their_values(assignments: list[str]
         ({"alert_groups": ["a"]}, {"alert_groups": ["b"]}, []),
         ({"sign_in": SIGN_IN, "by_line": True}, {}, ["no_sign_in", "no_by_line"]),
         ({"sign_in": SIGN_IN}, {"sign_in": {"issuer": "https://other.example.com"}}, ["no_sign_in"]),
-        ({"floods": {"alike_per_second": 5}}, {"rate_limit": {"all_per_second": 5}}, ["no_rate_limit"]),
+        ({"rate_limit": {"responses_per_second": 5}}, {"rate_limit": {"all_per_second": 5}}, ["no_rate_limit"]),
         ({"rate_limit": {"all_per_second": 5}}, {"rate_limit": {"all_per_second": 9}}, []),
         ({}, {"sign_in": SIGN_IN, "by_line": True}, []),
     ],
