@@ -93,17 +93,6 @@ tests:
         exp_samples:
           - {labels: '{alertname="TrunklineNotReady", instance="ns1"}', value: 1}
 
-  - name: a full disk at a node that does not state severities
-    interval: 1m
-    input_series:
-      - *ready
-      - {series: 'trunkline_problem{job="trunkline", instance="ns1", code="store"}', values: 1x10}
-    promql_expr_test:
-      - eval_time: 2m
-        expr: max by (alertname, instance, address, pool, node, code, severity) (ALERTS{alertstate="firing"})
-        exp_samples:
-          - {labels: '{alertname="TrunklineProblem", code="store", instance="ns1", severity="warning"}', value: 1}
-
   - name: a start that does not end
     interval: 1m
     input_series:
@@ -353,11 +342,13 @@ tests:
     input_series:
       - *ready
       - {series: 'trunkline_problems{job="trunkline", instance="ns1", kind="node", severity="critical"}', values: 1x20}
+      - {series: 'trunkline_problem{job="trunkline", instance="ns1", code="brake"}', values: 1x20}
+      - {series: 'trunkline_problem_info{job="trunkline", instance="ns1", code="brake", kind="node", severity="critical", shared="true"}', values: 1x20}
       - {series: 'trunkline_problem{job="trunkline", instance="ns1", code="dnstap"}', values: 1x20}
       - {series: 'trunkline_problem_info{job="trunkline", instance="ns1", code="dnstap", kind="dnstap", severity="warning", shared="false"}', values: 1x20}
     promql_expr_test:
       - eval_time: 10m
         expr: max by (alertname, instance, code, kind, severity) (ALERTS{alertstate="firing"})
         exp_samples:
-          - {labels: '{alertname="TrunklineBrakeHolds", severity="critical"}', value: 1}
+          - {labels: '{alertname="TrunklineBrakeHolds", code="brake", severity="critical"}', value: 1}
           - {labels: '{alertname="TrunklineProblem", instance="ns1", code="dnstap", kind="dnstap", severity="warning"}', value: 1}

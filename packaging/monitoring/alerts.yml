@@ -32,7 +32,7 @@ groups:
           description: GET /readyz returns the reason.
 
       # One alert for each node problem, with the severity that `trunkline status` shows. Nodes that share a problem
-      # cause one alert. The problems of nodes without `trunkline_problem_info` are warnings.
+      # cause one alert.
       # TrunklineNamesDown reports disabled names, and a rule with the label `code` reports the problem with that code.
       # TrunklineServerProblem reports users without a page.
       - alert: TrunklineProblem
@@ -40,10 +40,9 @@ groups:
           (
             trunkline_problem_info{shared="false", code!="disabled_names"}
               or max by (job, code, kind, severity) (trunkline_problem_info{shared="true", kind!="failing_server"})
-              or (trunkline_problem == 1 unless on (job, instance, code) trunkline_problem_info)
           ) unless on (job, code) ALERTS{alertname=~"Trunkline.+", alertname!="TrunklineProblem"}
         for: 1m
-        labels: {severity: '{{ or $labels.severity "warning" }}'}
+        labels: {severity: '{{ $labels.severity }}'}
         annotations:
           runbook: docs/troubleshooting.md#what-is-wrong-now
           summary: "A part of {{ or $labels.instance $labels.job }} does not work: {{ $labels.code }}"
@@ -143,13 +142,8 @@ groups:
           summary: "{{ $value }} problems of the kind {{ $labels.kind }}"
           description: "Users get servers that fail some or all of the time. `trunkline status` names them."
 
-      # At older nodes, the brake is the kind `node` without a node problem of that kind.
       - alert: TrunklineBrakeHolds
-        expr: |
-          max by (job, code) (trunkline_problem{code="brake"} == 1) or max by (job) (
-            trunkline_problems{kind="node"} > 0
-              unless on (job, instance) (
-                trunkline_problem unless on (job, instance, code) trunkline_problem_info{kind!="node"}))
+        expr: max by (job, code) (trunkline_problem{code="brake"} == 1)
         for: 1m
         labels: {severity: critical}
         annotations:

@@ -85,8 +85,8 @@ def test_programs_may_create_errors_with_plain_texts(error: TrunklineError, sent
 
 @pytest.mark.parametrize(
     "reasons",
-    [{}, {"reasons": [{"code": "of_a_later_release"}]}, {"reasons": [{"code": "located", "where": "a", "cause": {}}]}],
-    ids=["no reason", "unknown code", "unknown cause"],
+    [{"reasons": [{"code": "of_a_later_release"}]}, {"reasons": [{"code": "located", "where": "a", "cause": {}}]}],
+    ids=["unknown code", "unknown cause"],
 )
 def test_an_error_of_another_release_keeps_its_class_and_message(reasons: dict[str, object]) -> None:
     body = {"error": "Conflict", "message": "a sentence", "problems": [], **reasons}

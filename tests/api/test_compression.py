@@ -1,11 +1,9 @@
-"""Reports are compressed for the nodes that accept it."""
+"""Reports are compressed."""
 
 import gzip
 
-import httpx
 import pytest
 
-from trunkline.client import Client
 from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.reading.text_length import MAX_BODY
 from trunkline.errors import TrunklineError
@@ -17,8 +15,8 @@ GZIP = {"Content-Encoding": "gzip"}
 @pytest.mark.parametrize(("path", "body"), [("/v1/reports", REPORTS), ("/v1/replication/reports?name=ns2", b"[]")])
 def test_a_node_offers_and_accepts_gzip(gtm, path, body):
     gtm.apply([Location(name="beijing")])
-    requests = [gtm.post_compressed(path, body).request for _ in range(2)]
-    assert [request.headers.get("content-encoding") for request in requests] == [None, "gzip"]
+    response = gtm.post_compressed(path, body)
+    assert response.request.headers["content-encoding"] == response.headers["accept-encoding"] == "gzip"
 
 
 @pytest.mark.parametrize(("accepted", "used"), [("gzip, deflate", "gzip"), ("identity", None), ("gzip;q=0", None)])
@@ -39,17 +37,3 @@ def test_the_size_limit_applies_to_the_decompressed_body(gtm):
     body = gzip.compress(b" " * MAX_BODY + REPORTS, compresslevel=1)
     with pytest.raises(TrunklineError, match="the body has more than"):
         gtm.request("POST", "/v1/reports", content=body, headers=GZIP)
-
-
-def test_no_report_is_lost_when_a_node_goes_back_to_a_release_without_gzip():
-    encodings = []
-
-    def respond(request):
-        offer = {} if encodings else {"Accept-Encoding": "gzip"}
-        encodings.append(request.headers.get("content-encoding"))
-        return httpx.Response(400 if encodings[-1] else 200, json={"taken": 0, "ignored": 0}, headers=offer)
-
-    with Client(transport=httpx.MockTransport(respond)) as client:
-        for _ in range(3):
-            client.report("beijing", [])
-    assert encodings == [None, "gzip", None, None]

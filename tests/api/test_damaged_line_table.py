@@ -1,4 +1,4 @@
-"""The API with a line table that is damaged on disk, and with an older node."""
+"""The API with a line table that is damaged on disk."""
 
 from __future__ import annotations
 

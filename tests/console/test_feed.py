@@ -58,7 +58,8 @@ class Node:
             case "/v1/servers/titles":
                 return httpx.Response(200, json={})
             case "/v1/contact_groups":
-                return httpx.Response(403, json={"error": "Forbidden", "message": "for admins", "problems": []})
+                body = {"error": "Forbidden", "message": "for admins", "problems": [], "reasons": []}
+                return httpx.Response(403, json=body)
             case _:
                 return httpx.Response(200, json=[], headers={"ETag": f'"{self.written}"'})
 

@@ -1,8 +1,7 @@
 """Upgrades three nodes of an older build one at a time, while clients query and write at all of them.
 
-It does so with a primary and over etcd. It fails if a query gets no answer or a wrong one, if an acknowledged write is
-missing at any node, or if a new node accepts a write that an old node cannot read. A third run has agents of
-both builds and servers that fail; see `failovers`.
+It does so with a primary and over etcd. It fails if a query gets no answer or a wrong one, or if an acknowledged write
+is missing at any node. A second run of each has agents of both builds and servers that fail; see `failovers`.
 """
 
 from __future__ import annotations
@@ -19,12 +18,10 @@ from tests.rolling_upgrade.nodes import ADDRESS, SECRET, ZONE, Node, cluster
 from tests.support.waiting import eventually
 from trunkline.documents.settings import Settings
 from trunkline.documents.zones.zone import Zone
-from trunkline.errors import DocumentError
 
-MODES = ("primary", "etcd", "failovers")
+MODES = ("primary", "etcd")
 
-NEW_SETTINGS = Settings(stale_seconds=60)
-"""Settings that no release before 0.2.0 can read."""
+LAST_WRITE = Settings(stale_seconds=60)
 
 WRITES_PER_STAGE = 4
 """Writes that each node must acknowledge before the next node is upgraded."""
@@ -37,17 +34,23 @@ def main() -> None:
     parser.add_argument("--only", choices=MODES)
     options = parser.parse_args()
     for mode in [options.only] if options.only else MODES:
-        with tempfile.TemporaryDirectory() as folder, cluster(Path(folder), mode, options.old) as nodes:
-            try:
-                if mode == "failovers":
-                    upgrade_with_failures(nodes, options.old, Path(folder))
-                else:
-                    _upgrade_under_load(nodes, options.records)
-                    _print_counts(mode, nodes)
-            except BaseException:
-                for log in sorted(Path(folder).glob("*.log")):
-                    print(f"--- {log.stem}", *log.read_text().splitlines()[-30:], sep="\n")
-                raise
+        with _cluster_with_logs(mode, options.old) as (nodes, _):
+            _upgrade_under_load(nodes, options.records)
+            _print_counts(mode, nodes)
+        with _cluster_with_logs(mode, options.old) as (nodes, folder):
+            upgrade_with_failures(nodes, options.old, folder, mode)
+
+
+@contextmanager
+def _cluster_with_logs(mode: str, old: Path) -> Iterator[tuple[Sequence[Node], Path]]:
+    """Three nodes of the older build, and their folder. Prints the ends of the logs after a failure."""
+    with tempfile.TemporaryDirectory() as folder, cluster(Path(folder), mode, old) as nodes:
+        try:
+            yield nodes, Path(folder)
+        except BaseException:
+            for log in sorted(Path(folder).glob("*.log")):
+                print(f"--- {log.stem}", *log.read_text().splitlines()[-30:], sep="\n")
+            raise
 
 
 def _upgrade_under_load(nodes: Sequence[Node], records: int) -> None:
@@ -56,17 +59,14 @@ def _upgrade_under_load(nodes: Sequence[Node], records: int) -> None:
         client.apply([_zone(records)])
     for node in nodes:
         eventually(lambda node=node: node.answers(f"h1.{ZONE}"))
-    old_build_refuses = bool(_refusal_of_new_settings(first))
     with _running([node.keep_querying for node in nodes]):
         with _running([node.keep_writing for node in nodes]):
             # In this order, a new replica follows an old primary, and then an old replica follows a new primary.
             for node in (second, first, third):
                 node.upgrade()
                 _wait_for_writes(nodes)
-                waits_for_others = "upgrade all nodes first" in _refusal_of_new_settings(node)
-                assert waits_for_others == (old_build_refuses and node is not third), node.name
         with second.client() as client:
-            client.apply([NEW_SETTINGS])
+            client.apply([LAST_WRITE])
         for node in nodes:
             _require_all_writes(node, nodes)
     assert [node.lost_queries for node in nodes] == [0, 0, 0]
@@ -100,20 +100,10 @@ def _wait_for_writes(nodes: Sequence[Node]) -> None:
         eventually(lambda names=names, wanted=wanted: len(names) >= wanted)
 
 
-def _refusal_of_new_settings(node: Node) -> str:
-    """The node's error; empty if it accepts them."""
-    with node.client() as client:
-        try:
-            client.plan([NEW_SETTINGS])
-        except DocumentError as error:
-            return str(error)
-    return ""
-
-
 def _require_all_writes(node: Node, writers: Sequence[Node]) -> None:
     acknowledged = {name for writer in writers for name in writer.addresses}
     with node.client() as client:
-        eventually(lambda: "stale_seconds" in str(client.documents().body.get("settings")))  # the last write
+        eventually(lambda: "stale_seconds" in str(client.documents().body.get("settings")))
         stored = {address["name"] for address in client.documents().body["addresses"]}
     assert acknowledged <= stored, node.name
     for name in [name for writer in writers for name in writer.records]:

@@ -2,11 +2,9 @@
 
 from __future__ import annotations
 
-import subprocess
 import sys
 import time
 from collections.abc import Callable, Iterable, Iterator
-from functools import cache
 from pathlib import Path
 from typing import Any
 
@@ -64,8 +62,7 @@ class Trunkline(Server):
     def command(self) -> list[str]:
         """`trunkline serve`."""
         listen = ["--dns", f"{self.host}:{self.port}", "--http", f"{LOCALHOST}:{self.http}"]
-        resolver = ["--resolver", self.resolver] if has_resolver_option() else []
-        return [*SERVE, *listen, *resolver, "--state", str(self.state), "--threads", "1"]
+        return [*SERVE, *listen, "--resolver", self.resolver, "--state", str(self.state), "--threads", "1"]
 
     def settle(self) -> None:
         """Waits until the node has read its documents. Until then it answers from its saved snapshot."""
@@ -114,12 +111,6 @@ class Trunkline(Server):
                 return not client.status().stale
         except (OSError, TrunklineError):  # there is no token yet, or the API or the store is not ready
             return False
-
-
-@cache
-def has_resolver_option() -> bool:
-    """Whether the installed release has --resolver. An older one may be installed, to compare it with this one."""
-    return "--resolver" in subprocess.check_output([*SERVE, "--help"], text=True)
 
 
 def shared_documents(networks: Networks) -> Sections:

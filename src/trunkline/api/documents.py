@@ -38,7 +38,7 @@ from trunkline.control.teams.rights import require_member
 from trunkline.control.teams.scope import Scope
 from trunkline.documents.config import Config
 from trunkline.documents.kind_names import SECTION_OF
-from trunkline.documents.kinds import OPTIONAL_SECTIONS, SECTIONS
+from trunkline.documents.kinds import SECTIONS
 from trunkline.documents.secrets import without_secrets
 from trunkline.errors import NotFound
 from trunkline.node.node import Node
@@ -121,7 +121,7 @@ def _encode_documents(config: Config, caller: Principal, scope: Scope | None, *,
     for section, model in SECTIONS.items():
         keys = readable_keys(caller, model.kind, config.sorted_keys(model.kind), config)
         is_readable = caller.role in readers(model.kind) or caller.is_team_operator
-        if not is_readable or (section in OPTIONAL_SECTIONS and not keys):
+        if not is_readable:
             continue
         if body != b"{":
             body += b","

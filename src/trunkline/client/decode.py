@@ -11,7 +11,6 @@ from collections.abc import Hashable, Iterable, Mapping
 from dataclasses import MISSING, Field, fields, is_dataclass
 from enum import StrEnum
 from functools import cache, lru_cache
-from itertools import chain, repeat
 from types import NoneType, UnionType
 from typing import Any, TypeVar, cast, get_args, get_origin, get_type_hints
 
@@ -42,10 +41,9 @@ def rows_of(shape: type[T]) -> type[tuple[T, ...]]:
 
 
 def read_problems(bodies: Iterable[Any], reasons: Iterable[Any]) -> list[Problem]:
-    """Decodes problems or warnings. `reasons` has the reason for each of `bodies`; older nodes send none."""
-    padded_reasons = chain(reasons, repeat(None))
+    """Decodes problems or warnings. `reasons` has the reason for each of `bodies`."""
     problems = []
-    for body, reason_body in zip(bodies, padded_reasons, strict=False):
+    for body, reason_body in zip(bodies, reasons, strict=False):
         reason = read_reason(reason_body, body["message"], body["remedy"])
         problems.append(Problem(body["place"], body["field"], reason))
     return problems

@@ -3,7 +3,7 @@
 by the installation's authority   without a name in the handshake, or with the fixed name of all nodes
 by the host in the URL            under the authorities of this machine, or those of TRUNKLINE_CA_CERT
 
-The second way reaches proxies, and nodes of earlier releases. Nothing is sent before a handshake has succeeded.
+The second way reaches proxies, and nodes without that authority. Nothing is sent before a handshake has succeeded.
 """
 
 from __future__ import annotations

@@ -100,9 +100,7 @@ def expected_from(explanation: Explanation, zone: Zone, config: Config) -> Expec
     """What the other server should answer, from this node's explanation for a name in `zone`."""
     answer = _first_step(explanation)
     fixed = Expected(dict.fromkeys(answer, 1.0), ttl=explanation.ttl, because=explanation.because)
-    records = explanation.records
-    if records is None:
-        raise NotFound(Reason("node_is_older"))
+    records = explanation.records or ()
     # The other server may keep the client at any record that depends on the network, so such records have no share.
     shares = {
         read_record(record.type, record.data): None if record.by_network else record.probability for record in records

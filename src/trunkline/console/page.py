@@ -140,8 +140,7 @@ class PageContext:
     def may_use(self, route: str) -> bool:
         """Whether the user may use a route of the API, such as "POST /tokens".
 
-        The node enforces permissions; pages only hide what the node would refuse. An older node does not list a token's
-        permissions, and then pages offer everything.
+        The node enforces permissions; pages only hide what the node would refuse.
         """
         permissions = self.user.permissions
         return permissions is None or route in permissions.routes

@@ -63,6 +63,3 @@ KINDS: Mapping[str, type[Document]] = {model.kind: model for model in _MODELS}
 
 SECTIONS: Mapping[str, type[Document]] = {section: KINDS[kind] for kind, section in SECTION_OF.items()}
 """Section name in files and API paths → class of its documents, in the order of exported files."""
-
-OPTIONAL_SECTIONS = ("maintenance", "silences", "teams")
-"""The sections that an export leaves out while they are empty, because earlier releases refuse unknown sections."""

@@ -42,7 +42,7 @@ class Lookup:
     sequence: int = 0
     """Rises with each lookup of the process that makes them; 0 if unknown. See `report_order`."""
     subnet: str = ""
-    """The client subnet that was sent for `line`. Nodes of earlier releases do not tell it."""
+    """The client subnet that was sent for `line`."""
 
     @property
     def has_result(self) -> bool:

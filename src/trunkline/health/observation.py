@@ -119,7 +119,7 @@ class Report:
     """If the task is down: the seconds from the start of its last good check until `since`. Only the process that has
     run the checks knows them."""
     outlook: Outlook | None = None
-    """As in Tally. Older releases report none."""
+    """As in Tally."""
 
     @property
     def detail(self) -> str:

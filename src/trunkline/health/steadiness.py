@@ -87,7 +87,7 @@ class Steadiness:
 
     @property
     def failed_share(self) -> float | None:
-        """None if no check is known, as with agents of earlier releases."""
+        """None if no check is known."""
         return self.failed / self.checks if self.checks else None
 
     @property

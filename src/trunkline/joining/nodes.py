@@ -109,7 +109,7 @@ def _authority_at(url: str, expected_hash: str) -> str:
             response = client.json("GET", "/v1/authority")
         except (Unreachable, StoreUnreadable):
             raise
-        except TrunklineError:  # an older release, or another program
+        except TrunklineError:  # another program
             response = None
     with suppress(LookupError, TypeError, AttributeError, ValueError):
         if key_hash(response["certificate"]) == expected_hash:

@@ -32,16 +32,17 @@ def with_other_nodes(listed: ProblemList, this_node: NodeReport, others: Sequenc
     rows += _named_rows([this_node, *others], known_ids=shared_ids | {row.id for row in rows})
     unreachable = [report for report in others if not report.reachable]
     if unreachable and not any(row.id.partition("@")[0] == _UNREACHABLE_ID for row in rows):
-        rows.append(_unreachable_row(unreachable))  # the node that should report it runs an earlier release
+        rows.append(_unreachable_row(unreachable))  # no node has reported it yet
     rows = _with_one_row_for_the_primary(rows)
     rows.sort(key=kinds.rank)
-    unknown = _why_unknown(others)
+    unknown_nodes = tuple(report.name for report in others if report.problems is None)
+    unknown = Reason("problems_of_silent_nodes", nodes=unknown_nodes) if unknown_nodes else None
     return replace(
         listed,
         count=len(rows),
         problems=tuple(rows),
         kinds=Counter(row.kind for row in rows),
-        unknown_nodes=tuple(report.name for report in others if report.problems is None),
+        unknown_nodes=unknown_nodes,
         unknown=str(unknown or ""),
         unknown_reason=unknown,
     )
@@ -90,14 +91,3 @@ def _with_one_row_for_the_primary(rows: list[ListedProblem]) -> list[ListedProbl
     since = min(filter(None, (row.since for row in (cause, *effects))), default=None)
     joined = replace(cause, because=str(details), reason=details, since=since)
     return [joined if row is cause else row for row in rows if row not in effects]
-
-
-def _why_unknown(others: Iterable[NodeReport]) -> Reason | None:
-    """Says which nodes' problems are missing in the list, and why; None if the list is complete."""
-    names_by_code: dict[str, list[str]] = {}
-    for report in others:
-        if report.problems is None:
-            code = "problems_of_older_nodes" if report.reachable and report.is_heard else "problems_of_silent_nodes"
-            names_by_code.setdefault(code, []).append(report.name)
-    reasons = [Reason(code, nodes=tuple(names)) for code, names in names_by_code.items()]
-    return several(reasons) if reasons else None

@@ -81,8 +81,7 @@ class SentAnswers:
 class SentReading:
     """The queries that a node has counted in a period that lasted `seconds` and ended `age` seconds ago.
 
-    The node's next reading is due `interval` seconds after this one. `number` identifies the reading. Nodes
-    of older releases ignore `answers`, and send none.
+    The node's next reading is due `interval` seconds after this one. `number` identifies the reading.
     """
 
     node: str

@@ -32,8 +32,7 @@ class MemberProblems:
         return problems
 
     def note(self, member: Member, at: float) -> None:
-        """Keeps the problems in a status. An earlier release drops them from the statuses that it relays, so a status
-        without them replaces nothing."""
+        """Keeps the problems in a status. That of an unreachable node has none, and replaces nothing."""
         earlier_time, _ = self._heard.get(member.name, (at, ()))
         if member.problems is not None and at >= earlier_time:
             self._heard[member.name] = at, member.problems

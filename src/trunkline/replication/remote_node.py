@@ -58,7 +58,7 @@ TAKE_OVER_HEADER = "X-Takes-Over"
 """The header by which the new primary asks the former primary whether it may take over."""
 
 DIFFS_HEADER = "X-Accepts-Diffs"
-"""The header by which a node asks for diffs. Earlier releases ignore it, but would refuse an unknown parameter."""
+"""The header by which a node asks for diffs."""
 
 TIMEOUT = 10.0
 """Seconds without any data after which an ordinary request fails."""
@@ -200,9 +200,7 @@ class RemoteNode:
     async def take_over(self, promotion: Promotion) -> Promotion | None:
         """Asks the former primary whether this node may replace it.
 
-        Returns the newest promotion that the former primary knows, which is `promotion` if it agrees. A node of an
-        older release ignores TAKE_OVER_HEADER. That is safe, because such a node never resumes as the primary by
-        itself.
+        Returns the newest promotion that the former primary knows, which is `promotion` if it agrees.
         """
         return await self._send_promotion(promotion, {TAKE_OVER_HEADER: "yes"})
 

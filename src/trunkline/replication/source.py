@@ -47,7 +47,7 @@ class DiffWrite:
 
 
 SentWrite = Annotated[Write | DiffWrite, Field(union_mode="left_to_right")]
-"""A write as nodes exchange it. A release that does not support diffs refuses a DiffWrite, so it cannot misread one."""
+"""A write as nodes exchange it."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -66,8 +66,7 @@ class WriteRequest:
     """The arguments of Store.write.
 
     With `rechecked`, the receiving node checks the write against its own newest documents, which may be newer than
-    revision `expected`. A node of an earlier release ignores `rechecked`. If the documents of such a node are newer, it
-    refuses the write, and the sender computes the edits again.
+    revision `expected`.
     """
 
     edits: tuple[Edit, ...]
@@ -92,8 +91,7 @@ class DiffEdit:
 
 @dataclass(frozen=True, slots=True)
 class DiffRequest:
-    """A WriteRequest in which some edits are diffs. `request` has no edits itself; all are in `edits_with_diffs`. A
-    release that does not support diffs refuses a DiffRequest."""
+    """A WriteRequest in which some edits are diffs. `request` has no edits itself; all are in `edits_with_diffs`."""
 
     request: WriteRequest
     edits_with_diffs: tuple[Edit | DiffEdit, ...]

@@ -16,7 +16,6 @@ def nodes_without_url(members: Collection[Member]) -> list[str]:
     running = [member for member in members if member.reachable and member.heard is not None]
     has_remote_node = any(member.url and not is_local(member.url) for member in running)
     with_loopback_url = [member for member in running if has_remote_node and is_local(member.url)]
-    # An equal node always has a URL, but an older release leaves it out of its status.
     without_url = [member for member in running if member.role is NodeRole.REPLICA and not member.url]
     return sorted(member.name for member in (*with_loopback_url, *without_url) if member.role is not NodeRole.PRIMARY)
 

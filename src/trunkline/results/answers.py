@@ -55,7 +55,7 @@ class Traffic:
 
     The difference between two readings gives a rate. `access_domains` has the names with the most queries, and `others`
     is the number of queries for all other names. `lines` counts the queries by the client's line, for the lines that
-    access domains use. `queries_per_second` is the mean of about the last minute; older nodes leave it out.
+    access domains use. `queries_per_second` is the mean of about the last minute.
     """
 
     at: float

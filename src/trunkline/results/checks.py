@@ -26,7 +26,7 @@ class Check:
     """One check: its time, its latency, and the state of the task after it.
 
     `at` is in seconds since the epoch. `latency` is in seconds, or None if there was no response. `failed` says
-    whether this check failed; agents of earlier releases do not report that.
+    whether this check failed.
     """
 
     at: float

@@ -68,7 +68,7 @@ class Explanation:
     so for a time in the past `hosts` is empty, and `answer` has the host names.
 
     `records` has each record that the access domain or the ALIAS record can return. It is empty if other records of the
-    zone answer. It is None for a time in the past, and from nodes of earlier releases.
+    zone answer. It is None for a time in the past.
     """
 
     name: str

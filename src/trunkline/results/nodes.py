@@ -92,22 +92,22 @@ class Member:
     `table_checked`  the selection time of the last line table with which it answered correctly
     `because`        why it does not answer from its newest revision
     `url`            the URL of its API for other nodes; empty if unknown
-    `promotable`     whether its release of trunkline supports becoming the primary
-    `asks_to_take_over`  whether it asks the former primary for confirmation before it becomes the primary
+    `promotable`     true for a primary and its replicas
+    `asks_to_take_over`  always true: it asks the former primary before it becomes the primary
     `upkeep`         its last backup, its certificate and its load; None if it has not reported them
     `process`        a random text that identifies its process, and changes at a restart
     `notified`       the secondary zones for which it got a NOTIFY, each with the time of the last NOTIFY
     `schema_digest`  a digest of the fields and values that it can read; empty if it runs alone
     `configuration_digest`  a digest of the configuration that it answers from; empty unless the nodes' answers differ
-    `agents`         the locations whose agents report to it directly; None for an earlier release
+    `agents`         the locations whose agents report to it directly; None until its status is known
     `unwritten`      a digest of its changes that the store lacks
     `revoked_tokens`  the tokens that it refuses although its store has no revocation of them
     `drains`         the drains that it has applied, by the name of the address
     `dns`            where it answers DNS queries
     `public_addresses`  where resolvers reach it through NAT or a load balancer; the values of --public-address
-    `problems`       its own worst problems; None if it cannot be reached, or runs an earlier release
+    `problems`       its own worst problems; None if it cannot be reached
     `moved`          the other nodes that it has found at a new address, each with the URL that it should advertise
-    `calm_since`     since when it has seen all users served; None if they are not now, or for an earlier release
+    `calm_since`     since when it has seen all users served; None if they are not now
     """
 
     name: str

@@ -225,8 +225,6 @@ NAME_TAKEN = ProblemType("node_name_taken", kinds.NODE)
 SECOND_PRIMARY = ProblemType("second_primary", kinds.NODE)
 """Several nodes accept writes as the primary."""
 
-SERIALS_DIFFER = ProblemType("serials_differ", kinds.NODE)
-"""Nodes give a zone different serials. Only nodes of 5df64785 and before report it."""
 
 TOO_OLD = ProblemType("node_too_old", kinds.NOTICE, shared=True)
 """Other nodes run a release before the previous one."""

@@ -155,7 +155,7 @@ class Holder:
     `expires` is in seconds since the epoch, or None if the token never expires.
 
     `place` limits the token to reports for that location. `teams` limits the token to the objects of these teams.
-    `permissions` says what the token may do; older nodes do not send this field.
+    `permissions` says what the token may do.
 
     After a sign-in, `name` is the user, `token_name` is the token, and `issuer` is the identity provider.
     """

@@ -135,8 +135,8 @@ class Load:
 class Total:
     """Which nodes the summed rates cover.
 
-    The sums include the queries at the `nodes`. They leave out the `missing` nodes, which are unreachable, have just
-    started or run an older release. The other fields are as in Loads.
+    The sums include the queries at the `nodes`. They leave out the `missing` nodes, which are unreachable or have just
+    started. The other fields are as in Loads.
     """
 
     nodes: tuple[str, ...]
@@ -160,8 +160,8 @@ class Loads:
     `sticky`     the rate for sticky lists and spill-over that is split by weight or share, although each client network
                  gets only one member
 
-    Present rates are counted. So `estimated` and `sticky` concern forecasts, the time just after a change of answers,
-    and nodes of older releases.
+    Present rates are counted. So `estimated` and `sticky` concern forecasts, and the time just after a change of
+    answers.
 
     Previews have the totals of the `servers` whose queries are divided among several addresses.
     """

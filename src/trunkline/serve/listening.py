@@ -153,7 +153,7 @@ def remove_unused_socket(path: Path) -> None:
 
 @dataclass(frozen=True, slots=True)
 class InheritedSockets:
-    """The file descriptors that a new process inherits. Older versions do not pass on the fields that have defaults."""
+    """The file descriptors that a new process inherits."""
 
     dns: tuple[Sockets, ...]
     """In the order of the command line."""
@@ -166,8 +166,7 @@ class InheritedSockets:
     metrics: int | None = None
     xdp: tuple[XdpSockets, ...] = ()
     dns_proxy: tuple[Sockets, ...] = ()
-    """The sockets for proxies. If they were in `dns`, an older version would accept queries on them that have no PROXY
-    header."""
+    """The sockets for proxies."""
 
     @classmethod
     def of(cls, environment: MutableMapping[str, str]) -> Self | None:

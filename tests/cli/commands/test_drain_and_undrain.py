@@ -167,7 +167,7 @@ class TestWithNode:
         assert names_of(gtm, "silence") == ["server-telecom", "spare"]
         run("rename", "address", "spare", "server-unicom")
         assert run(*command_after("to end", output)).exit_code == 0
-        assert "silences" not in gtm.documents().body
+        assert gtm.documents().body["silences"] == []
 
 
 @pytest.mark.parametrize(

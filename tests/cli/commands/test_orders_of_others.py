@@ -96,8 +96,7 @@ def test_a_series_that_is_ordered_again_has_the_occurrence_that_was_skipped(do, 
     assert orders(gtm) == before
 
 
-def test_the_preview_that_older_commands_ask_for_replaces_no_drain(do, gtm):
-    """They preview each drain without its tag, and --refuse-harm would stop their pipelines."""
+def test_a_preview_without_an_order_replaces_no_drain(do, gtm):
     do("alice", "drain virginia-1 --reason fan")
     assert gtm.plan({"overrides": [{"name": "virginia-1", "state": "drain", "reason": "…"}]}).harm is None
 

@@ -23,7 +23,7 @@ def test_maintenance_is_planned_shown_exported_and_cancelled(run: Run, gtm: Clie
     assert "new disks" in run("show", "maintenance").stdout
     assert "maintenance:" in run("export").stdout
     assert run("delete", "maintenance", "server-mobile").exit_code == 0
-    assert "maintenance" not in gtm.documents().body
+    assert gtm.documents().body["maintenance"] == []
 
 
 @pytest.mark.parametrize(

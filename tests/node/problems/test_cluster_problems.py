@@ -72,11 +72,6 @@ def test_a_lost_primary_is_one_row(ns2: NodeReport) -> None:
     assert "the problems of ns3 are unknown, because no status arrives" in listed.unknown
 
 
-def test_an_earlier_release_is_named_but_is_no_problem() -> None:
-    listed = list_at_ns1([], NodeReport("ns2", None), report("ns3"))
-    assert (listed.count, listed.unknown_nodes, "earlier release" in listed.unknown) == (0, ("ns2",), True)
-
-
 def test_a_problem_of_a_newer_release_keeps_its_text_and_severity() -> None:
     (known,) = report("ns2", DISK).problems or ()
     newer = replace(known, kind="new_kind", summary_reason={"code": "new_code"})

@@ -79,8 +79,6 @@ class Story:
 
     def _go_live(self) -> None:
         run = self._terminal.output_of
-        if "--check " not in run(Command("scenario multi-isp --help")):  # an earlier release
-            self._options = self._options.replace(CHECKS[2], CHECKS[1])
         run(Command("apply", json.dumps(CONTACTS | {"zones": [ZONE]})))
         run(first_name(IPS[:3], self._options, has_ipv6=self._random.random() < 0.4))
         run(new_name(NAMES[1]))
@@ -101,7 +99,6 @@ class Story:
             self._terminal.output_of(Command(f"set monitor '{name}' {settings}"))
 
     def _follow_advice(self) -> None:
-        """Earlier releases can be judged too: they refuse `responding`, and keep their default."""
         self._set_monitors("status_threshold=400")
         for domain in self._stage.scene().documents["access_domains"].values():
             reply = self._terminal.make(Command(f"set domain {domain['name']} all_down=responding"))

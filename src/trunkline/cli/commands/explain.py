@@ -234,8 +234,6 @@ def simulate(
         return
     if only or check:
         raise typer.BadParameter("--only and --check need --each or --pairs")
-    for site in sites or ():
-        session.client.site(site, whole=True)  # says so if the node is too old
     result = session.client.simulate(addresses or (), pools or (), lines or (), cuts or (), sites or ())
     is_large = sites and len(result.addresses_out) > MAX_LISTED and not list_all
     moves = _moves_between_sites(session, result) if is_large else None

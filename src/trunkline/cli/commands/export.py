@@ -38,14 +38,9 @@ def export(session: Session, without_secrets: WithoutSecrets = False, teams: Tea
 
     For example: trunkline export > gtm.yaml
     """
-    from trunkline.documents.kinds import OPTIONAL_SECTIONS, SECTIONS  # slow to import
-
     sections = session.client.documents(secrets=not without_secrets, teams=teams or ()).body
-    omitted_sections = [section for section in SECTIONS if section not in sections]
-    unreadable_sections = [section for section in omitted_sections if section not in OPTIONAL_SECTIONS]
-    if unreadable_sections:
-        names = ", ".join(unreadable_sections)
-        print_error(f"left out, because this token may not read them: {names} (apply --prune would delete them)")
+    if "contact_groups" not in sections:  # every role that can export may read all other sections
+        print_error("left out, because this token may not read them: contact_groups (apply --prune would delete them)")
     if session.as_json:
         print_json(sections)
         return

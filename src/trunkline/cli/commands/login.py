@@ -35,7 +35,7 @@ def login(session: Session) -> None:
     secret = secrets.token_urlsafe(24)
     try:
         invitation = client.invite_terminal(hashlib.sha256(secret.encode()).hexdigest(), _user_and_machine())
-    except NotFound:  # sign-in is off, or the node is too old for it
+    except NotFound:
         raise NotFound(Reason("sign_in_off")) from None
     print_error(f"open {invitation.url}")
     print_error(f"and type the code {invitation.code} on that page; waiting ...")

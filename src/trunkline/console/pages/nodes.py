@@ -101,7 +101,7 @@ class _Nodes:
             remove = row_button(t("Remove {name}", name=title), partial(self._remove, name), t("Remove"))
 
         def show(node: Member) -> None:
-            can_be_promoted = node.reachable and node.role == "replica" and node.promotable
+            can_be_promoted = node.reachable and node.role == "replica"
             promote.set_visibility(can_be_promoted and self._ctx.may_use("POST /nodes/promote"))
             remove.set_visibility(not node.reachable and self._ctx.may_use("DELETE /nodes/{name}"))
 

@@ -27,8 +27,7 @@ def with_notes(result: CheckResult, certificate: SeenCertificate | None, notice_
 
 
 def transport_of(certificate: SeenCertificate | None) -> str | None:
-    """With this parameter, a passed check says that it has seen a certificate. Older nodes ignore an unknown parameter,
-    but would read a result with an unknown code only as text."""
+    """With this parameter, a passed check says that it has seen a certificate."""
     return "TLS" if certificate else None
 
 

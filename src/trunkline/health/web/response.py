@@ -24,7 +24,7 @@ Cause = int | Reason
 _SUCCESSES = frozenset(range(200, 300))
 
 _PASSED_AS_TEXT = re.compile(r"HTTP ([0-9]{3}) in ")
-"""Agents of early releases report only sentences."""
+"""A result that an agent continues with after a restart is only a sentence."""
 
 _WRONG_NAME = Reason("browsers_refuse", cause=Reason("certificate_for_another_name"))
 """It leaves out the name, so that many names have one cause."""

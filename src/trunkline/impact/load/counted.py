@@ -28,7 +28,7 @@ class Counted(NamedTuple):
     left_out: float
     sources: Sources | None = None
     answers: Answers | None = None
-    """The answers that these queries got; None if they were not counted, as by a node of an older release."""
+    """The answers that these queries got; None if they were not counted."""
 
     @property
     def local(self) -> Counted:

@@ -239,7 +239,7 @@ TEXTS = {
         "节点 {nodes:、} 按同一配置版本给出不同解析结果，"
         "可能是健康检查结果没有送达：请检查节点之间的连接，并查看其日志。升级期间，不同版本的结果也可能不同，此时请完成升级",
     ),
-    "serials_differ": Text(
+    "serials_differ": Text(  # only in logs
         "node {nodes:, } runs an older release that answers with other zone serials than this node, so secondary "
         "servers may ignore its changes: upgrade it",
         "节点 {nodes:、} 运行较旧的版本，其应答的区域序列号与本节点不同，辅助服务器可能忽略该节点的变更：请升级该节点",

@@ -133,11 +133,6 @@ TEXTS = {
         "{count:more problem|more problems} | run `trunkline status` on that node",
         "另有 {count} 个问题 | 请在该节点上运行 `trunkline status`",
     ),
-    "problems_of_older_nodes": Text(
-        "the problems of {nodes:, } are unknown, because an earlier release does not pass them on | "
-        "run `trunkline status` on that node",
-        "{nodes:、} 的问题未知，因为较早的版本不会传递这些信息 | 请在该节点上运行 `trunkline status`",
-    ),
     "problems_of_silent_nodes": Text(
         "the problems of {nodes:, } are unknown, because no status arrives",
         "{nodes:、} 的问题未知，因为没有收到其状态",

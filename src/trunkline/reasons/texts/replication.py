@@ -54,10 +54,6 @@ TEXTS = {
         "{name} cannot become the primary: it cannot be reached",
         "{name} 无法成为主节点：无法连接该节点",
     ),
-    "successor_too_old": Text(
-        "{name} cannot become the primary: its trunkline is too old for that: upgrade it first",
-        "{name} 无法成为主节点：其 trunkline 版本过旧，请先升级",
-    ),
     "primary_outdated": Text(
         "{name} has an older configuration than other nodes: run `trunkline nodes promote` at {name} first",
         "{name} 的配置比其他节点旧：请先在 {name} 上运行 `trunkline nodes promote`",
