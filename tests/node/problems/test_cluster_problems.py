@@ -69,7 +69,7 @@ def test_a_lost_primary_is_one_row(ns2: NodeReport) -> None:
     (row,) = listed.problems
     assert "node ns3 cannot be reached" in row.summary
     assert "writes are refused" in row.because
-    assert "the problems of ns3 are unknown, because no status arrives" in listed.unknown
+    assert listed.unknown.endswith("ns3 are unknown, because no status arrives")
 
 
 def test_a_problem_of_a_newer_release_keeps_its_text_and_severity() -> None:
