@@ -16,12 +16,6 @@ tests:
       - {series: 'trunkline_dns_responses_total{job="trunkline", instance="ns1", transport="udp", code="SERVFAIL"}', values: 0+60x60}
       - {series: 'trunkline_dns_limited_total{job="trunkline", instance="ns1", how="dropped"}', values: 0+60x60}
       - {series: 'trunkline_line_table_age_seconds{job="trunkline", instance="ns1"}', values: 86400x60}
-      - {series: 'trunkline_access_domain_available{job="trunkline", instance="ns1", name="www.example.com", type="A"}', values: 1x60}
-      - {series: 'trunkline_access_domain_enabled{job="trunkline", instance="ns1", name="www.example.com", type="A"}', values: 1x60}
-      - {series: 'trunkline_pool_available{job="trunkline", instance="ns1", pool="Global"}', values: 1x60}
-      - {series: 'trunkline_pool_enabled{job="trunkline", instance="ns1", pool="Global"}', values: 1x60}
-      - {series: 'trunkline_address_up{job="trunkline", instance="ns1", address="a"}', values: 1x60}
-      - {series: 'trunkline_address_enabled{job="trunkline", instance="ns1", address="a"}', values: 1x60}
       - {series: 'trunkline_node_reachable{job="trunkline", instance="ns1", node="ns1"}', values: 1x60}
       - {series: 'trunkline_node_revision{job="trunkline", instance="ns1", node="ns1"}', values: 5+1x60}
       - {series: 'trunkline_node_answers{job="trunkline", instance="ns1", node="ns1"}', values: 77x60}
@@ -32,22 +26,7 @@ tests:
       - {series: 'trunkline_node_info{job="trunkline", instance="ns1", node="ns2", role="replica", version="1"}', values: 1x60}
     promql_expr_test:
       - eval_time: 50m
-        expr: max by (alertname, instance, address, pool, node, code) (ALERTS{alertstate="firing"})
-        exp_samples: []
-
-  - name: what an operator took out of service causes no alert
-    interval: 1m
-    input_series:
-      - *ready
-      - {series: 'trunkline_access_domain_available{job="trunkline", instance="ns1", name="www.example.com", type="A"}', values: 0x60}
-      - {series: 'trunkline_access_domain_enabled{job="trunkline", instance="ns1", name="www.example.com", type="A"}', values: 0x60}
-      - {series: 'trunkline_pool_available{job="trunkline", instance="ns1", pool="Global"}', values: 0x60}
-      - {series: 'trunkline_pool_enabled{job="trunkline", instance="ns1", pool="Global"}', values: 0x60}
-      - {series: 'trunkline_address_up{job="trunkline", instance="ns1", address="a"}', values: 0x60}
-      - {series: 'trunkline_address_enabled{job="trunkline", instance="ns1", address="a"}', values: 0x60}
-    promql_expr_test:
-      - eval_time: 50m
-        expr: max by (alertname, instance, address, pool, node, code) (ALERTS{alertstate="firing"})
+        expr: max by (alertname, instance, node, code) (ALERTS{alertstate="firing"})
         exp_samples: []
 
   - name: a process that ended
@@ -57,10 +36,10 @@ tests:
       - {series: 'up{job="trunkline", instance="ns1"}', values: 1x4 0x10}
     promql_expr_test:
       - eval_time: 5m
-        expr: max by (alertname, instance, address, pool, node, code) (ALERTS{alertstate="firing"})
+        expr: max by (alertname, instance, node, code) (ALERTS{alertstate="firing"})
         exp_samples: []
       - eval_time: 7m
-        expr: max by (alertname, instance, address, pool, node, code) (ALERTS{alertstate="firing"})
+        expr: max by (alertname, instance, node, code) (ALERTS{alertstate="firing"})
         exp_samples:
           - {labels: '{alertname="TrunklineNoMetrics", instance="ns1"}', value: 1}
 
@@ -86,10 +65,10 @@ tests:
       - {series: 'trunkline_ready{job="trunkline", instance="ns1"}', values: 0x10}
     promql_expr_test:
       - eval_time: 0m
-        expr: max by (alertname, instance, address, pool, node, code) (ALERTS{alertstate="firing"})
+        expr: max by (alertname, instance, node, code) (ALERTS{alertstate="firing"})
         exp_samples: []
       - eval_time: 2m
-        expr: max by (alertname, instance, address, pool, node, code) (ALERTS{alertstate="firing"})
+        expr: max by (alertname, instance, node, code) (ALERTS{alertstate="firing"})
         exp_samples:
           - {labels: '{alertname="TrunklineNotReady", instance="ns1"}', value: 1}
 
@@ -100,10 +79,10 @@ tests:
       - {series: 'trunkline_stale{job="trunkline", instance="ns1"}', values: 1x10}
     promql_expr_test:
       - eval_time: 1m
-        expr: max by (alertname, instance, address, pool, node, code) (ALERTS{alertstate="firing"})
+        expr: max by (alertname, instance, node, code) (ALERTS{alertstate="firing"})
         exp_samples: []
       - eval_time: 3m
-        expr: max by (alertname, instance, address, pool, node, code) (ALERTS{alertstate="firing"})
+        expr: max by (alertname, instance, node, code) (ALERTS{alertstate="firing"})
         exp_samples:
           - {labels: '{alertname="TrunklineStale", instance="ns1"}', value: 1}
 
@@ -115,10 +94,10 @@ tests:
       - {series: 'trunkline_store_revision{job="trunkline", instance="ns1"}', values: 8x10}
     promql_expr_test:
       - eval_time: 4m
-        expr: max by (alertname, instance, address, pool, node, code) (ALERTS{alertstate="firing"})
+        expr: max by (alertname, instance, node, code) (ALERTS{alertstate="firing"})
         exp_samples: []
       - eval_time: 6m
-        expr: max by (alertname, instance, address, pool, node, code) (ALERTS{alertstate="firing"})
+        expr: max by (alertname, instance, node, code) (ALERTS{alertstate="firing"})
         exp_samples:
           - {labels: '{alertname="TrunklineChangeNotApplied", instance="ns1"}', value: 1}
 
@@ -129,11 +108,11 @@ tests:
       - {series: 'trunkline_dns_failed_total{job="trunkline", instance="ns1"}', values: 0x5 1x30}
     promql_expr_test:
       - eval_time: 7m
-        expr: max by (alertname, instance, address, pool, node, code) (ALERTS{alertstate="firing"})
+        expr: max by (alertname, instance, node, code) (ALERTS{alertstate="firing"})
         exp_samples:
           - {labels: '{alertname="TrunklineInternalErrors", instance="ns1"}', value: 1}
       - eval_time: 25m
-        expr: max by (alertname, instance, address, pool, node, code) (ALERTS{alertstate="firing"})
+        expr: max by (alertname, instance, node, code) (ALERTS{alertstate="firing"})
         exp_samples: []
 
   - name: two per cent of the answers are SERVFAIL
@@ -144,7 +123,7 @@ tests:
       - {series: 'trunkline_dns_responses_total{job="trunkline", instance="ns1", transport="tcp", code="SERVFAIL"}', values: 0+2x30}
     promql_expr_test:
       - eval_time: 15m
-        expr: max by (alertname, instance, address, pool, node, code) (ALERTS{alertstate="firing"})
+        expr: max by (alertname, instance, node, code) (ALERTS{alertstate="firing"})
         exp_samples:
           - {labels: '{alertname="TrunklineServerFailures", instance="ns1"}', value: 1}
 
@@ -155,7 +134,7 @@ tests:
       - {series: 'trunkline_dns_limited_total{job="trunkline", instance="ns1", how="dropped"}', values: 0+6000x30}
     promql_expr_test:
       - eval_time: 15m
-        expr: max by (alertname, instance, address, pool, node, code) (ALERTS{alertstate="firing"})
+        expr: max by (alertname, instance, node, code) (ALERTS{alertstate="firing"})
         exp_samples:
           - {labels: '{alertname="TrunklineRateLimited", instance="ns1"}', value: 1}
 
@@ -166,46 +145,37 @@ tests:
       - {series: 'trunkline_line_table_age_seconds{job="trunkline", instance="ns1"}', values: 34560000x70}
     promql_expr_test:
       - eval_time: 65m
-        expr: max by (alertname, instance, address, pool, node, code) (ALERTS{alertstate="firing"})
+        expr: max by (alertname, instance, node, code) (ALERTS{alertstate="firing"})
         exp_samples:
           - {labels: '{alertname="TrunklineLineTableOld", instance="ns1"}', value: 1}
 
-  - name: a server is down, seen by two nodes, and with it a pool and two access domains
+  - name: two names without a server, seen by two nodes, and a disabled name
     interval: 1m
     input_series:
       - *ready
-      - {series: 'trunkline_address_up{job="trunkline", instance="ns1", address="a"}', values: 0x10}
-      - {series: 'trunkline_address_enabled{job="trunkline", instance="ns1", address="a"}', values: 1x10}
-      - {series: 'trunkline_pool_available{job="trunkline", instance="ns1", pool="Global"}', values: 0x10}
-      - {series: 'trunkline_pool_enabled{job="trunkline", instance="ns1", pool="Global"}', values: 1x10}
-      - {series: 'trunkline_address_up{job="trunkline", instance="ns2", address="a"}', values: 0x10}
-      - {series: 'trunkline_address_enabled{job="trunkline", instance="ns2", address="a"}', values: 1x10}
-      - {series: 'trunkline_pool_available{job="trunkline", instance="ns2", pool="Global"}', values: 0x10}
-      - {series: 'trunkline_pool_enabled{job="trunkline", instance="ns2", pool="Global"}', values: 1x10}
-      - {series: 'trunkline_access_domain_available{job="trunkline", instance="ns1", name="www.example.com", type="A"}', values: 0x10}
-      - {series: 'trunkline_access_domain_enabled{job="trunkline", instance="ns1", name="www.example.com", type="A"}', values: 1x10}
-      - {series: 'trunkline_access_domain_available{job="trunkline", instance="ns1", name="api.example.com", type="A"}', values: 0x10}
-      - {series: 'trunkline_access_domain_enabled{job="trunkline", instance="ns1", name="api.example.com", type="A"}', values: 1x10}
-      - {series: 'trunkline_access_domain_available{job="trunkline", instance="ns2", name="www.example.com", type="A"}', values: 0x10}
-      - {series: 'trunkline_access_domain_enabled{job="trunkline", instance="ns2", name="www.example.com", type="A"}', values: 1x10}
-      - {series: 'trunkline_access_domain_available{job="trunkline", instance="ns2", name="api.example.com", type="A"}', values: 0x10}
-      - {series: 'trunkline_access_domain_enabled{job="trunkline", instance="ns2", name="api.example.com", type="A"}', values: 1x10}
+      - {series: 'trunkline_problem_names{job="trunkline", instance="ns1", kind="outage", severity="critical", name="api.example.com", server="a"}', values: 2x10}
+      - {series: 'trunkline_problem_names{job="trunkline", instance="ns2", kind="outage", severity="critical", name="api.example.com", server="b"}', values: 2x10}
+      - {series: 'trunkline_problem_names{job="trunkline", instance="ns1", kind="disabled_names", severity="critical", code="disabled_names", name="old.example.com"}', values: 1x10}
+      - {series: 'trunkline_problem_info{job="trunkline", instance="ns1", code="disabled_names", kind="disabled_names", severity="critical", shared="false"}', values: 1x10}
     promql_expr_test:
-      - eval_time: 2m
-        expr: max by (alertname, instance, address, pool, node, code) (ALERTS{alertstate="firing"})
+      - eval_time: 5m
+        expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
         exp_samples:
-          - {labels: '{alertname="TrunklineAccessDomainsUnavailable"}', value: 1}
-          - {labels: '{alertname="TrunklinePoolUnavailable", pool="Global"}', value: 1}
-          - {labels: '{alertname="TrunklineAddressDown", address="a"}', value: 1}
+          - {labels: '{alertname="TrunklineNamesDown", severity="critical"}', value: 2}
     alert_rule_test:
-      - eval_time: 2m
-        alertname: TrunklineAccessDomainsUnavailable
+      - eval_time: 5m
+        alertname: TrunklineNamesDown
         exp_alerts:
-          - exp_labels: {job: trunkline, severity: critical}
+          - exp_labels: {job: trunkline, kind: outage, severity: critical, name: api.example.com}
             exp_annotations:
               runbook: docs/troubleshooting.md#what-is-wrong-now
-              summary: 2 access domains have no available pool
-              description: "They answer with their fallback. Some of them: api.example.com/A www.example.com/A "
+              summary: "No working server: api.example.com (2 names)"
+              description: "`trunkline status` says which users are affected, and why."
+          - exp_labels: {job: trunkline, kind: disabled_names, severity: critical, code: disabled_names, name: old.example.com}
+            exp_annotations:
+              runbook: docs/troubleshooting.md#what-is-wrong-now
+              summary: "Disabled, but still queried: old.example.com"
+              description: "`trunkline status` says which users are affected, and why."
 
   - name: an unreachable node, whose revision and answers are old
     interval: 1m
@@ -221,7 +191,7 @@ tests:
       - {series: 'trunkline_problem_info{job="trunkline", instance="ns1", code="node_unreachable", kind="node", severity="critical", shared="false"}', values: 1x20}
     promql_expr_test:
       - eval_time: 10m
-        expr: max by (alertname, instance, address, pool, node, code, severity) (ALERTS{alertstate="firing"})
+        expr: max by (alertname, instance, node, code, severity) (ALERTS{alertstate="firing"})
         exp_samples:
           - {labels: '{alertname="TrunklineNodeUnreachable", node="ns2", code="node_unreachable", severity="critical"}', value: 1}
 
@@ -239,7 +209,7 @@ tests:
       - {series: 'trunkline_problem_info{job="trunkline", instance="ns1", code="node_lags", kind="node", severity="critical", shared="false"}', values: 1x20}
     promql_expr_test:
       - eval_time: 10m
-        expr: max by (alertname, instance, address, pool, node, code, severity) (ALERTS{alertstate="firing"})
+        expr: max by (alertname, instance, node, code, severity) (ALERTS{alertstate="firing"})
         exp_samples:
           - {labels: '{alertname="TrunklineNodeBehind", node="ns2", code="node_lags", severity="critical"}', value: 1}
 
@@ -257,7 +227,7 @@ tests:
       - {series: 'trunkline_problem_info{job="trunkline", instance="ns1", code="node_differs", kind="node", severity="critical", shared="false"}', values: 1x20}
     promql_expr_test:
       - eval_time: 10m
-        expr: max by (alertname, instance, address, pool, node, code, severity) (ALERTS{alertstate="firing"})
+        expr: max by (alertname, instance, node, code, severity) (ALERTS{alertstate="firing"})
         exp_samples:
           - {labels: '{alertname="TrunklineNodesDiffer", code="node_differs", severity="critical"}', value: 1}
 
@@ -271,25 +241,9 @@ tests:
       - {series: 'trunkline_problem_info{job="trunkline", instance="ns1", code="second_primary", kind="node", severity="critical", shared="false"}', values: 1x20}
     promql_expr_test:
       - eval_time: 2m
-        expr: max by (alertname, instance, address, pool, node, code, severity) (ALERTS{alertstate="firing"})
+        expr: max by (alertname, instance, node, code, severity) (ALERTS{alertstate="firing"})
         exp_samples:
           - {labels: '{alertname="TrunklineSeveralPrimaries", code="second_primary", severity="critical"}', value: 1}
-
-  - name: names that are down for one line, and a flapping server
-    interval: 1m
-    input_series:
-      - *ready
-      - {series: 'trunkline_names_down{job="trunkline", instance="ns1"}', values: 19x10}
-      - {series: 'trunkline_access_domains{job="trunkline", instance="ns1", state="unavailable"}', values: 0x10}
-      - {series: 'trunkline_problems{job="trunkline", instance="ns1", kind="flapping", severity="warning"}', values: 1x10}
-      - {series: 'trunkline_problems{job="trunkline", instance="ns1", kind="failing_server", severity="critical"}', values: 0x10}
-      - {series: 'trunkline_problems{job="trunkline", instance="ns1", kind="drain", severity="planned"}', values: 1x10}
-    promql_expr_test:
-      - eval_time: 2m
-        expr: max by (alertname, kind) (ALERTS{alertstate="firing"})
-        exp_samples:
-          - {labels: '{alertname="TrunklineNamesDown"}', value: 1}
-          - {labels: '{alertname="TrunklineServerProblem", kind="flapping"}', value: 1}
 
   - name: a store that cannot be read, and so makes the node stale
     interval: 1m
@@ -324,31 +278,52 @@ tests:
         exp_samples:
           - {labels: '{alertname="TrunklineProblem", code="rollout", kind="node", severity="critical"}', value: 1}
 
-  - name: users get a failing server, and another one is flapping
+  - name: a page fails, a name has failed over, and a server is flapping
     interval: 1m
     input_series:
       - *ready
-      - {series: 'trunkline_problems{job="trunkline", instance="ns1", kind="failing_server", severity="critical"}', values: 1x20}
-      - {series: 'trunkline_problems{job="trunkline", instance="ns1", kind="flapping", severity="warning"}', values: 1x20}
+      - {series: 'trunkline_problem_names{job="trunkline", instance="ns1", kind="failing_server", severity="critical", code="shared_name_fails", name="pay.example.com"}', values: 1x10}
+      - {series: 'trunkline_problem_info{job="trunkline", instance="ns1", code="shared_name_fails", kind="failing_server", severity="critical", shared="true"}', values: 1x10}
+      - {series: 'trunkline_names_down{job="trunkline", instance="ns1"}', values: 1x10}
+      - {series: 'trunkline_problem_names{job="trunkline", instance="ns1", kind="failover", severity="warning", name="www.example.com", server="a"}', values: 19x10}
+      - {series: 'trunkline_problem_names{job="trunkline", instance="ns1", kind="flapping", severity="warning", server="b"}', values: 0x10}
     promql_expr_test:
-      - eval_time: 10m
-        expr: max by (alertname, instance, code, kind, severity) (ALERTS{alertstate="firing"})
+      - eval_time: 5m
+        expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
         exp_samples:
-          - {labels: '{alertname="TrunklineServerProblem", kind="failing_server", severity="critical"}', value: 1}
-          - {labels: '{alertname="TrunklineServerProblem", kind="flapping", severity="warning"}', value: 1}
+          - {labels: '{alertname="TrunklineServerProblem", severity="critical"}', value: 1}
+          - {labels: '{alertname="TrunklineServerProblem", severity="warning"}', value: 2}
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: TrunklineServerProblem
+        exp_alerts:
+          - exp_labels: {job: trunkline, kind: failing_server, severity: critical, code: shared_name_fails, name: pay.example.com}
+            exp_annotations:
+              runbook: docs/troubleshooting.md#what-is-wrong-now
+              summary: "Users get a failing server: pay.example.com"
+              description: "`trunkline status` returns the cause."
+          - exp_labels: {job: trunkline, kind: failover, severity: warning, name: www.example.com, server: a}
+            exp_annotations:
+              runbook: docs/troubleshooting.md#what-is-wrong-now
+              summary: "Users have left a failed server (a): www.example.com (19 names)"
+              description: "`trunkline status` returns the cause."
+          - exp_labels: {job: trunkline, kind: flapping, severity: warning, server: b}
+            exp_annotations:
+              runbook: docs/troubleshooting.md#what-is-wrong-now
+              summary: "A server keeps failing and recovering (b)"
+              description: "`trunkline status` returns the cause."
 
-  - name: a brake that holds, beside a node problem that is a warning
+  - name: a brake that keeps a failed server, beside a node problem that is a warning
     interval: 1m
     input_series:
       - *ready
-      - {series: 'trunkline_problems{job="trunkline", instance="ns1", kind="node", severity="critical"}', values: 1x20}
-      - {series: 'trunkline_problem{job="trunkline", instance="ns1", code="brake"}', values: 1x20}
-      - {series: 'trunkline_problem_info{job="trunkline", instance="ns1", code="brake", kind="node", severity="critical", shared="true"}', values: 1x20}
-      - {series: 'trunkline_problem{job="trunkline", instance="ns1", code="dnstap"}', values: 1x20}
-      - {series: 'trunkline_problem_info{job="trunkline", instance="ns1", code="dnstap", kind="dnstap", severity="warning", shared="false"}', values: 1x20}
+      - {series: 'trunkline_problem{job="trunkline", instance="ns1", code="brake"}', values: 1x10}
+      - {series: 'trunkline_problem_info{job="trunkline", instance="ns1", code="brake", kind="node", severity="critical", shared="true"}', values: 1x10}
+      - {series: 'trunkline_problem_names{job="trunkline", instance="ns1", kind="failing_server", severity="critical", name="www.example.com", server="a"}', values: 1x10}
+      - {series: 'trunkline_problem_info{job="trunkline", instance="ns1", code="dnstap", kind="dnstap", severity="warning", shared="false"}', values: 1x10}
     promql_expr_test:
-      - eval_time: 10m
-        expr: max by (alertname, instance, code, kind, severity) (ALERTS{alertstate="firing"})
+      - eval_time: 5m
+        expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
         exp_samples:
-          - {labels: '{alertname="TrunklineBrakeHolds", code="brake", severity="critical"}', value: 1}
-          - {labels: '{alertname="TrunklineProblem", instance="ns1", code="dnstap", kind="dnstap", severity="warning"}', value: 1}
+          - {labels: '{alertname="TrunklineBrakeHolds", severity="critical"}', value: 1}
+          - {labels: '{alertname="TrunklineProblem", severity="warning"}', value: 1}

@@ -32,17 +32,14 @@ groups:
           description: GET /readyz returns the reason.
 
       # One alert for each node problem, with the severity that `trunkline status` shows. Nodes that share a problem
-      # cause one alert.
-      # TrunklineNamesDown reports disabled names, and a rule with the label `code` reports the problem with that code.
-      # TrunklineServerProblem reports users without a page.
+      # cause one alert. A problem is left out if another rule has an alert with its `code`.
       - alert: TrunklineProblem
         expr: |
           (
-            trunkline_problem_info{shared="false", code!="disabled_names"}
-              or max by (job, code, kind, severity) (trunkline_problem_info{shared="true", kind!="failing_server"})
+            trunkline_problem_info{shared="false"}
+              or max by (job, code, kind, severity) (trunkline_problem_info{shared="true"})
           ) unless on (job, code) ALERTS{alertname=~"Trunkline.+", alertname!="TrunklineProblem"}
         for: 1m
-        labels: {severity: '{{ $labels.severity }}'}
         annotations:
           runbook: docs/troubleshooting.md#what-is-wrong-now
           summary: "A part of {{ or $labels.instance $labels.job }} does not work: {{ $labels.code }}"
@@ -104,43 +101,38 @@ groups:
           summary: "The line table of {{ $labels.instance }} is {{ humanizeDuration $value }} old"
           description: Import newer data, because networks move between carriers.
 
-  # Nodes that share a configuration agree about these, so there is one alert for all nodes of the job.
+  # One failure is one series of trunkline_problem_names, and so one alert for all nodes of the job. The metric has
+  # the severity. It has no series for drains and silenced failures.
   - name: trunkline-answers
     rules:
-      - alert: TrunklineAccessDomainsUnavailable
-        expr: |
-          count by (job) (
-            max by (job, name, type) (trunkline_access_domain_available) == 0
-              and max by (job, name, type) (trunkline_access_domain_enabled) == 1)
-        for: 1m
-        labels: {severity: critical}
-        annotations:
-          runbook: docs/troubleshooting.md#what-is-wrong-now
-          summary: "{{ $value }} access domains have no available pool"
-          description: >-
-            They answer with their fallback. Some of them:
-            {{ range printf "topk(5, max by (name, type) (trunkline_access_domain_available{job=%q}) == 0
-            and max by (name, type) (trunkline_access_domain_enabled{job=%q}) == 1)" $labels.job $labels.job | query | sortByLabel "name" -}}
-            {{ .Labels.name }}/{{ .Labels.type }} {{ end }}
-
-      # Names that are down only for some lines, or are disabled and still queried, are not among those above.
       - alert: TrunklineNamesDown
-        expr: max by (job) (trunkline_names_down) > 0 unless on (job) trunkline_access_domains{state="unavailable"} > 0
+        expr: max by (job, kind, severity, code, name) (trunkline_problem_names{kind=~"outage|disabled_names"})
         for: 1m
-        labels: {severity: critical}
         annotations:
           runbook: docs/troubleshooting.md#what-is-wrong-now
-          summary: "{{ $value }} names are down for some lines, or are disabled and still queried"
-          description: "`trunkline status` names them."
+          summary: >-
+            {{ if eq $labels.kind "outage" }}No working server{{ else }}Disabled, but still queried{{ end }}:
+            {{ or $labels.name "further names" }}{{ if gt $value 1.0 }} ({{ $value }} names){{ end }}
+          description: "`trunkline status` says which users are affected, and why."
 
-      # The metric has the severity of each kind.
+      # TrunklineBrakeHolds reports the failing servers that the brake keeps in answers.
       - alert: TrunklineServerProblem
-        expr: max by (job, kind, severity) (trunkline_problems{kind=~"failing_server|flapping"}) > 0
+        expr: |
+          max by (job, kind, severity, code, name, server) (
+            trunkline_problem_names{kind!~"outage|disabled_names"} unless (
+              trunkline_problem_names{kind="failing_server", code=""} and on (job) trunkline_problem{code="brake"}))
         for: 1m
         annotations:
           runbook: docs/troubleshooting.md#what-is-wrong-now
-          summary: "{{ $value }} problems of the kind {{ $labels.kind }}"
-          description: "Users get servers that fail some or all of the time. `trunkline status` names them."
+          summary: >-
+            {{ if eq $labels.kind "failing_server" }}Users get a failing server
+            {{- else if eq $labels.kind "failover" }}Users have left a failed server
+            {{- else if eq $labels.kind "flapping" }}A server keeps failing and recovering
+            {{- else if eq $labels.kind "spare" }}A spare server or pool has failed
+            {{- else }}The problem {{ $labels.code }}{{ end }}
+            {{- with $labels.server }} ({{ . }}){{ end }}
+            {{- with $labels.name }}: {{ . }}{{ end }}{{ if gt $value 1.0 }} ({{ $value }} names){{ end }}
+          description: "`trunkline status` returns the cause."
 
       - alert: TrunklineBrakeHolds
         expr: max by (job, code) (trunkline_problem{code="brake"} == 1)
@@ -150,24 +142,6 @@ groups:
           runbook: docs/troubleshooting.md#what-is-wrong-now
           summary: The brake keeps failed servers from being taken out of answers
           description: "`trunkline status` returns the reason."
-
-      - alert: TrunklinePoolUnavailable
-        expr: max by (job, pool) (trunkline_pool_available) == 0 and max by (job, pool) (trunkline_pool_enabled) == 1
-        for: 1m
-        labels: {severity: warning}
-        annotations:
-          runbook: docs/troubleshooting.md#what-is-wrong-now
-          summary: "Pool {{ $labels.pool }} is unavailable"
-          description: Its clients get the addresses of other pools.
-
-      - alert: TrunklineAddressDown
-        expr: max by (job, address) (trunkline_address_up) == 0 and max by (job, address) (trunkline_address_enabled) == 1
-        for: 1m
-        labels: {severity: warning}
-        annotations:
-          runbook: docs/troubleshooting.md#a-server-is-wrongly-down
-          summary: "Address {{ $labels.address }} is down"
-          description: "`trunkline show address {{ $labels.address }}` returns the reason."
 
   - name: trunkline-several-nodes
     rules:

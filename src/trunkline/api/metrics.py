@@ -15,6 +15,7 @@ from prometheus_client.metrics_core import Metric
 from prometheus_client.registry import Collector
 
 from trunkline.api.errors import AccessLog
+from trunkline.api.problem_series import Labels, problem_series
 from trunkline.control.line_table.status import age_in_days
 from trunkline.control.status import status_counts
 from trunkline.control.traffic import present_loads
@@ -212,11 +213,14 @@ class _CurrentMetrics(Collector):
         properties = {_problem_labels(problem): 1.0 for problem in present}
         help_text = "The kind and severity of each of these problems, and whether several nodes share it."
         yield gauge("problem_info", help_text, properties, "code", "kind", "severity", "shared")
-        listed = node.problem_lister.list(node.problem_sources)
+        sources = node.problem_sources
+        listed = node.problem_lister.list(sources)
         counts = {(kind.name, kind.severity): listed.kinds.get(kind.name, 0) for kind in KINDS}
         yield gauge(
             "problems", "The number of problems of each kind, without those of other nodes.", counts, "kind", "severity"
         )
+        help_text = "The number of names that a problem of servers or names affects. The labels have the first ones."
+        yield gauge("problem_names", help_text, problem_series(listed.problems, sources), *Labels._fields)
         help_text = "Names without a working server for all or some lines, and disabled names that get empty answers."
         yield gauge("names_down", help_text, listed.names_down)
         yield gauge("revision", "The revision that the node answers from.", compiled.config.revision)

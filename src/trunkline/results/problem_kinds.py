@@ -23,6 +23,10 @@ class Kind:
     name: str
     severity: Literal["critical", "warning", "planned"]
 
+    def id_of(self, subject: str) -> str:
+        """The ID of the problem of this kind with this subject."""
+        return f"{self.name}:{subject}"
+
     def problem(
         self,
         subject: str,
@@ -38,7 +42,7 @@ class Kind:
     ) -> ListedProblem:
         """A problem of this kind. `subject` distinguishes it from the others of its kind."""
         return ListedProblem(
-            id=f"{self.name}:{subject}",
+            id=self.id_of(subject),
             kind=self.name,
             severity=self.severity,
             summary=str(summary),
