@@ -176,3 +176,14 @@ def test_the_buttons_of_a_card_are_for_a_site_only_if_all_of_it_is_down(down: st
     config = given.config(given.monitor(), given.addresses(*"abcd", monitors=["web"]), pools, domain)
     (problem,) = ProblemLister().list(ProblemSources(given.state(config, down), config, None, (), (), {})).problems
     assert is_lost_site(problem) == is_lost
+
+
+@pytest.mark.parametrize("language", ["en", "zh"])
+def test_punctuation_in_a_name_or_an_error_does_not_end_a_title(language: str) -> None:
+    summary = Reason("without_effect", cause=Reason("servers_down", servers="St. Louis: web; 1"))
+    assert "St. Louis: web; 1" in titled_summary(Translator(language), summary).title
+
+
+def test_no_title_ends_within_brackets() -> None:
+    summary = Reason("servers_unsteady", servers="web", cause=several([text("a"), text("b")]))
+    assert titled_summary(Translator(), summary).title.endswith("(a; b)")

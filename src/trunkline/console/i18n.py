@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import suppress
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import UTC, timedelta, timezone, tzinfo
 from functools import cached_property
 from importlib import import_module
@@ -17,7 +17,14 @@ from trunkline.documents.line_names import lines_in
 from trunkline.documents.line_summary import region_in_chinese
 from trunkline.documents.sites import site_in_chinese
 from trunkline.errors import Conflict, DocumentError, Problem
-from trunkline.reasons.catalogue import CHINESE_TEMPLATES, TEMPLATES
+from trunkline.reasons.catalogue import (
+    CHINESE_TEMPLATES,
+    OUTCOME_START,
+    TEMPLATES,
+    TITLE_END,
+    marked_templates,
+    without_marks,
+)
 from trunkline.reasons.chinese import chinese_language, place_in_chinese
 from trunkline.reasons.direction import without_direction_marks
 from trunkline.reasons.reason import ENGLISH, UNNAMED, Language, Reason, reason_of
@@ -75,6 +82,8 @@ option, and the console has an input field instead. The history stores the usual
 
 REASONS: Mapping[str, Mapping[str, str]] = {"en": ENGLISH_REASONS, "zh": CHINESE_TEMPLATES}
 """Language → reason code → template."""
+
+_MARKED_REASONS = {language: marked_templates(language) for language in REASONS}
 
 _OVERTAKEN = frozenset(
     {"document_exists", "document_changed", "document_deleted", "store_changed", "revision_changed", "changed_by"}
@@ -154,6 +163,17 @@ class Translator:
     def reason(self, reason: Reason) -> str:
         """The reason as a sentence."""
         return without_direction_marks(self._reasons(self.retitled(reason)))
+
+    @cached_property
+    def _marked_reasons(self) -> Language:
+        return replace(self._reasons, templates=_MARKED_REASONS[self.language])
+
+    def title_and_outcome(self, reason: Reason) -> tuple[str, str]:
+        """The reason without its remedy, in the two parts that its templates mark. The outcome may be empty."""
+        message, _ = self._marked_reasons.parts(reason)
+        title, _, rest = without_direction_marks(message).partition(TITLE_END)
+        _, _, outcome = rest.partition(OUTCOME_START)
+        return self.capitalized_in(reason, title), self.capitalized_in(reason, without_marks(outcome))
 
     def retitled(self, reason: Reason) -> Reason:
         """The reason with the names of machines in place of those of their only addresses."""

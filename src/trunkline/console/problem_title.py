@@ -2,15 +2,11 @@
 
 from __future__ import annotations
 
-import re
 from typing import Any, NamedTuple
 
 from trunkline.console.i18n import Translator
-from trunkline.reasons.catalogue import TEMPLATES
+from trunkline.reasons.catalogue import TEXTS
 from trunkline.reasons.reason import Reason, several
-
-_BRACKETS_OR_BREAK = re.compile(r"\([^()]*\)|（[^（）]*）|“[^”]*”|(?P<break>[:;.] |[：；。])")
-"""A title ends at the first break outside brackets and quotes."""
 
 
 class Titled(NamedTuple):
@@ -23,12 +19,9 @@ class Titled(NamedTuple):
 
 
 def titled_summary(t: Translator, summary: Reason) -> Titled:
-    """The first clause of a summary is its title."""
+    """The templates of a summary say where its title ends, and which causes stand apart."""
     short, causes = _without_causes(t.retitled(summary))
-    text = t.capitalized_in(short, t.without_remedy(short))
-    end = next((found for found in _BRACKETS_OR_BREAK.finditer(text) if found["break"]), None)
-    title = text[: end.start()] if end else text
-    outcome = t.capitalized_in(short, text[end.end() :]) if end else ""
+    title, outcome = t.title_and_outcome(short)
     return Titled(title, outcome, _cause_text(t, causes), t.remedy(short))
 
 
@@ -49,7 +42,7 @@ def _cause_text(t: Translator, causes: list[Reason]) -> str:
 
 
 def _without_causes(reason: Reason) -> tuple[Reason, list[Reason]]:
-    """The reason without the causes that it has in brackets, and those causes."""
+    """The reason without the causes that stand apart, and those causes."""
     causes: list[Reason] = []
 
     def shortened(value: Any) -> Any:
@@ -58,7 +51,7 @@ def _without_causes(reason: Reason) -> tuple[Reason, list[Reason]]:
         if not isinstance(value, Reason):
             return value
         parameters = dict(value.parameters)
-        if "[ ({cause})]" in TEMPLATES.get(value.code, "") and isinstance(parameters.get("cause"), Reason):
+        if TEXTS[value.code].cause_apart and isinstance(parameters.get("cause"), Reason):
             causes.append(parameters.pop("cause"))
         return Reason(value.code, **{name: shortened(inner) for name, inner in parameters.items()})
 

@@ -16,7 +16,7 @@ from string import Formatter
 from types import UnionType
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from trunkline.reasons.catalogue import CHINESE_TEMPLATES, TEMPLATES
+from trunkline.reasons.catalogue import CHINESE_TEMPLATES, TEMPLATES, without_marks
 from trunkline.reasons.shell import shell_arguments
 from trunkline.reasons.times import date_of
 
@@ -294,7 +294,8 @@ class Language:
             return f"{value} {singular if value == 1 else plural}"
         if isinstance(value, float):
             return f"{value:.10g}"
-        return self(value, in_brackets=in_brackets)  # a nested reason
+        nested = self(value, in_brackets=in_brackets)
+        return without_marks(nested) if in_brackets else nested  # no title ends within brackets
 
 
 def _utc_time(at: float) -> str:

@@ -11,8 +11,13 @@ class Text(NamedTuple):
     """The templates of one reason, in English and in Chinese.
 
     Both have the same parameters. `reason.form_of` describes the syntax; " | " separates the message from the remedy.
+
+    The console shows a problem as a title with an outcome below it. The title ends at the first separator between
+    `‹` and `›`, as in `{cause}‹: ›no answer changes`. Everywhere else, the separator is shown without these marks.
     """
 
     en: str
     zh: str = ""
     """Without it, the English template is shown, and `make translations` lists the reason."""
+    cause_apart: bool = False
+    """Whether the console takes the optional `cause` out of a title, and shows it below."""

@@ -68,17 +68,17 @@ TEXTS = {
         "HTTP {status}，用时 {milliseconds} ms[，经 {transport}][，重定向到 {other_host}]",
     ),
     "unexpected_status": Text(
-        "{causes:; }[; and {more} more], so a failure of the web site may go unnoticed | "
+        "{causes:‹; ›}[‹; ›and {more} more], so a failure of the web site may go unnoticed | "
         "set the monitor's host to the name that users type and its path to a page that works, "
         "or list {status} in its status_codes if that is expected",
-        "{causes:；}[；另有 {more} 项]，因此网站故障时可能无法发现 | "
+        "{causes:‹；›}[‹；›另有 {more} 项]，因此网站故障时可能无法发现 | "
         "请将监控的 host 设为用户访问的域名，path 设为可正常访问的页面；"
         "如果 {status} 符合预期，请将其列入 status_codes",
     ),
     "failed_site_passes": Text(
-        "{causes:; }[; and {more} more] | "
+        "{causes:‹; ›}[‹; ›and {more} more] | "
         "repair the web site; `trunkline set monitor {name} status_threshold=400` moves users to servers that work",
-        "{causes:；}[；另有 {more} 项] | "
+        "{causes:‹；›}[‹；›另有 {more} 项] | "
         "请修复网站；运行 `trunkline set monitor {name} status_threshold=400` 可将用户切换到正常的服务器",
     ),
     "site_fails_with_status": Text(
@@ -87,7 +87,7 @@ TEXTS = {
         "{servers} 上的网站故障，返回 HTTP {status}[（探测点：{places:、}）]，但监控 {monitor} 仍判为正常，"
         "不会切换用户",
     ),
-    "last_known_status": Text("when last seen up: {cause}", "最后一次判为正常时：{cause}"),
+    "last_known_status": Text("when last seen up‹: ›{cause}", "最后一次判为正常时‹：›{cause}"),
     "unless_users_refused": Text(
         "{advice}. If users are refused too, `trunkline set monitor {name} status_threshold=400` moves them",
         "{advice}。如果用户同样被拒绝，可运行 `trunkline set monitor {name} status_threshold=400` 切走用户",
@@ -123,9 +123,9 @@ TEXTS = {
         "监控 {monitor} 检查 {servers} 时收到 HTTP {status}[（探测点：{places:、}）]，但仍判为正常",
     ),
     "check_turned_away": Text(
-        "monitor {monitor} got its page, and now gets HTTP {status} on {servers}[ (from {places:, })]: probably a "
+        "monitor {monitor} got its page, and now gets HTTP {status} on {servers}[ (from {places:, })]‹: ›probably a "
         "sign-in gateway or a firewall responds, and the check no longer reaches the application",
-        "监控 {monitor} 此前能获取页面，现在检查 {servers} 时收到 HTTP {status}[（探测点：{places:、}）]："
+        "监控 {monitor} 此前能获取页面，现在检查 {servers} 时收到 HTTP {status}[（探测点：{places:、}）]‹：›"
         "很可能是登录网关或防火墙在响应，检查已无法到达应用",
     ),
     "passes_with_copy": Text(
@@ -201,16 +201,17 @@ TEXTS = {
     ),
     "browsers_refuse": Text("browsers refuse its certificate: {cause}", "浏览器会拒绝其证书：{cause}"),
     "refused_certificates": Text(
-        "{causes:; }[; and {more} more] | install a certificate for that name, with its intermediate certificates. "
+        "{causes:‹; ›}[‹; ›and {more} more] | install a certificate for that name, with its intermediate certificates. "
         "If users type another name, make that the monitor's `host`. The server stays in answers",
-        "{causes:；}[；另有 {more} 项] | 请安装适用于该域名的证书及其中间证书。"
+        "{causes:‹；›}[‹；›另有 {more} 项] | 请安装适用于该域名的证书及其中间证书。"
         "如果用户输入的是另一个域名，请将其设为监控的 `host`。该服务器仍留在解析结果中",
     ),
-    "certificate_of_servers": Text("{servers}: {cause}", "{servers}：{cause}"),
+    "certificate_of_servers": Text("{servers}‹: ›{cause}", "{servers}‹：›{cause}"),
     "server_certificates": Text(
-        "{causes:; }[; and {more} more] | renew the certificate and reload the web server: browsers refuse an expired "
+        "{causes:‹; ›}[‹; ›and {more} more] | renew the certificate and reload "
+        "the web server: browsers refuse an expired "
         "certificate",
-        "{causes:；}[；另有 {more} 项] | 请更新证书并重新加载 Web 服务器：浏览器会拒绝过期的证书",
+        "{causes:‹；›}[‹；›另有 {more} 项] | 请更新证书并重新加载 Web 服务器：浏览器会拒绝过期的证书",
     ),
     "dns_ok": Text("{rcode} in {milliseconds} ms", "{rcode}，用时 {milliseconds} ms"),
     "dns_rcode": Text("{rcode}, expected {expected}", "{rcode}，期望 {expected}"),

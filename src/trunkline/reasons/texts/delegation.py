@@ -61,16 +61,16 @@ TEXTS = {
         "父域的记录没有指向该区域自己任何一台正常的 NS 服务器",
     ),
     "delegation_broken": Text(
-        "the delegation of {zone} is broken: {cause}[; {ended}]",
-        "{zone} 的委派已失效：{cause}[；{ended}]",
+        "the delegation of {zone} is broken‹: ›{cause}[; {ended}]",
+        "{zone} 的委派已失效‹：›{cause}[；{ended}]",
     ),
     "delegation_faulty": Text(
-        "the delegation of {zone} has a fault: {cause}[; {ended}]",
-        "{zone} 的委派有误：{cause}[；{ended}]",
+        "the delegation of {zone} has a fault‹: ›{cause}[; {ended}]",
+        "{zone} 的委派有误‹：›{cause}[；{ended}]",
     ),
     "delegation_unchecked": Text(
-        "the delegation of {zone} could not be checked since {at}: {cause}[; {ended}]",
-        "自 {at} 起无法检查 {zone} 的委派：{cause}[；{ended}]",
+        "the delegation of {zone} could not be checked since {at}‹: ›{cause}[; {ended}]",
+        "自 {at} 起无法检查 {zone} 的委派‹：›{cause}[；{ended}]",
     ),
     "sign_again": Text(
         "`trunkline set zone {name} dnssec=true` signs it again at once, with the same key",

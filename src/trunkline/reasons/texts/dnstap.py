@@ -4,12 +4,12 @@ from trunkline.reasons.texts import Text
 
 TEXTS = {
     "dnstap_waiting": Text(
-        "dnstap cannot write to {destination}, so its messages wait in memory: {cause}",
-        "dnstap 无法写入 {destination}，消息暂存在内存中：{cause}",
+        "dnstap cannot write to {destination}, so its messages wait in memory‹: ›{cause}",
+        "dnstap 无法写入 {destination}，消息暂存在内存中‹：›{cause}",
     ),
     "dnstap_lost": Text(
-        "dnstap has lost {count} of its messages to {destination}: {cause}",
-        "发往 {destination} 的 dnstap 消息已丢失 {count} 条：{cause}",
+        "dnstap has lost {count} of its messages to {destination}‹: ›{cause}",
+        "发往 {destination} 的 dnstap 消息已丢失 {count} 条‹：›{cause}",
     ),
     "dnstap_behind": Text(
         "the queue was full, but messages are being written | if the number grows, use a faster receiver or disk",

@@ -130,9 +130,9 @@ TEXTS = {
     ),
     # The problems of a node
     "hosts_internal": Text(
-        "flattening: {causes:; }[; and {more} more] | use a resolver with the public view (--resolver); if the users "
+        "flattening‹: ›{causes:; }[; and {more} more] | use a resolver with the public view (--resolver); if the users "
         "are internal too, name the network with --allow-destination",
-        "域名展平：{causes:；}[；另有 {more} 个] | 请使用返回公网结果的 Local DNS（--resolver）；"
+        "域名展平‹：›{causes:；}[；另有 {more} 个] | 请使用返回公网结果的 Local DNS（--resolver）；"
         "如果用户也在内网，请用 --allow-destination 指明该网络",
     ),
     "host_internal": Text(
@@ -140,22 +140,22 @@ TEXTS = {
         "{host} 解析为 {ip}，互联网上的用户无法访问该地址",
     ),
     "hosts_not_by_line": Text(
-        "flattening is not by line: users of {lines:, } get the same IP addresses of {hosts:, }[ and {more} more], "
+        "flattening is not by line‹: ›users of {lines:, } get the same IP addresses of {hosts:, }[ and {more} more], "
         "because the resolver drops client subnets, or the host ignores them | name a resolver that passes them on "
         "(--resolver), or run an agent on each of these lines",
-        "域名展平未区分线路：Local DNS 丢弃了客户端子网，或主机忽略了客户端子网，{lines:、} 的用户得到 {hosts:、}"
+        "域名展平未区分线路‹：›Local DNS 丢弃了客户端子网，或主机忽略了客户端子网，{lines:、} 的用户得到 {hosts:、}"
         "[ 及另外 {more} 个主机] 的相同 IP 地址 | "
         "请指定会转发客户端子网的 Local DNS（--resolver），或在这些线路上分别运行探针",
     ),
     "lookups_late": Text(
-        "flattened hosts are looked up more than {seconds} s late, so users may get outdated IP addresses; the limit "
+        "flattened hosts are looked up more than {seconds} s late, so users may get outdated IP addresses‹; ›the limit "
         "is {rate} lookups a second | flatten fewer hosts, give them longer TTLs, or use a faster resolver",
-        "展平主机的解析已延迟超过 {seconds} 秒，用户可能解析到过期的 IP 地址；上限为每秒 {rate} 次解析 | "
+        "展平主机的解析已延迟超过 {seconds} 秒，用户可能解析到过期的 IP 地址‹；›上限为每秒 {rate} 次解析 | "
         "请减少展平的主机、加大其 TTL，或使用更快的 Local DNS",
     ),
     "hosts_unresolved": Text(
-        "flattening: {causes:; }[; and {more} more] | check the host names, and the resolver (--resolver)",
-        "域名展平：{causes:；}[；另有 {more} 个] | 请检查主机名和 Local DNS（--resolver）",
+        "flattening‹: ›{causes:; }[; and {more} more] | check the host names, and the resolver (--resolver)",
+        "域名展平‹：›{causes:；}[；另有 {more} 个] | 请检查主机名和 Local DNS（--resolver）",
     ),
     "lookup_fails": Text(
         "{host} cannot be resolved at {location}[ for the line {line}] ({cause}), so clients get its last IP "

@@ -13,7 +13,7 @@ TEXTS = {
         "{name}[ 及另外 {more:,} 个域名]（可能还有 {count} 个域名）",
     ),
     "users_may_be_affected": Text(
-        "[{name}][{names}]: {users} may be affected", "[{name}][{names}]：{users}可能受到影响"
+        "[{name}][{names}]‹: ›{users} may be affected", "[{name}][{names}]‹：›{users}可能受到影响"
     ),
     "cause_location": Text(
         "only the location {location} refuses the certificates: check its clock and root certificates",

@@ -255,9 +255,9 @@ TEXTS = {
     ),
     # Removed members
     "node_refused": Text(
-        "node {nodes:, } does not accept this node's token: this node was removed or replaced, or that node has lost "
+        "node {nodes:, } does not accept this node's token‹: ›this node was removed or replaced, or that node has lost "
         "its store. This node answers from its last configuration: stop it, or invite it again from another node",
-        "节点 {nodes:、} 不接受本节点的令牌：本节点已被移除或替换，或者对方的存储已丢失。"
+        "节点 {nodes:、} 不接受本节点的令牌‹：›本节点已被移除或替换，或者对方的存储已丢失。"
         "本节点按最后的配置应答：请停止本节点，或从其他节点重新邀请",
     ),
     "agent_removed": Text(

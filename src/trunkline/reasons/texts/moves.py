@@ -90,8 +90,8 @@ TEXTS = {
         "如果您的节点沿用这些名称，请在 move.nameservers 中填写对方的 IP 地址",
     ),
     "move_broken": Text(
-        "the move of zone {name} has a fault: {cause} | `trunkline zone dnssec {name}` shows the next step",
-        "区域 {name} 的迁移有误：{cause} | `trunkline zone dnssec {name}` 会给出下一步",
+        "the move of zone {name} has a fault‹: ›{cause} | `trunkline zone dnssec {name}` shows the next step",
+        "区域 {name} 的迁移有误‹：›{cause} | `trunkline zone dnssec {name}` 会给出下一步",
     ),
     "move_new_key": Text(
         "the other provider of zone {name} has the new key {tags:, }, which the nodes do not publish | "
@@ -100,16 +100,16 @@ TEXTS = {
         "请暂勿修改 NS 记录；`trunkline zone dnssec {name}` 会给出需要加入 move.keys 的记录",
     ),
     "move_unchecked": Text(
-        "the move of zone {name} could not be checked for an hour, so no wait begins and no fault is noticed: "
+        "the move of zone {name} could not be checked for an hour, so no wait begins and no fault is noticed‹: ›"
         "{cause} | set the zone's parent_server, or the node's --resolver",
-        "区域 {name} 的迁移已有一小时无法检查，因此等待不会开始计时，故障也无法发现：{cause} | "
+        "区域 {name} 的迁移已有一小时无法检查，因此等待不会开始计时，故障也无法发现‹：›{cause} | "
         "请设置区域的 parent_server，或节点的 --resolver",
     ),
     "move_overdue": Text(
-        "zone {names:, }[ and {more:,} more] has been moving between providers for more than {days} days; until the "
+        "zone {names:, }[ and {more:,} more] has been moving between providers for more than {days} days‹; ›until the "
         "move is finished, the other provider's keys stay valid, and the zone's key cannot be replaced | "
         "`trunkline zone dnssec {name}` shows the next step",
-        "区域 {names:、}[ 及另外 {more:,} 个区域] 的迁移已超过 {days} 天；迁移完成之前，对方服务商的密钥一直有效，"
+        "区域 {names:、}[ 及另外 {more:,} 个区域] 的迁移已超过 {days} 天‹；›迁移完成之前，对方服务商的密钥一直有效，"
         "区域的密钥也无法更换 | `trunkline zone dnssec {name}` 会给出下一步",
     ),
     "move_or_delete_keys": Text(

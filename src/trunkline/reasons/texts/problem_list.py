@@ -11,8 +11,8 @@ TEXTS = {
         "{count:,} 个域名[通过 {version} 访问时][对{lines:、}]不可用[，其中 {partly:,} 个仅影响部分线路]",
     ),
     "check_fails_everywhere": Text(
-        "[{name}][{names}]: the check fails on all servers, but users may be unaffected",
-        "[{name}][{names}]：检查在所有服务器上都未通过，但用户可能未受影响",
+        "[{name}][{names}]‹: ›the check fails on all servers, but users may be unaffected",
+        "[{name}][{names}]‹：›检查在所有服务器上都未通过，但用户可能未受影响",
     ),
     "others_may_be_down": Text("{count:more name|more names} may be affected", "另有 {count} 个域名可能受到影响"),
     "all_sites": Text("all {count} sites", "全部 {count} 个站点"),
@@ -30,8 +30,8 @@ TEXTS = {
         "{names} are down[ over {version}][ for {lines:, }]", "{names}[通过 {version} 访问时][对{lines:、}]不可用"
     ),
     "no_working_server": Text(
-        "no working server for {name}[ and {more:,} more][ over {version}][ on {lines:, }][: {causes:; }]",
-        "{name} [及另外 {more:,} 个域名][通过 {version} 访问时][对{lines:、}]没有可用的服务器[：{causes:；}]",
+        "no working server for {name}[ and {more:,} more][ over {version}][ on {lines:, }][‹: ›{causes:‹; ›}]",
+        "{name} [及另外 {more:,} 个域名][通过 {version} 访问时][对{lines:、}]没有可用的服务器[‹：›{causes:‹；›}]",
     ),
     "problem_undescribed": Text(
         "{name} has a problem, which an internal error keeps from being described | see the node's log",
@@ -42,44 +42,52 @@ TEXTS = {
         "{name} 的检查没有失败，可运行 `trunkline undrain {name}` 恢复 {names} 的服务",
     ),
     "users_get_failing": Text(
-        "users of {count:name|names} get a failing server: {cause}",
-        "{count} 个域名的用户仍解析到故障服务器：{cause}",
+        "users of {count:name|names} get a failing server‹: ›{cause}",
+        "{count} 个域名的用户仍解析到故障服务器‹：›{cause}",
     ),
     "brake_keeps_failing": Text(
-        "users of {count:name|names} get a failing server, because the brake holds changes: {cause} "
+        "users of {count:name|names} get a failing server, because the brake holds changes‹: ›{cause} "
         "| see `trunkline brake`",
-        "切换保护暂缓了变更，{count} 个域名的用户仍解析到故障服务器：{cause} | 请查看 `trunkline brake`",
+        "切换保护暂缓了变更，{count} 个域名的用户仍解析到故障服务器‹：›{cause} | 请查看 `trunkline brake`",
     ),
     "brake_holds": Text(
-        "the brake holds changes: {cause} | see `trunkline brake`",
-        "切换保护暂缓了变更：{cause} | 请查看 `trunkline brake`",
+        "the brake holds changes‹: ›{cause} | see `trunkline brake`",
+        "切换保护暂缓了变更‹：›{cause} | 请查看 `trunkline brake`",
     ),
     "failed_over": Text(
-        "{cause}: {count:name|names} moved[ to {servers}]",
-        "{cause}：{count} 个域名已切换[到 {servers}]",
+        "{cause}‹: ›{count:name|names} moved[ to {servers}]",
+        "{cause}‹：›{count} 个域名已切换[到 {servers}]",
     ),
     "users_get_working": Text(
-        "{cause}: users get only working IP addresses",
-        "{cause}：用户只会解析到正常的 IP 地址",
+        "{cause}‹: ›users get only working IP addresses",
+        "{cause}‹：›用户只会解析到正常的 IP 地址",
     ),
-    "without_effect": Text("{cause}: no answer changes", "{cause}：解析结果不受影响"),
-    "cannot_replace": Text("{cause}: cannot replace {servers}", "{cause}：无法接替 {servers}"),
-    "servers_down": Text("{servers} down[ for {lines:, }][ ({cause})]", "{servers} [对{lines:、}]异常[（{cause}）]"),
-    "servers_failing": Text("{servers} failing[ ({cause})]", "{servers} 检查失败[（{cause}）]"),
+    "without_effect": Text("{cause}‹: ›no answer changes", "{cause}‹：›解析结果不受影响"),
+    "cannot_replace": Text("{cause}‹: ›cannot replace {servers}", "{cause}‹：›无法接替 {servers}"),
+    "servers_down": Text(
+        "{servers} down[ for {lines:, }][ ({cause})]", "{servers} [对{lines:、}]异常[（{cause}）]", cause_apart=True
+    ),
+    "servers_failing": Text("{servers} failing[ ({cause})]", "{servers} 检查失败[（{cause}）]", cause_apart=True),
     "servers_unsteady": Text("{servers} unsteady ({cause})", "{servers} 不稳定（{cause}）"),
     "servers_often_fail": Text("many checks of {servers} fail", "{servers} 的检查频繁失败"),
-    "servers_drained": Text("{servers} drained[ ({cause})]", "{servers} 已摘除[（{cause}）]"),
-    "servers_forced_down": Text("{servers} forced down[ ({cause})]", "{servers} 已强制下线[（{cause}）]"),
-    "pools_empty": Text("pool {pools} unusable[ ({cause})]", "地址池 {pools} 无法使用[（{cause}）]"),
+    "servers_drained": Text("{servers} drained[ ({cause})]", "{servers} 已摘除[（{cause}）]", cause_apart=True),
+    "servers_forced_down": Text(
+        "{servers} forced down[ ({cause})]", "{servers} 已强制下线[（{cause}）]", cause_apart=True
+    ),
+    "pools_empty": Text("pool {pools} unusable[ ({cause})]", "地址池 {pools} 无法使用[（{cause}）]", cause_apart=True),
     "first_names": Text("{names:, }[ and {more:,} more]", "{names:、}[ 及另外 {more:,} 个]"),
     "version_of_server": Text("{version} of {name}", "{name} 的 {version}"),
     "part_of_server": Text("part of {name}", "{name} 的部分地址"),
     "server_is_down": Text("{name} is down ({count:name|names})", "{name} 异常（{count} 个域名）"),
     "site_is_down": Text(
-        "{name} is down[ ({cause})][: its users get {servers}]", "{name}异常[（{cause}）][：其用户已切换到{servers}]"
+        "{name} is down[ ({cause})][‹: ›its users get {servers}]",
+        "{name}异常[（{cause}）][‹：›其用户已切换到{servers}]",
+        cause_apart=True,
     ),
     "sites_are_down": Text(
-        "{name} are down[ ({cause})][: their users get {servers}]", "{name}异常[（{cause}）][：其用户已切换到{servers}]"
+        "{name} are down[ ({cause})][‹: ›their users get {servers}]",
+        "{name}异常[（{cause}）][‹：›其用户已切换到{servers}]",
+        cause_apart=True,
     ),
     "site_is_up": Text("{name} is up again", "{name}已恢复"),
     "sites_are_up": Text("{name} are up again", "{name}已恢复"),
@@ -108,18 +116,18 @@ TEXTS = {
         "[, where {count:other name works|other names work}]",
         "{name} 及另外 {more:,} 个域名{servers}的[ {version} ]检查失败[，其上另外 {count} 个域名正常]",
     ),
-    "fault_with_cause": Text("{title}[ ({cause})]", "{title}[（{cause}）]"),
+    "fault_with_cause": Text("{title}[ ({cause})]", "{title}[（{cause}）]", cause_apart=True),
     "other_names_work": Text("{count:other name works|other names work}", "另外 {count} 个域名正常"),
     "server_flaps": Text("{name} is flapping, {cause}", "{name} 状态抖动，{cause}"),
     "flaps": Text("{count:change|changes} in {minutes} min", "{minutes} 分钟内变化 {count} 次"),
     "incident": Text("{name}[ ({endpoint})]: {cause}; {effect}", "{name}[（{endpoint}）]：{cause}；{effect}"),
-    "not_answering": Text("the node does not answer DNS queries: {cause}", "节点未应答 DNS 查询：{cause}"),
+    "not_answering": Text("the node does not answer DNS queries‹: ›{cause}", "节点未应答 DNS 查询‹：›{cause}"),
     "maintenance_starts": Text(
-        "maintenance of {servers} starts at {at}: {why}[; with the present health, that leaves {outage}]",
-        "{servers} 将于 {at} 开始维护：{why}[；按当前的健康状态，届时 {outage}]",
+        "maintenance of {servers} starts at {at}‹: ›{why}[; with the present health, that leaves {outage}]",
+        "{servers} 将于 {at} 开始维护‹：›{why}[；按当前的健康状态，届时 {outage}]",
     ),
     "disabled_names": Text(
-        "disabled, without records, and still queried: {name}[ and {more:,} more]",
+        "disabled, without records, and still queried‹: ›{name}[ and {more:,} more]",
         "{name} [及另外 {more:,} 个域名]已停用且没有记录，但仍有查询",
     ),
     "disabled_names_advice": Text(
@@ -128,7 +136,7 @@ TEXTS = {
     ),
     "disabled_names_title": Text("disabled names are still queried", "已停用的域名仍有查询"),
     "overload_title": Text("servers are above their capacity", "服务器负载超过容量"),
-    "at_nodes": Text("at {nodes:, }: {cause}", "节点 {nodes:、}：{cause}"),
+    "at_nodes": Text("at {nodes:, }‹: ›{cause}", "节点 {nodes:、}‹：›{cause}"),
     "more_node_problems": Text(
         "{count:more problem|more problems} | run `trunkline status` on that node",
         "另有 {count} 个问题 | 请在该节点上运行 `trunkline status`",
@@ -138,10 +146,10 @@ TEXTS = {
         "{nodes:、} 的问题未知，因为没有收到其状态",
     ),
     "channel_fails": Text(
-        "alerts do not reach [channel {number} of ]the contact group {name}: {error}"
+        "alerts do not reach [channel {number} of ]the contact group {name}‹: ›{error}"
         "[; {more:more channel fails|more channels fail} too] | "
         "repair it, then run `trunkline alerts test {name}` on the same node",
-        "告警无法送达联系人 {name}[ 的第 {number} 个渠道]：{error}[；另有 {more} 个渠道也发送失败] | "
+        "告警无法送达联系人 {name}[ 的第 {number} 个渠道]‹：›{error}[；另有 {more} 个渠道也发送失败] | "
         "修复后，请在同一节点上运行 `trunkline alerts test {name}`",
     ),
     "no_recipient": Text(

@@ -20,9 +20,9 @@ TEXTS = {
     "diff_wrong_digest": Text("the result of a diff has the wrong digest", "应用差异后的摘要不符"),
     "diff_does_not_fit": Text("a diff does not fit the stored object", "差异与存储中的对象不匹配"),
     "diffs_unsupported": Text("this store does not keep the texts of objects", "该存储不保存对象的文本"),
-    "etcd_user_refused": Text("etcd refuses the user {user}: {error}", "etcd 拒绝了用户 {user}：{error}"),
-    "etcd_request_refused": Text("etcd refuses this: {error}", "etcd 拒绝了该请求：{error}"),
-    "etcd_unreachable": Text("etcd does not answer: {error}", "etcd 没有响应：{error}"),
+    "etcd_user_refused": Text("etcd refuses the user {user}‹: ›{error}", "etcd 拒绝了用户 {user}‹：›{error}"),
+    "etcd_request_refused": Text("etcd refuses this‹: ›{error}", "etcd 拒绝了该请求‹：›{error}"),
+    "etcd_unreachable": Text("etcd does not answer‹: ›{error}", "etcd 没有响应‹：›{error}"),
     "nothing_to_move": Text("there is nothing to move: the store is empty", "没有可迁移的内容：存储为空"),
     "etcd_prefix_taken": Text(
         "another node began to write to this prefix meanwhile",

@@ -19,7 +19,7 @@ TEXTS = {
         "users[ of {names}] get no page: the web site fails", "用户无法打开[ {names} 的]页面：网站故障"
     ),
     "users_without_page": Text(
-        "users of {names} get no page: {cause}[. {way_out}]", "用户无法打开 {names} 的页面：{cause}[。{way_out}]"
+        "users of {names} get no page‹: ›{cause}[. {way_out}]", "用户无法打开 {names} 的页面‹：›{cause}[。{way_out}]"
     ),
     "move_users": Text(
         "To move the users now, run `trunkline {command}`[, and drain {more} more]"
@@ -27,16 +27,18 @@ TEXTS = {
         "如需立即切走用户，请运行 `trunkline {command}`[，并将其余 {more} 台摘流]"
         "[。运行 `trunkline set monitor {name} verify=true` 后，用户会自动避开此类服务器]",
     ),
-    "page_being_confirmed": Text("users of {names} got no page; {cause}", "用户此前无法打开 {names} 的页面；{cause}"),
+    "page_being_confirmed": Text(
+        "users of {names} got no page‹; ›{cause}", "用户此前无法打开 {names} 的页面‹；›{cause}"
+    ),
     "page_fails": Text(
         "{name} fails on {server}, which passes its checks: {cause}",
         "{name} 在 {server} 上无法访问，但它的健康检查仍然通过：{cause}",
     ),
     "shared_name_fails": Text(
-        "{causes:; }[; and {more} more]. Other addresses do not have this fault, but no users move, because "
+        "{causes:‹; ›}[‹; ›and {more} more]‹. ›Other addresses do not have this fault, but no users move, because "
         "the shared check passes | repair the web site on that server"
         "[. To let the name leave such a server by itself, run `trunkline set domain {name} fail_over_alone=true`]",
-        "{causes:；}[；另有 {more} 项]。其他地址没有此故障，但共用的健康检查仍然通过，因此用户不会被切走 | "
+        "{causes:‹；›}[‹；›另有 {more} 项]‹。›其他地址没有此故障，但共用的健康检查仍然通过，因此用户不会被切走 | "
         "请修复该服务器上的站点"
         "[。如需让域名自动切离此类服务器，请运行 `trunkline set domain {name} fail_over_alone=true`]",
     ),
@@ -44,23 +46,23 @@ TEXTS = {
         "[{names}: ]users are kept away[ from {servers}]", "[{names}：]用户已避开故障服务器[ {servers}]"
     ),
     "name_failed_over": Text(
-        "{causes:; }[; and {more} more][. Users get other servers until {servers} can serve {names} again]",
-        "{causes:；}[；另有 {more} 项][。在 {servers} 恢复提供 {names} 之前，用户会解析到其他服务器]",
+        "{causes:‹; ›}[‹; ›and {more} more][‹. ›Users get other servers until {servers} can serve {names} again]",
+        "{causes:‹；›}[‹；›另有 {more} 项][‹。›在 {servers} 恢复提供 {names} 之前，用户会解析到其他服务器]",
     ),
     "fault_only_down_server": Text(
         "[{names}: ]only a server that is down is left", "[{names}：]只剩下检查失败的服务器"
     ),
     "only_down_server": Text(
-        "users of {names} get {servers}, which is down but still responds, because the page fails on {failing}. "
+        "users of {names} get {servers}, which is down but still responds, because the page fails on {failing}‹. ›"
         "Repair either server",
-        "{names} 的页面在 {failing} 上访问失败，因此用户解析到检查失败但仍有响应的 {servers}。请修复其中任意一台",
+        "{names} 的页面在 {failing} 上访问失败，因此用户解析到检查失败但仍有响应的 {servers}‹。›请修复其中任意一台",
     ),
     "page_not_yet_seen": Text(
         "{names} had only a server that was down, and has not been seen to work since",
         "{names} 此前只剩下检查失败的服务器，此后尚未确认其页面正常",
     ),
     "name_has_returned": Text("{names}: users get {servers} again", "{names}：用户已切回 {servers}"),
-    "names_failed_on": Text("{names} failed on {servers}: {cause}", "{names} 在 {servers} 上访问失败：{cause}"),
+    "names_failed_on": Text("{names} failed on {servers}‹: ›{cause}", "{names} 在 {servers} 上访问失败‹：›{cause}"),
     "name_avoids": Text(
         "it has left {server}, where its page failed: {cause}", "已切离 {server}，其上的页面访问失败：{cause}"
     ),
@@ -82,21 +84,23 @@ TEXTS = {
         "请开启该设置。之后会有一个节点为这些域名向每台服务器发送请求，每分钟最多 40 个",
     ),
     "shared_name_answers": Text(
-        "{names} answers {status} on {servers}[; {gate} may come from a sign-in gateway or a firewall]",
-        "{names} 在 {servers} 上返回 {status}[；{gate} 可能来自登录网关或防火墙，未必影响用户]",
+        "{names} answers {status} on {servers}[‹; ›{gate} may come from a sign-in gateway or a firewall]",
+        "{names} 在 {servers} 上返回 {status}[‹；›{gate} 可能来自登录网关或防火墙，未必影响用户]",
     ),
     "shared_names_answer": Text(
-        "{names} answer {status} on {servers}[; {gate} may come from a sign-in gateway or a firewall]",
-        "{names} 在 {servers} 上均返回 {status}[；{gate} 可能来自登录网关或防火墙，未必影响用户]",
+        "{names} answer {status} on {servers}[‹; ›{gate} may come from a sign-in gateway or a firewall]",
+        "{names} 在 {servers} 上均返回 {status}[‹；›{gate} 可能来自登录网关或防火墙，未必影响用户]",
     ),
-    "shared_name_fails_on": Text("{names} fails on {servers}: {cause}", "{names} 在 {servers} 上访问失败：{cause}"),
-    "shared_names_fail_on": Text("{names} fail on {servers}: {cause}", "{names} 在 {servers} 上均访问失败：{cause}"),
+    "shared_name_fails_on": Text("{names} fails on {servers}‹: ›{cause}", "{names} 在 {servers} 上访问失败‹：›{cause}"),
+    "shared_names_fail_on": Text(
+        "{names} fail on {servers}‹: ›{cause}", "{names} 在 {servers} 上均访问失败‹：›{cause}"
+    ),
     "only_page_checked": Text(
         "the checks ask only for {pages}, so other names are not known to be down",
         "健康检查只请求 {pages}，因此尚不能确定其他域名是否不可用",
     ),
     "note_on_outage": Text("Note: {note}.", "注意：{note}。"),
-    "certificate_of_names": Text("{servers}, for {names}: {cause}", "{servers} 上的 {names}：{cause}"),
+    "certificate_of_names": Text("{servers}, for {names}‹: ›{cause}", "{servers} 上的 {names}‹：›{cause}"),
     "certificate_for_another_name": Text("it was issued for another name", "证书是为其他域名签发的"),
     "install_certificate_of_name": Text(
         "install a certificate for that name, with its intermediate certificates.[ If the name is no web site, run "
@@ -105,7 +109,7 @@ TEXTS = {
         "[如果该域名不是网站，请运行 `trunkline doctor --accept {gap} --reason TEXT`。]"
         "该服务器仍留在解析结果中",
     ),
-    "shared_name_fails_everywhere": Text("{causes:; }[; and {more} more]", "{causes:；}[；另有 {more} 项]"),
+    "shared_name_fails_everywhere": Text("{causes:‹; ›}[‹; ›and {more} more]", "{causes:‹；›}[‹；›另有 {more} 项]"),
     "repair_or_accept": Text(
         "{name} works on no server in answers: repair it. If the change is meant to last, run "
         "`trunkline doctor --accept {gap} --reason TEXT`",
@@ -122,13 +126,13 @@ TEXTS = {
         "renew the certificate and reload the web server, or its users will be moved if another server works",
         "请更新证书并重新加载 Web 服务器，否则证书过期后，只要还有可用的服务器，其用户就会被切换",
     ),
-    "on_server_out": Text("{cause}; the server is now down or drained", "{cause}；该服务器现已故障或被摘除"),
+    "on_server_out": Text("{cause}‹; ›the server is now down or drained", "{cause}‹；›该服务器现已故障或被摘除"),
     "faults_of_servers_out": Text(
-        "{causes:; }[; and {more} more] | repair this before the server returns; a good response ends the problem",
-        "{causes:；}[；另有 {more} 项] | 请在服务器恢复使用前修复；收到正常响应后问题即结束",
+        "{causes:‹; ›}[‹; ›and {more} more] | repair this before the server returns; a good response ends the problem",
+        "{causes:‹；›}[‹；›另有 {more} 项] | 请在服务器恢复使用前修复；收到正常响应后问题即结束",
     ),
     "faults_until_recently": Text(
-        "last seen: {causes:; }[; and {more} more]", "此前发现：{causes:；}[；另有 {more} 项]"
+        "last seen‹: ›{causes:; }[; and {more} more]", "此前发现‹：›{causes:；}[；另有 {more} 项]"
     ),
     "fault_closed": Text("closed without a repair: {title}", "已关闭，未确认修复：{title}"),
     "notice_came_true": Text("a server's certificate has expired", "服务器的证书已过期"),

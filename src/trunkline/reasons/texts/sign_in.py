@@ -22,8 +22,8 @@ TEXTS = {
         "尚未配置单点登录 | 请使用令牌，或请管理员在设置中配置 `sign_in`",
     ),
     "sign_in_fails": Text(
-        "users cannot sign in, but tokens still work: {cause}",
-        "用户无法单点登录，令牌仍可使用：{cause}",
+        "users cannot sign in, but tokens still work‹: ›{cause}",
+        "用户无法单点登录，令牌仍可使用‹：›{cause}",
     ),
     "sign_ins_too_many": Text(
         "there are too many attempts to sign in | try again in a minute, or use a token",

@@ -27,8 +27,8 @@ TEXTS = {
         "但可用 `trunkline log answers` 查看各线路的地址",
     ),
     "servers_full": Text(
-        "spill-over in {count:name|names}[, full: {servers}]; {sentences:; }[; and {more} more]",
-        "{count} 个域名发生容量溢出[，{servers} 已满]：{sentences:；}[；另有 {more} 项]",
+        "spill-over in {count:name|names}[, full‹: ›{servers}]‹; ›{sentences:; }[; and {more} more]",
+        "{count} 个域名发生容量溢出[，{servers} 已满]‹：›{sentences:；}[；另有 {more} 项]",
     ),
     "spill_clients": Text(
         "clients on {lines:, }[ and {other_lines} more lines] get {shares}",
@@ -36,8 +36,8 @@ TEXTS = {
     ),
     "spill_all_clients": Text("all clients get {shares}", "所有用户解析到 {shares}"),
     "spilling": Text(
-        "{cause}[; {sender}] | if this lasts, add a server or bring a failed one back",
-        "{cause}[；{sender}] | 如果持续如此，请增加服务器或恢复故障的服务器",
+        "{cause}[‹; ›{sender}] | if this lasts, add a server or bring a failed one back",
+        "{cause}[‹；›{sender}] | 如果持续如此，请增加服务器或恢复故障的服务器",
     ),
     "spill_advice": Text(
         "If this lasts, add a server or bring a failed one back.",

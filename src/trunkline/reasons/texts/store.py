@@ -132,10 +132,10 @@ TEXTS = {
     "store_closed": Text("the store was closed", "存储已关闭"),
     "documents_not_read": Text("the node has not read its configuration yet: {cause}", "节点尚未读取配置：{cause}"),
     "store_not_opened": Text(
-        "the store has not opened yet: it is waiting for the disk, another program or etcd",
-        "存储尚未打开：正在等待磁盘、其他程序或 etcd",
+        "the store has not opened yet‹: ›it is waiting for the disk, another program or etcd",
+        "存储尚未打开‹：›正在等待磁盘、其他程序或 etcd",
     ),
-    "internal_error": Text("an internal error: {error}", "内部错误：{error}"),
+    "internal_error": Text("an internal error‹: ›{error}", "内部错误‹：›{error}"),
     "document_exists": Text(
         "{document} already exists, at revision {revision}: choose another name, or change the existing object",
         "{document} 已存在（配置版本 {revision}）：请使用其他名称，或修改现有对象",
@@ -234,10 +234,10 @@ TEXTS = {
         f"对方节点的配置版本 {{revision}} 与从节点的内容不同：两者的配置不一致 | {_WHICH_DOCUMENTS.zh}",
     ),
     "disk_filling": Text(
-        "the disk of {folder} has only {free:,} MB free, and the store takes {store:,} MB. A full disk stops all "
+        "the disk of {folder} has only {free:,} MB free, and the store takes {store:,} MB‹. ›A full disk stops all "
         "writes | make room until {enough:,} MB are free: remove old backups or other files, or lower "
         "`retention.history_days` or `retention.log_megabytes` in the settings",
-        "{folder} 所在的磁盘只剩 {free:,} MB 可用，存储占用 {store:,} MB。磁盘写满后将无法写入 | "
+        "{folder} 所在的磁盘只剩 {free:,} MB 可用，存储占用 {store:,} MB‹。›磁盘写满后将无法写入 | "
         "请腾出空间，使可用空间达到 {enough:,} MB：删除旧备份或其他文件，或调低设置中的 "
         "`retention.history_days` 或 `retention.log_megabytes`",
     ),
@@ -255,9 +255,10 @@ TEXTS = {
         "`etcdctl compact REVISION`、`etcdctl defrag --cluster`、`etcdctl alarm disarm`",
     ),
     "etcd_not_compacted": Text(
-        "etcd does not let this node compact its history, so its database grows until it refuses writes: {error} | "
+        "etcd does not let this node compact its history, so its database grows until it refuses writes‹: ›{error} | "
         "give this node's etcd user the role root, or start etcd with --auto-compaction-retention=1h",
-        "etcd 不允许本节点压缩历史，其数据库将持续增长，直至拒绝写入：{error} | 请为本节点的 etcd 用户授予 root 角色，"
+        "etcd 不允许本节点压缩历史，其数据库将持续增长，直至拒绝写入‹：›"
+        "{error} | 请为本节点的 etcd 用户授予 root 角色，"
         "或用 --auto-compaction-retention=1h 启动 etcd",
     ),
     "etcd_alarm": Text(
@@ -269,8 +270,8 @@ TEXTS = {
         "no answer from {url}[ through the proxy {proxy}] in time", "{url} 未及时响应[（经代理服务器 {proxy}）]"
     ),
     "node_unreachable": Text(
-        "no node answers at {url}[ through the proxy {proxy}]: {error} | is `trunkline serve` running?",
-        "{url} 没有节点响应[（经代理服务器 {proxy}）]：{error} | `trunkline serve` 是否在运行？",
+        "no node answers at {url}[ through the proxy {proxy}]‹: ›{error} | is `trunkline serve` running?",
+        "{url} 没有节点响应[（经代理服务器 {proxy}）]‹：›{error} | `trunkline serve` 是否在运行？",
     ),
     "check_proxy": Text(
         "check that the proxy runs, permits that port and reaches the node; or add the node's host to NO_PROXY",

@@ -24,12 +24,12 @@ TEXTS = {
         "{name} 在本节点每秒将承担 {rate} 次查询，为其单节点容量（{capacity}）的 {percent}%",
     ),
     "overload": Text(
-        "overload: {causes:; }[; and {more} more][; {sender}]"
+        "overload‹: ›{causes:; }[; and {more} more][; {sender}]"
         "[; spill-over has found no shares that relieve {too_coarse:, }: "
         "a resolver without client subnets may be too large for the room on any server] | "
         "add a server, bring a failed one back, or correct the capacity[; "
         "with spill_over, other servers would take the excess of {without_spill:, }]",
-        "过载：{causes:；}[；另有 {more} 个][；{sender}]"
+        "过载‹：›{causes:；}[；另有 {more} 个][；{sender}]"
         "[；容量溢出未找到能缓解 {too_coarse:、} 的比例："
         "可能是某个不发送客户端子网的 Local DNS 查询量过大，任何服务器都容纳不下] | "
         "请增加服务器、恢复故障的服务器，或更正容量"
@@ -41,15 +41,17 @@ TEXTS = {
         "本节点上针对 {name} 的查询约有 {percent}% 来自 {sender}；如果该来源不是大型 Local DNS，请设置限速",
     ),
     "clients_hidden": Text(
-        "most users get the default line, because queries without a client subnet come from private addresses: "
+        "most users get the default line, because queries without a client subnet come from private addresses‹: ›"
         "{addresses:, }[ and {more} more] | keep the source addresses: use the host's network for a container, "
         "`externalTrafficPolicy: Local` in Kubernetes, or --dns-proxy behind a proxy. "
         "If these are your own resolvers, put them in a custom line",
-        "多数用户使用默认线路，因为不带客户端子网的查询来自私有地址：{addresses:、}[ 及另外 {more} 个] | "
+        "多数用户使用默认线路，因为不带客户端子网的查询来自私有地址‹：›{addresses:、}[ 及另外 {more} 个] | "
         "请保留源地址：容器使用主机网络，Kubernetes 使用 `externalTrafficPolicy: Local`，位于代理之后时使用 "
         "--dns-proxy。如果这些地址是自己的 Local DNS，请将其加入自定义线路",
     ),
-    "dns_proxy": Text("messages to --dns-proxy are dropped: {causes:; }", "发往 --dns-proxy 的消息被丢弃：{causes:；}"),
+    "dns_proxy": Text(
+        "messages to --dns-proxy are dropped‹: ›{causes:; }", "发往 --dns-proxy 的消息被丢弃‹：›{causes:；}"
+    ),
     "proxy_untrusted": Text(
         "{sender} is not a trusted proxy | "
         "if it is your proxy, add it to --dns-proxy-from; otherwise close the port to it",
@@ -75,9 +77,9 @@ TEXTS = {
         "最近 {seconds} 秒的 DNS 查询，仅统计本节点",
     ),
     "demand_incomplete": Text(
-        "spill-over gets no query counts from {nodes}: its shares stay, and after {minutes} minutes follow only "
+        "spill-over gets no query counts from {nodes}‹: ›its shares stay, and after {minutes} minutes follow only "
         "rising demand | start or reconnect the node; if it is gone for good, run `trunkline nodes remove {name}`",
-        "溢出功能收不到节点 {nodes:、} 的查询计数：比例保持不变，{minutes} 分钟后只随查询量的上升而调整 | "
+        "溢出功能收不到节点 {nodes:、} 的查询计数‹：›比例保持不变，{minutes} 分钟后只随查询量的上升而调整 | "
         "请启动该节点或恢复连接；如果该节点已永久下线，请运行 `trunkline nodes remove {name}`",
     ),
     "capacity_now_total": Text(

@@ -10,9 +10,9 @@ TEXTS = {
     ),
     "load_stated": Text("{name} states a utilisation of {percent} %", "{name} 上报的利用率为 {percent}%"),
     "load_ignored": Text(
-        "load figures are ignored: {causes:; }[; and {more} more] | "
+        "load figures are ignored‹: ›{causes:; }[; and {more} more] | "
         "have the server state its utilisation as 0.83 or 83%, or correct load_header in the monitor",
-        "已忽略服务器上报的负载：{causes:；}[；另有 {more} 个] | 请让服务器按 0.83 或 83% 的格式上报利用率，"
+        "已忽略服务器上报的负载‹：›{causes:；}[；另有 {more} 个] | 请让服务器按 0.83 或 83% 的格式上报利用率，"
         "或更正监控的 load_header",
     ),
     "load_figure": Text(

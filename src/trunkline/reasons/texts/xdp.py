@@ -4,8 +4,8 @@ from trunkline.reasons.texts import Text
 
 TEXTS = {
     "xdp_not_used": Text(
-        "AF_XDP is not used on {interface}, so queries are answered through sockets: {cause}",
-        "{interface} 未使用 AF_XDP，查询改由套接字应答：{cause}",
+        "AF_XDP is not used on {interface}, so queries are answered through sockets‹: ›{cause}",
+        "{interface} 未使用 AF_XDP，查询改由套接字应答‹：›{cause}",
     ),
     "xdp_no_interface": Text(
         "this machine has no such interface[ | give --dns-xdp one of {usable}]",

@@ -178,10 +178,10 @@ TEXTS = {
         "或由 trunkline 签名：将 dnssec 设为 true，并设置 move",
     ),
     "zones_not_transferred": Text(
-        "{causes:; }[; and {more:more zone|more zones}]", "{causes:；}[；另有 {more:,} 个区域]"
+        "{causes:‹; ›}[‹; ›and {more:more zone|more zones}]", "{causes:‹；›}[‹；›另有 {more:,} 个区域]"
     ),
     "zone_changed_meanwhile": Text("zone {zone} was changed during its transfer", "区域 {zone} 在传送期间被修改"),
-    "problem_of_record": Text("{place}: {problem}", "{place}：{problem}"),
+    "problem_of_record": Text("{place}‹: ›{problem}", "{place}‹：›{problem}"),
     "primary_failed": Text("{server}[, queried from {source}]: {cause}", "{server}[（从 {source} 查询）]：{cause}"),
     "serial_went_back": Text(
         "it has serial {serial}, and this node has {present}, which is newer | "
@@ -215,21 +215,21 @@ TEXTS = {
         "对 NOTIFY 的响应码为 {rcode} | 请在辅助服务器上允许来自本节点的 NOTIFY，并核对 TSIG 密钥",
     ),
     "copy_behind": Text(
-        "zone {zone}: secondary server {server} still has serial {serial}, and the nodes have {present} | "
+        "zone {zone}‹: ›secondary server {server} still has serial {serial}, and the nodes have {present} | "
         "see its log: it must accept NOTIFY from the nodes, and reach their port 53 over TCP",
-        "区域 {zone}：辅助服务器 {server} 的序列号仍为 {serial}，而节点为 {present} | 请查看该服务器的日志："
+        "区域 {zone}‹：›辅助服务器 {server} 的序列号仍为 {serial}，而节点为 {present} | 请查看该服务器的日志："
         "该服务器须接受来自节点的 NOTIFY，并能通过 TCP 访问节点的 53 端口",
     ),
     "copy_ahead": Text(
-        "zone {zone}: secondary server {server} has serial {serial}, and ignores the nodes' lower serial {present} | "
+        "zone {zone}‹: ›secondary server {server} has serial {serial}, and ignores the nodes' lower serial {present} | "
         "retransfer the whole zone on the secondary, or configure an SOA record with a higher serial in trunkline",
-        "区域 {zone}：辅助服务器 {server} 的序列号为 {serial}，因此忽略节点上较小的 {present} | "
+        "区域 {zone}‹：›辅助服务器 {server} 的序列号为 {serial}，因此忽略节点上较小的 {present} | "
         "请在该服务器上重新传送整个区域，或在 trunkline 中为该区域填写序列号更大的 SOA 记录",
     ),
     "copy_missing": Text(
-        "zone {zone}: secondary server {server} does not answer for it: response code {rcode} | "
+        "zone {zone}‹: ›secondary server {server} does not answer for it: response code {rcode} | "
         "configure the zone on the secondary, with the nodes as primary servers",
-        "区域 {zone}：辅助服务器 {server} 不应答该区域：响应码为 {rcode} | 请在该服务器上配置该区域，"
+        "区域 {zone}‹：›辅助服务器 {server} 不应答该区域：响应码为 {rcode} | 请在该服务器上配置该区域，"
         "并将节点设为主服务器",
     ),
     "transfer_too_large": Text(
