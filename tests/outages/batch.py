@@ -12,10 +12,10 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from tests.outages.incidents import alert_problems, are_all_over, are_all_resolved, incident_problems
+from tests.outages.incidents import are_all_over, are_all_resolved, incident_problems
 from tests.outages.installation import Installation
 from tests.outages.judge import Outcome, judge, judge_alert
-from tests.outages.messages import blame_problems, count_problems, messages_since
+from tests.outages.messages import alert_problems, blame_problems, count_problems, messages_since
 from tests.outages.peers import PEERS, Peer
 from tests.outages.rows import ROWS, Step
 from tests.outages.users import start_users
@@ -171,7 +171,7 @@ def _measure(run, world, installation, outcome):
     if row.only_failed:
         outcome.problems += blame_problems(messages, row.only_failed)
     if is_promised:
-        outcome.problems += _incident_problems(incidents, failures, messages, world.names)
+        outcome.problems += _incident_problems(incidents, failures, messages, world.names, row)
     elif not messages:
         outcome.problems.append("there is no alert")
 
@@ -184,13 +184,13 @@ def _note_failed_requests(visits, by_carrier):
                 by_carrier[carrier].append(request.start + clock_offset)
 
 
-def _incident_problems(incidents_by_node, failures, messages, names):
+def _incident_problems(incidents_by_node, failures, messages, names, row):
     """What is wrong with the incidents at the nodes that ran all the time, and with their alerts."""
     problems = []
     for node, incidents in incidents_by_node.items():
         problems += [f"{node}: {problem}" for problem in incident_problems(failures, incidents[::-1])]
     if failures:
-        problems += alert_problems(messages, names)
+        problems += alert_problems(messages, names, may_be_unproven=row.checks_may_differ)
     return problems
 
 

@@ -1,13 +1,7 @@
 """Compares the incidents that a node has recorded, and their alerts, with what users have measured."""
 
-import re
-
 from tests.outages.users import PERIOD
 from tests.support.three_carriers import CARRIERS
-
-LENGTH = re.compile(r"(back after|was down for|had no service for|kept away for|It lasted)( up to)? \d+ (s|min)")
-UNPROVEN_LENGTH = re.compile(r"is up again after \d+ (s|min).*it is unknown whether users were affected", re.DOTALL)
-"""After a failure that proves nothing about users, such as a 404, only the length of the failure itself is known."""
 
 
 def incident_problems(failures, incidents):
@@ -37,22 +31,6 @@ def _problems_of_one(failed_requests, incident):
             yield f"{carrier} was without service after the expiry from caches"
         if not timeline["seconds"]["low"] - 2 * PERIOD <= last - first <= timeline["seconds"]["high"]:
             yield f"{carrier} measured {last - first:.1f} s, but the incident says {timeline['seconds']}"
-
-
-def alert_problems(messages, names):
-    """`messages` are those that a webhook has got from the failure until after the repair."""
-    of_incidents = [message for message in messages if any(alert["incident"] for alert in message["alerts"])]
-    if not of_incidents:
-        return ["no alert belongs to the incident"]
-    problems = []
-    if not any(
-        re.search(rf"{name}.* users|users of {name}", of_incidents[0]["title"]) for name in map(re.escape, names)
-    ):
-        problems.append("the first alert does not say who is affected")
-    last_text = of_incidents[-1]["title"] + of_incidents[-1]["message"]
-    if not (LENGTH.search(last_text) or UNPROVEN_LENGTH.search(last_text)):
-        problems.append("the last alert does not say for how long")
-    return problems
 
 
 def are_all_resolved(messages):

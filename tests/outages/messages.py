@@ -1,9 +1,16 @@
 """Counts the messages that a webhook has got about the failures of a row."""
 
+import re
+
 MAX_PER_CAUSE = 3
 
 HANGING_PREFIX = "yard-"
 """Begins the names of the servers that hang from the start. They are found down at any time, and belong to no row."""
+
+LENGTH = re.compile(r"(back after|was down for|had no service for|kept away for|It lasted)( up to)? \d+ (s|min)")
+UNKNOWN_EFFECT = "it is unknown whether users were affected"
+UNPROVEN_LENGTH = re.compile(rf"is up again after \d+ (s|min).*{UNKNOWN_EFFECT}", re.DOTALL)
+"""After a failure that proves nothing about users, such as a 404, only the length of the failure itself is known."""
 
 
 def messages_since(messages, began):
@@ -39,3 +46,22 @@ def blame_problems(messages, failed_carrier):
     of_others = [name for name in alert_ids if name.startswith("address/") and failed_carrier not in name.lower()]
     of_many_checks = [name for name in alert_ids if name.endswith("/checks_often_fail")]
     return [f"the alert {name} is about a healthy server" for name in (*of_others, *of_many_checks)]
+
+
+def alert_problems(messages, names, *, may_be_unproven):
+    """`messages` are those that a webhook has got from the failure until after the repair. They may leave open whether
+    users were affected only if the failure `may_be_unproven`."""
+    of_incidents = [message for message in messages if any(alert["incident"] for alert in message["alerts"])]
+    if not of_incidents:
+        return ["no alert belongs to the incident"]
+    problems = []
+    if not any(
+        re.search(rf"{name}.* users|users of {name}", of_incidents[0]["title"]) for name in map(re.escape, names)
+    ):
+        problems.append("the first alert does not say who is affected")
+    last_text = of_incidents[-1]["title"] + of_incidents[-1]["message"]
+    if UNKNOWN_EFFECT in last_text and not may_be_unproven:
+        problems.append("the last alert doubts that users were affected, although the checks prove it")
+    elif not (LENGTH.search(last_text) or UNPROVEN_LENGTH.search(last_text)):
+        problems.append("the last alert does not say for how long")
+    return problems

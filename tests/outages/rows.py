@@ -124,6 +124,8 @@ class Row:
 
     `causes` is the number of failures that may have messages, if that is not one for each step. If one carrier's server
     has `only_failed`, no alert may be about another. A row that `needs_going_live` cannot run in a plain world.
+
+    If `checks_may_differ`, they get a response that users need not get, so alerts may call the effect unknown.
     """
 
     description: str
@@ -136,6 +138,7 @@ class Row:
     causes: int = 0
     only_failed: str = ""
     needs_going_live: bool = False
+    checks_may_differ: bool = False
 
     def suits(self, promise):
         return self.shortest_promise <= promise <= self.longest_promise
@@ -202,9 +205,9 @@ def of_going_live(description, *steps, **fields):
     return Row(description, steps, needs_going_live=True, **fields)
 
 
-def bad_certificate(description, kind):
+def bad_certificate(description, kind, **fields):
     step = Step(restart_with_certificate(kind), MOBILE_MOVES)
-    return of_going_live(description, step, undo=restart_with_certificate("site"), only_failed="mobile")
+    return of_going_live(description, step, undo=restart_with_certificate("site"), only_failed="mobile", **fields)
 
 
 def unnoticed(act, **fields):
@@ -343,7 +346,7 @@ ROWS = {
         for_shop(break_name(SHOP, *SERVERS), {}, fails_everywhere=True, critical_for=SHOP),
     ),
     "502": Row("a server answers 502 for the users' name", (Step(answer_502, MOBILE_MOVES),)),
-    "404": of_going_live("a server's site turns to 404", Step(answer_404, MOBILE_MOVES)),
+    "404": of_going_live("a server's site turns to 404", Step(answer_404, MOBILE_MOVES), checks_may_differ=True),
     "403": of_going_live("a server's firewall refuses the checks", refuse_checks("firewall", ["mobile"], MOBILE_MOVES)),
     "403-all": of_going_live(
         "all firewalls refuse the checks", refuse_checks("firewall", SERVERS, ends_at_home=True, ends_on_ipv6=False)
@@ -353,6 +356,7 @@ ROWS = {
         refuse_checks("firewall", SERVERS),
         Step(power_off("server-mobile"), None, served_after=30),
         longest_promise=30,
+        checks_may_differ=True,
     ),
     "429": of_going_live(
         "a server's rate limit refuses most checks", refuse_checks("strict-limit", ["mobile"], longer_by=30)
@@ -361,7 +365,7 @@ ROWS = {
         "all rate limits refuse most checks", refuse_checks("strict-limit", SERVERS, longer_by=30)
     ),
     "cert-expired": bad_certificate("a server's certificate has expired", "expired"),
-    "cert-untrusted": bad_certificate("a server's certificate is not trusted", "untrusted"),
+    "cert-untrusted": bad_certificate("a server's certificate is not trusted", "untrusted", checks_may_differ=True),
     "cert-name": bad_certificate("a server's certificate is for another name", "misnamed"),
     "cert-all": of_going_live(
         "the checked name's certificate expires everywhere",

@@ -5,7 +5,7 @@ from types import SimpleNamespace
 import pytest
 
 from tests.outages.judge import judge, judge_alert
-from tests.outages.messages import blame_problems, count_problems
+from tests.outages.messages import alert_problems, blame_problems, count_problems
 
 SERVERS = {"m": ("mobile",), "t": ("telecom",), "u": ("unicom",), "a": ("mobile", "telecom", "unicom")}
 MOVES = {"moves": {"mobile": "telecom"}}
@@ -135,3 +135,17 @@ def test_a_critical_alert_about_the_name_must_arrive_within_a_minute(name, sever
     outcome = judge_alert("shop", [message], start=100)
     assert outcome.alerted == alerted
     assert bool(outcome.problems) != bool(alerted)
+
+
+@pytest.mark.parametrize(
+    ("end", "may_be_unproven", "is_accepted"),
+    [
+        ("users had no service for up to 30 s", False, True),
+        ("mobile-1 is up again after 40 s\nit is unknown whether users were affected", True, True),
+        ("mobile-1 is up again after 40 s\nit is unknown whether users were affected", False, False),
+        ("mobile-1 is up again\nit is unknown whether users were affected", True, False),
+    ],
+)
+def test_the_effect_may_be_unknown_only_where_checks_and_users_may_differ(end, may_be_unproven, is_accepted):
+    messages = [{"title": title, "message": "", "alerts": [{"incident": "1"}]} for title in ("users of www", end)]
+    assert (not alert_problems(messages, ["www"], may_be_unproven=may_be_unproven)) == is_accepted
