@@ -53,6 +53,8 @@ class Delivered(NamedTuple):
 class WatchedStage(NameStage):
     """`told` has the messages of each channel as a webhook, and `paged` those at PagerDuty."""
 
+    channels = tuple(CHANNELS)
+
     def __init__(self, story, folder, log):
         super().__init__(story, folder, log)
         self.looks = []
@@ -61,7 +63,8 @@ class WatchedStage(NameStage):
         self.availabilities = {}
 
     def _write(self, documents):
-        channels = [{"url": url, **CHANNELS[channel]} for url, channel in (WEBHOOKS | PAGERS).items()]
+        urls = (WEBHOOKS | PAGERS).items()
+        channels = [{"url": url, **CHANNELS[channel]} for url, channel in urls if channel in self.channels]
         group = ContactGroup.model_validate({"name": "on call", "channels": channels})
         super()._write(group if isinstance(document, ContactGroup) else document for document in documents)
 
