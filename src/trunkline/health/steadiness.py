@@ -134,6 +134,21 @@ class Steadiness:
         return len(last_row) < OUTAGE_ROW or self.grade is Grade.SHAKY
 
     @property
+    def trouble(self) -> str:
+        """A 1 for each failed check and a 0 for each passed one, from the first failure after a calm time on."""
+        return f"{self.results:b}"[1:].rpartition("0" * PASSES_PER_STRIKE)[2].lstrip("0")
+
+    @property
+    def short_rows(self) -> int:
+        """The number of runs of failures in the `trouble` that were over at once."""
+        return sum(0 < len(row) < OUTAGE_ROW for row in self.trouble.split("0")[:-1])
+
+    @property
+    def is_partial(self) -> bool:
+        """Whether only some checks fail, and not all for some time."""
+        return self.grade is not Grade.STEADY and self.short_rows >= (1 if self.fails_often else 2)
+
+    @property
     def returns_at(self) -> float | None:
         """When an unsteady server returns at the earliest; None while its checks fail, and for other servers."""
         return self.calm_since + CALM_TIME if self.fails_often and not self.last_failed else None
