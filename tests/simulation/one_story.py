@@ -1,7 +1,7 @@
 """Judges whether the messages and reports of a story make sense together. `promises.py` has P1 to P7.
 
 P8   When all is over, the last message of each channel is a `success`. A service that closes by type closes whenever
-     PagerDuty would. A channel for critical alerts has its `success` 60 s after all users have working servers.
+     PagerDuty would. A channel for critical alerts has its `success` 90 s after all users have working servers.
 P9   No message ends the alerts about a name whose users have no page.
 P10  A failure of one name that never pauses is one incident. Its causes are all failing servers. Each figure contains
      the true time by itself, not only in sum.
@@ -29,6 +29,9 @@ from tests.simulation.statements import (
 )
 from tests.simulation.truth import CHECKED, NOTICE_SECONDS, last_seconds, runs
 
+END_SECONDS = NOTICE_SECONDS + 60
+"""The manual lets recoveries wait a minute for the other servers of their incident."""
+
 LENGTH_TOLERANCE = 20
 """Seconds by which a stated length may differ from the true one, beyond its rounding."""
 
@@ -43,8 +46,8 @@ def _closes_each_channel(truth):
                 yield f"{time:.0f} s: PagerDuty closes '{channel}', which gets no success"
         if keys := _open_pages(stage.paged[channel]):
             yield f"'{channel}' has {len(keys)} open at PagerDuty in the end"
-    for run in runs(filter(truth.is_well, truth.seconds), 60 + truth.calm_seconds):
-        time = run.start + 60 + truth.calm_seconds
+    for run in runs(filter(truth.is_well, truth.seconds), END_SECONDS + truth.calm_seconds):
+        time = run.start + END_SECONDS + truth.calm_seconds
         if _last_type(stage.told["critical"], time) != "success":
             yield f"{time} s: all users have had working servers since {run.start} s, and 'critical' has no success"
 

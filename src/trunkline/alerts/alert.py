@@ -163,11 +163,6 @@ class Alert:
         return self.is_withdrawal or not _WITHOUT_RECOVERY.isdisjoint(codes)
 
     @property
-    def is_unrepaired(self) -> bool:
-        """Whether it ends a problem whose fault is still there, or may be."""
-        return self.reasons is not None and self.reasons.title.code == "fault_closed"
-
-    @property
     def is_warning(self) -> bool:
         """Whether it is bad news: a failure, or the end of a notice that has come true."""
         return self.event in BAD or (self.reasons is not None and self.reasons.title.code == "notice_came_true")
@@ -211,6 +206,15 @@ class Alert:
         except Exception as error:  # otherwise all alerts of the same message would be lost
             log.error(f"internal error: the alert `{self.title}` cannot be translated", exc_info=error)
             return self
+
+
+class Remaining(NamedTuple):
+    """A failure that lasts for the names of a recovery. The alert about its own `end` will go to these `groups`."""
+
+    title: Reason
+    end: Event
+    severity: Severity
+    groups: frozenset[str]
 
 
 class PartialError(str):

@@ -161,7 +161,9 @@ def _users_first(message: AlertReasons, news: UserNews, change: StatusChange) ->
     title = message.title if change.is_stable and not is_problem else _title_with_users(message.title, news)
     if is_problem:
         return AlertReasons(title, message.body)
-    return AlertReasons(title, Reason("message", sentences=(news.incident.summary_reason, message.body)))
+    is_of_one_server = len(news.incident.server_causes or news.incident.causes) == 1
+    duration = [] if news.lasted and is_of_one_server else [news.duration(change.status.at)]
+    return AlertReasons(title, Reason("message", sentences=(news.incident.summary_reason, *duration, message.body)))
 
 
 def _title_with_users(title: Reason, news: UserNews) -> Reason:

@@ -17,7 +17,7 @@ from dataclasses import dataclass, field, replace
 from itertools import accumulate, takewhile
 from typing import NamedTuple
 
-from trunkline.alerts.alert import REMINDER, Alert, FinalError, PartialError, TooLargeError, still_true
+from trunkline.alerts.alert import REMINDER, Alert, FinalError, PartialError, Remaining, TooLargeError, still_true
 from trunkline.alerts.attempt import TIMEOUT, MessageType, Send, begin, error_within, send
 from trunkline.alerts.channels import destination_of, missing_url, scheme_of, title_of, url_of
 from trunkline.alerts.limits import TextLimit
@@ -26,7 +26,6 @@ from trunkline.alerts.pages import PAGING_SCHEMES, PageChange, Pages
 from trunkline.alerts.text import message_of_all
 from trunkline.documents.contact_group import BAD, Channel, ContactGroup, LanguageCode, Severity
 from trunkline.health.events import Message
-from trunkline.reasons.reason import Reason
 from trunkline.results.logs import DeliveryResult
 from trunkline.runtime.logs import log
 
@@ -61,7 +60,7 @@ class Delivery:
     `gaps` are the seconds between attempts; there must be at least one. `limit` is the timeout of one attempt. Each
     attempt has its own thread, so that no channel can block the event loop. If `report` raises an error, it is only
     logged. `attempted` is called after each attempt, with its error or None. For `key_scopes`, see `Pages`.
-    `remaining_problem` returns the title of what is still wrong with the names of some recoveries.
+    `remaining_problems` returns what is still wrong with the names of some recoveries, the worst first.
     """
 
     def __init__(
@@ -75,9 +74,9 @@ class Delivery:
         send: Send = send,
         attempted: Callable[[Channel, str | None], None] = lambda channel, error: None,
         key_scopes: Callable[[], Sequence[str]] = lambda: ("",),
-        remaining_problem: Callable[[Sequence[Alert]], Awaitable[Reason | None]] | None = None,
+        remaining_problems: Callable[[Sequence[Alert]], Awaitable[Sequence[Remaining]]] | None = None,
     ) -> None:
-        self._remaining_problem = remaining_problem
+        self._remaining_problems = remaining_problems
         self._attempted = attempted
         self._report = report
         self._retry_delays = tuple(gaps)
@@ -170,7 +169,7 @@ class Delivery:
         if outbox.url is None:
             return missing_url(outbox.channel), outbox.take_all()
         if outbox.attempt is None:
-            remaining = await self._problem_after(outbox.waiting)
+            remaining = await self._problems_after(outbox.waiting)
             async with self._start_lock:
                 self._pace.count_message(outbox.url, self._monotonic())
                 outbox.attempt = self._begin(outbox.url, outbox.take_message(), outbox, remaining)
@@ -201,30 +200,37 @@ class Delivery:
         max_tries = MAX_CRITICAL_TRIES if must_arrive else len(self._retry_delays) + 1
         return isinstance(error, FinalError) or pending.tries >= max_tries
 
-    async def _problem_after(self, alerts: Sequence[Alert]) -> Reason | None:
+    async def _problems_after(self, alerts: Sequence[Alert]) -> Sequence[Remaining]:
         """What is still wrong with the names of these alerts, if they are all ends."""
         ends = still_true(alerts)
-        if self._remaining_problem is None or any(alert.is_warning for alert in ends):
-            return None
-        return await self._remaining_problem(ends)
+        if self._remaining_problems is None or any(alert.is_warning for alert in ends):
+            return ()
+        return await self._remaining_problems(ends)
 
-    def _begin(self, url: str, batch: list[PendingAlert], outbox: Outbox, remaining: Reason | None) -> Attempt:
-        """Starts to send these alerts in one message, in the language of the newest."""
+    def _begin(self, url: str, batch: list[PendingAlert], outbox: Outbox, remaining: Sequence[Remaining]) -> Attempt:
+        """Starts to send these alerts in one message, in the language of the newest.
+
+        Recoveries are a `success` unless something is left whose end this channel will get. Services that close their
+        incidents by that type would otherwise keep them open for ever.
+        """
         alerts = [pending.alert for pending in batch]
         change = outbox.pages.change_for(alerts) if outbox.pages else None
         described = outbox.to_describe(batch)
         news = [pending.alert for pending in described]
         if any(alert.is_warning for alert in still_true(news or alerts)):  # it has arrived meanwhile
-            remaining = None
+            remaining = ()
+        awaited = next(filter(outbox.gets_end_of, remaining), None)
+        leading = awaited.title if awaited else None
+        unheard = [] if awaited else [problem.title for problem in remaining]
 
         def write(limit: TextLimit) -> Message:
-            message = message_of_all(alerts, limit, batch[-1].language, news, remaining)
+            message = message_of_all(alerts, limit, batch[-1].language, news, leading, unheard)
             if change is None:
                 return message
             opens = change.page.key if change.opens else ""
             return replace(message, opens=opens, closes=change.closed, calls=change.calls)
 
-        message_type = "warning" if remaining else _message_type(still_true(news or alerts))
+        message_type = "warning" if awaited else _message_type(still_true(news or alerts))
         future = begin(self._send, url, write, message_type)
         return Attempt(future, batch, change, described)
 
@@ -245,7 +251,7 @@ def _message_type(alerts: Sequence[Alert]) -> MessageType:
     """The type of a message, which follows from its worst alert."""
     if any(alert.is_critical for alert in alerts):
         return "failure"
-    if any(alert.is_warning or alert.is_unrepaired for alert in alerts):
+    if any(alert.is_warning for alert in alerts):
         return "warning"
     return "info" if all(alert.problem == REMINDER for alert in alerts) else "success"
 
@@ -301,6 +307,8 @@ class Outbox:
         self._dropped: list[PendingAlert] = []
         self._is_webhook = scheme_of(self.url or "") in ("json", "jsons")
         self._max_bytes = MAX_WEBHOOK_BYTES if self._is_webhook else math.inf
+        self._channels: dict[tuple[str, Channel], None] = {}
+        """The channels with this URL, each with its contact group."""
         self._failing: set[str] = set()
         """The IDs of the failures that were put in."""
         self._ended: set[str] = set()
@@ -310,12 +318,18 @@ class Outbox:
         """Adds an alert. An alert for several groups is queued only once."""
         pending = self._waiting.setdefault(alert.number, PendingAlert(alert, channel.language))
         pending.receivers.setdefault(group, title_of(channel))
+        self._channels[group, channel] = None
         if alert.event in BAD:
             self._failing.add(alert.id)
         if pending.alert.is_critical:
             self.critical_added.set()
         if len(self._waiting) > 2 * MAX_WAITING:  # a search for each of thousands of alerts would take seconds
             self._drop_excess()
+
+    def gets_end_of(self, problem: Remaining) -> bool:
+        """Whether the alert about the end of a problem will be put in."""
+        alerted = (channel for group, channel in self._channels if group in problem.groups)
+        return any(channel.wants(problem.end, problem.severity) for channel in alerted)
 
     def note_change(self, alert: Alert) -> None:
         """Notes that a failure has ended, or has returned. Flapping does not end with one recovery, and an edit may be

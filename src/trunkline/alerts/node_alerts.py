@@ -6,15 +6,13 @@ from collections.abc import Collection
 from dataclasses import dataclass, replace
 from heapq import nsmallest
 
-from trunkline.alerts.alert import REMINDER, AffectedUsers, Alert
+from trunkline.alerts.alert import REMINDER, Alert
 from trunkline.alerts.compose import subscribed_groups, temporary_numbers
 from trunkline.alerts.recipients import DNS_NAME, node_recipients
 from trunkline.documents.config import Config, Key
 from trunkline.documents.contact_group import Event, Severity
 from trunkline.health.events import MAX_LISTED_NAMES, UNREPAIRED, AlertReasons, node_message
-from trunkline.reasons.durations import rounded_duration
 from trunkline.reasons.reason import Reason
-from trunkline.results.incidents import LoggedIncident
 from trunkline.results.problem_types import LOCATIONS_SILENT, UNREACHABLE, ProblemType
 
 NODE = "node"
@@ -41,20 +39,6 @@ def node_alert(
         message = AlertReasons(Reason("lost_node_removed_title", nodes=lost_nodes), Reason("lost_node_removed"))
     alert = Alert.of(next(temporary_numbers), at, event, NODE, key, message, groups, severity)
     return replace(alert, problem=_problem_id(problem_type, reason))
-
-
-def with_users(alert: Alert, earlier: Alert | None, incident: LoggedIncident | None) -> Alert:
-    """Links the alert about a problem to its incident."""
-    known_users = earlier.users if earlier else None
-    return replace(alert, users=AffectedUsers.of(incident) if incident else known_users)
-
-
-def with_length(alert: Alert, code: str, began: float) -> Alert:
-    """The alert about a repair begins with this sentence, which says how long the problem has lasted."""
-    if not (alert.users and alert.reasons and alert.event is Event.NODE_RECOVERED) or alert.is_unchecked:
-        return alert
-    body = Reason(code, length=rounded_duration(alert.at - began), cause=alert.reasons.body)
-    return alert.saying(replace(alert.reasons, body=body))
 
 
 def reminder_alert(

@@ -38,6 +38,15 @@ def node_recipients(event: Event, config: Config) -> tuple[str, ...]:
     return tuple(dict.fromkeys(config.settings.alert_groups)) if config.settings.alerts_of(event) else ()
 
 
+def page_recipients(event: Event, keys: Collection[str], checked: Collection[str], config: Config) -> list[str]:
+    """Who is alerted that the pages of these access domains fail: also the teams that own them, or that own the
+    addresses whose own checks have `checked` it."""
+    objects = {AccessDomain.kind: keys, Address.kind: checked}
+    owners = {_team_of((kind, name), config) for kind, names in objects.items() for name in names}
+    concerns = (concern for team, concern in concerns_of(objects, config).items() if team in owners)
+    return [*node_recipients(event, config), *sorted(group for concern in concerns for group in concern.groups)]
+
+
 @dataclass
 class Concern:
     """The objects of a problem that concern one team, and the contact groups that the team has for them."""

@@ -72,18 +72,20 @@ def message_of_all(
     language_code: LanguageCode = "en",
     news: Sequence[Alert] | None = None,
     remaining: Reason | None = None,
+    unheard: Sequence[Reason] = (),
 ) -> Message:
     """One message for one or more alerts. Several alerts appear in full if they fit, and otherwise only as titles.
 
     Programs get all alerts but the reminder, which has no end. The text leaves out those that no longer hold, and the
     alert of a pool if it has the alert of an address that caused it. The word trunkline is always included, because
     chat robots may be set to accept only messages with a keyword. With `news`, the text is about these alerts instead.
-    If they are recoveries, and a problem of their names is `remaining`, that leads.
+    If they are recoveries, and a problem of their names is `remaining`, that leads. The `unheard` problems last too,
+    but the channel will get no alerts about them. Each has a line.
     """
     described = alerts if news is None else news
     if remaining and described:
         described = [_partial_recovery(described, remaining)]
-    message = _text_of_all(described, limit, language_code)
+    message = _text_of_all(described, limit, language_code, unheard)
     return replace(message, alerts=[alert.as_fields() for alert in alerts if alert.problem != REMINDER])
 
 
@@ -107,7 +109,9 @@ def _partial_recovery(ends: Sequence[Alert], remaining: Reason) -> Alert:
     )
 
 
-def _text_of_all(alerts: Sequence[Alert], limit: TextLimit, language_code: LanguageCode) -> Message:
+def _text_of_all(
+    alerts: Sequence[Alert], limit: TextLimit, language_code: LanguageCode, unheard: Sequence[Reason]
+) -> Message:
     if not alerts:
         language = alert_language(language_code, None)
         return Message(TITLE_PREFIX + language(Reason("alerts_continued_title")), language(Reason("alerts_continued")))
@@ -134,7 +138,8 @@ def _text_of_all(alerts: Sequence[Alert], limit: TextLimit, language_code: Langu
     if alerts[0].event in BAD:  # good news must not bury the failure
         alerts = [_without_body(alert) if alert.is_end and not alert.is_unchecked else alert for alert in alerts]
     alerts = [_with_cause_first(alert).written_in(language) for alert in alerts]
-    footer = _footer(alerts, language)
+    still_wrong = [language(Reason("still_wrong", title=title)) for title in unheard[:MAX_IN_FULL]]
+    footer = "".join(f"\n{line}" for line in still_wrong) + _footer(alerts, language)
     if len(alerts) == 1:
         alert = alerts[0]
         reason, *details = alert.body.split("\n")

@@ -71,6 +71,12 @@ class LeftAddress(Part):
     alerted_at: float = Field(description="equal for the failures that share an alert")
     held_by: int | None = Field(None, description="the limit of the brake, while it keeps the users there")
 
+    @property
+    def failed_percent(self) -> int:
+        """0 unless only some requests have failed. It is an entry of `cause`, because nodes refuse unknown fields."""
+        percent = self.cause.get("failed_percent")
+        return percent if isinstance(percent, int) else 0
+
 
 class LeftAddresses(Document):
     """Where an access domain with `fail_over_alone` fails, although the checks pass.

@@ -352,8 +352,6 @@ def node_message(event: Event, node: str, problem_type: ProblemType, problem: Re
         return _delegation_message(event, problem)
     if problem.code == "spilling":
         return _spill_message(event, problem)
-    if problem.code == "name_failed_over" and event is Event.NODE_RECOVERED:
-        return _return_message(problem)
     if problem.code == "closed_by_expiry":
         return AlertReasons(Reason("notice_came_true"), problem)
     if problem.code in UNREPAIRED:
@@ -361,7 +359,7 @@ def node_message(event: Event, node: str, problem_type: ProblemType, problem: Re
         return AlertReasons(Reason("fault_closed", title=title), problem)
     title = _fault_title(node, problem_type, problem)
     if event is Event.NODE_RECOVERED:
-        return AlertReasons(Reason("fault_resolved", title=title), Reason("over", cause=problem))
+        return AlertReasons(Reason("fault_resolved", title=title), Reason("over", cause=problem.without_remedy()))
     return AlertReasons(title, problem)
 
 
@@ -373,13 +371,6 @@ def _fault_title(node: str, problem_type: ProblemType, problem: Reason) -> Reaso
     wanted = names_in(TEMPLATES[code])
     fault = Reason(code, **{name: value for name, value in problem.parameters if name in wanted})
     return fault if problem_type.shared or not node else Reason("on_node", title=fault, node=node)
-
-
-def _return_message(problem: Reason) -> AlertReasons:
-    """The alert that names are back on the servers which they had left."""
-    parameters = dict(problem.parameters)
-    title = Reason("name_has_returned", names=parameters.pop("names"), servers=parameters.pop("servers"))
-    return AlertReasons(Reason("fault_resolved", title=title), Reason("over", cause=Reason(problem.code, **parameters)))
 
 
 def _spill_message(event: Event, problem: Reason) -> AlertReasons:

@@ -284,7 +284,7 @@ class Node:
     @property
     def lost_pages(self) -> LostPages:
         """The users who have no page, although the checks of their server pass."""
-        return self.watches.page_record.reported.lost
+        return self.watches.page_report.lost
 
     @property
     def flapping(self) -> Mapping[str, Flaps]:

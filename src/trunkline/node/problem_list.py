@@ -178,7 +178,8 @@ def _unproven(outages: Sequence[Outage], sources: ProblemSources) -> set[str]:
     causes = {name for outage in outages for kind, name in outage.causes if kind == "address"}
     corrected = corrected_addresses(sources.open_incidents.values(), config)
     proofs = proofs_of({name: published.current.addresses[name] for name in causes}, config, corrected)
-    return set[str]().union(*(unproven_keys(outage, published.compiled, proofs) for outage in outages))
+    unproven = set[str]().union(*(unproven_keys(outage, published.compiled, proofs) for outage in outages))
+    return unproven - sources.lost_pages.everywhere
 
 
 def _just_failed(published: EngineState) -> dict[Key, OpenIncident]:

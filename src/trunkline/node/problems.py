@@ -36,8 +36,6 @@ class NodeProblem:
     objects: Objects = field(default_factory=dict, compare=False)
     failing: Collection[str] = field(default=(), compare=False)
     """The addresses whose incident the problem belongs to."""
-    result: Reason | None = field(default=None, compare=False)
-    """What the failed requests have got, for the title of its alert."""
 
     @property
     def code(self) -> str:
@@ -64,8 +62,6 @@ class Finding:
     objects: Objects = field(default_factory=dict, compare=False)
     failing: Collection[str] = field(default=(), compare=False)
     """The addresses whose incident the problem belongs to."""
-    result: Reason | None = field(default=None, compare=False)
-    """What the failed requests have got, for the title of its alert."""
     began: float = field(default=inf, compare=False)
     """The time of its first sign, if that was before it was found."""
 
@@ -135,18 +131,13 @@ class Problems:
             self._changed(self._known[code], True)
 
     def replace(self, source: str, findings: Collection[Finding]) -> None:
-        """Reports these findings of a source, and ends the problems that the source reported before but not now.
-
-        A critical problem that becomes a warning ends and begins anew, so that those who were paged learn of it.
-        """
+        """Reports these findings of a source, and ends the problems that the source reported before but not now."""
         codes = {_code(finding.type, finding.zone) for finding in findings}
         for code in self._codes_by_source.get(source, set()) - codes:
             self._end(code)
         self._codes_by_source[source] = codes
         for finding in findings:
             code = _code(finding.type, finding.zone)
-            if code in self._known and self._known[code].type.is_critical and not finding.type.is_critical:
-                self._end(code)
             if finding.resumed_since is not None and code not in self._known:
                 self._resume(finding, finding.resumed_since)
             elif finding.subjects:
@@ -155,11 +146,8 @@ class Problems:
                 self.report(finding.type, finding.reason, zone=finding.zone)
             known = self._known[code]
             since = min(known.since, finding.began)
-            details = since, finding.objects, finding.failing, finding.result
-            if (known.since, known.objects, known.failing, known.result) != details:
-                self._known[code] = replace(
-                    known, since=since, objects=finding.objects, failing=finding.failing, result=finding.result
-                )
+            if (known.since, known.objects, known.failing) != (since, finding.objects, finding.failing):
+                self._known[code] = replace(known, since=since, objects=finding.objects, failing=finding.failing)
 
     def _resume(self, finding: Finding, since: float) -> None:
         problem = NodeProblem(finding.type, finding.reason, since, is_resumed=True, zone=finding.zone)

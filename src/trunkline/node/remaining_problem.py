@@ -1,55 +1,68 @@
-"""Finds what is still wrong with the names of a recovery. Only a message without such a problem is a success."""
+"""Finds what is still wrong with the names of a recovery."""
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence, Set
 
-from trunkline.alerts.alert import Alert
+from trunkline.alerts.alert import Alert, Remaining
+from trunkline.alerts.node_alerts import NODE
+from trunkline.alerts.recipients import page_recipients, recipients
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
-from trunkline.documents.contact_group import Event
+from trunkline.documents.contact_group import Event, Severity
 from trunkline.documents.pool import Address, Pool
-from trunkline.health.events import node_message
+from trunkline.health.events import node_message, users_of
 from trunkline.impact.name_counts import names_of
 from trunkline.node.problem_list import ProblemLister, ProblemSources
-from trunkline.reasons.reason import Reason
 from trunkline.results import problem_kinds as kinds
 from trunkline.results.problems import ListedProblem
 
 KINDS_OF_FAILURES = {kind.name for kind in (kinds.OUTAGE, kinds.FAILING_SERVER, kinds.FAILOVER, kinds.SPARE)}
 
 
-def remaining_problem(ends: Sequence[Alert], lister: ProblemLister, sources: ProblemSources) -> Reason | None:
-    """The title of the worst failure that lasts for the names of these alerts. Blocks, so call it in a thread."""
+def remaining_problems(ends: Sequence[Alert], lister: ProblemLister, sources: ProblemSources) -> list[Remaining]:
+    """The failures that last for the names of these alerts, the worst first. Blocks, so call it in a thread."""
     config = sources.published.config
     recovered = {end.key for end in ends if end.kind == Address.kind and end.is_end}
     names = _names_on((end.key for end in ends if end.kind == Address.kind), config)
     names |= _names_in((end.key for end in ends if end.kind == Pool.kind), config)
     names |= names_of(key for end in ends for key in end.access_domains)
+    names |= {name for end in ends if end.kind == NODE and end.users for name in end.users.names}
+    remaining = []
     for row in lister.list(sources).problems if names else ():
         if _is_failure(row):
-            title, concerned = next(_of_node(row, sources), None) or _of_servers(row, recovered, config)
+            problem, concerned = next(_of_node(row, sources), None) or _of_servers(row, recovered, config)
             if not names.isdisjoint(concerned):
-                return title
-    return None
+                remaining.append(problem)
+    return remaining
 
 
 def _is_failure(row: ListedProblem) -> bool:
     return row.kind in KINDS_OF_FAILURES or (row.kind == kinds.FLAPPING.name and row.access_domains > 0)
 
 
-def _of_node(row: ListedProblem, sources: ProblemSources) -> Iterator[tuple[Reason, Set[str]]]:
-    """The title and the names of the node's problem that this row shows, if it shows one."""
+def _of_node(row: ListedProblem, sources: ProblemSources) -> Iterator[tuple[Remaining, Set[str]]]:
+    """The node's problem that this row shows, if it shows one, with its names."""
+    config = sources.published.config
     for problem in sources.node_problems:
         if row.id == f"{problem.type.kind.name}:{problem.code}":
             title = node_message(Event.NODE_PROBLEM, "", problem.type, problem.reason).title
-            of_addresses = _names_on(problem.objects.get(Address.kind, ()), sources.published.config)
-            yield title, of_addresses | names_of(problem.objects.get(AccessDomain.kind, ()))
+            addresses = problem.objects.get(Address.kind, ())
+            keys = problem.objects.get(AccessDomain.kind, ())
+            groups = frozenset(page_recipients(Event.NODE_RECOVERED, keys, addresses, config))
+            remaining = Remaining(title, Event.NODE_RECOVERED, Severity(row.severity), groups)
+            yield remaining, _names_on(addresses, config) | names_of(keys)
 
 
-def _of_servers(row: ListedProblem, recovered: Set[str], config: Config) -> tuple[Reason, Set[str]]:
+def _of_servers(row: ListedProblem, recovered: Set[str], config: Config) -> tuple[Remaining, Set[str]]:
     """A server that has just recovered may still have a row, because the last location has yet to find it up."""
-    return row.summary_reason, _names_on(set(row.addresses) - recovered, config)
+    addresses = set(row.addresses) - recovered
+    users = users_of({pool for name in addresses for pool in config.pools_of_address.get(name, ())}, config)
+    subjects = ((Address.kind, name) for name in addresses)
+    groups = frozenset(group for subject in subjects for group in recipients(Event.ADDR_RESUME, subject, users, config))
+    return Remaining(row.summary_reason, Event.ADDR_RESUME, Severity(row.severity), groups), _names_on(
+        addresses, config
+    )
 
 
 def _names_on(addresses: Iterable[str], config: Config) -> set[str]:

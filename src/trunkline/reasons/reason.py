@@ -93,6 +93,10 @@ class Reason:
         parameters = dict(self.parameters) | {"remedy": remedy}
         return Reason(self.code, **parameters)
 
+    def without_remedy(self) -> Reason:
+        """A copy of this reason for a problem that is over."""
+        return self.with_remedy(text(""))
+
     def as_json(self) -> dict[str, Any]:
         """The reason as JSON, such as `{"code": "pool_down", "pool": "unicom", "cause": {"code": "no_answer"}}`."""
         return {"code": self.code, **{name: _as_json(value) for name, value in self.parameters}}

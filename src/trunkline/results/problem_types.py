@@ -26,7 +26,7 @@ class ProblemType:
     advice: Reason | None = None
     """What to do, for the details in the list of problems."""
     has_alert: bool = True
-    """False if no alert is sent about the problem."""
+    """False if the problem has no alert of its own."""
     title: str = ""
     """The reason code for the title of its alerts, unless that is `fault_` and `code`."""
 
@@ -103,17 +103,22 @@ SERVER_CERTIFICATE_REFUSED = ProblemType("server_certificate_refused", kinds.NOT
 SHARED_NAME_FAILS = ProblemType("shared_name_fails", kinds.NOTICE, shared=True)
 """Names without checks of their own fail on servers that pass the shared check."""
 
-NAME_FAILED_OVER = ProblemType("name_failed_over", kinds.FAILOVER, shared=True)
+NAME_FAILED_OVER = ProblemType("name_failed_over", kinds.FAILOVER, shared=True, has_alert=False)
 """Names with `fail_over_alone` have left servers that pass their checks."""
 
-ONLY_DOWN_SERVER = ProblemType("only_down_server", kinds.FAILING_SERVER, shared=True)
+ONLY_DOWN_SERVER = ProblemType("only_down_server", kinds.FAILING_SERVER, shared=True, has_alert=False)
 """Names with `fail_over_alone` fail on all servers that are up, and keep one whose check fails."""
 
 WITHOUT_PAGE = {
-    warning: ProblemType(warning.code, kinds.FAILING_SERVER, shared=True, title=f"no_page_by_{warning.code}")
+    warning: ProblemType(
+        warning.code, kinds.FAILING_SERVER, shared=True, has_alert=False, title=f"no_page_by_{warning.code}"
+    )
     for warning in (UNEXPECTED_STATUS, SERVER_CERTIFICATE_EXPIRED, SERVER_CERTIFICATE_REFUSED, SHARED_NAME_FAILS)
 }
 """What these warnings become while users get a server on which a page has stopped working."""
+
+PAGE_TYPES = (*WITHOUT_PAGE.values(), ONLY_DOWN_SERVER, NAME_FAILED_OVER)
+"""The problems that show the record of failing pages. Their alerts follow the names, and not the type."""
 
 CHECKS_LATE = ProblemType("checks_late", kinds.UNCHECKED, shared=True)
 """The checks of some locations begin late, so a failover may take longer than its printed time."""

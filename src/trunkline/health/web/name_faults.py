@@ -40,6 +40,9 @@ GATHER_SECONDS = 120.0
 MAX_ENDING_SECONDS = 600.0
 """The longest time that the end of a fault waits for the responses of other servers."""
 
+OF_FAILED_CHECK = "failed check"
+"""The `alert` of a fault that was found while its server was down. It matters only while users meet it."""
+
 CERTIFICATE_TYPES = (SERVER_CERTIFICATE_EXPIRED, SERVER_CERTIFICATE_EXPIRES, SERVER_CERTIFICATE_REFUSED)
 
 FAULT_TYPES = (SHARED_NAME_FAILS, *CERTIFICATE_TYPES, UNEXPECTED_STATUS)
@@ -115,7 +118,10 @@ class NameFaults:
         """The visits of shared names that should be made out of turn, because a fault may have ended."""
         self._stored: Mapping[StoredPage, StoredFailure] = {}
         self.relapsed: set[Visit] = set()
-        """The visits whose stored failure stays until they have been calm for a while. So does their alert."""
+        """The visits whose stored failure stays until they have been calm for a while."""
+        self.behind_failed_check: dict[Visit, bool] = {}
+        """The visits that have failed on a server which was down, and which users still got. The value says whether
+        three requests have proved that. Nothing is stored for them, because no move would help."""
         self.was_repaired: dict[str, bool] = {}
         """By the code of a problem: whether its faults that ended last were repaired."""
         self.has_expired = False
@@ -228,7 +234,7 @@ class NameFaults:
         fault.cause = seen.cause
         fault.has_worked |= not self.baselines.was_always_so(visit, seen.symptom)
         is_worse = fault.takes_page and not took_page
-        if is_worse:
+        if fault.takes_page != took_page:
             fault.absent_at = seen.absent_at
             fault.since = seen.since
         if not visit.domain:
@@ -237,7 +243,17 @@ class NameFaults:
                 self._just_broken.add(visit.endpoint)
         elif fault.confirmed_at is None and self._known_at[visit] >= fault.since + CONFIRM_SECONDS:
             fault.confirmed_at = now
+        if fault is seen and seen.symptom is Symptom.EXPIRED:
+            self._expire_alike(visit, seen)
         return fault is seen or is_worse
+
+    def _expire_alike(self, visit: Visit, expired: NameFault) -> None:
+        """One certificate often serves many names. Those that had the notice of this expiry need not be asked first."""
+        notice = _identity(visit, replace(expired, symptom=Symptom.EXPIRES))
+        for (other, _), fault in list(self.faults.items()):
+            if other.domain and _identity(other, fault) == notice:
+                since = replace(expired, has_worked=True, unused_at=fault.unused_at, confirmed_at=None)
+                self.faults.setdefault((other, SERVER_CERTIFICATE_EXPIRED), since)
 
     def give_up(self, visit: Visit, now: float) -> None:
         """Ends the faults of a visit from which no more results can be expected."""
@@ -273,6 +289,9 @@ class NameFaults:
             if _page_of(visit) in changed and not (is_as_stored or self.has_left(visit)):
                 self.to_repeat.add(visit)
 
+    def is_stored(self, visit: Visit) -> bool:
+        return _page_of(visit) in self._stored
+
     def has_left(self, visit: Visit) -> bool:
         stored = self._stored.get(_page_of(visit))
         return stored is not None and stored.is_avoided
@@ -282,16 +301,42 @@ class NameFaults:
         stored = self._stored.get(_page_of(visit))
         return stored if stored and not stored.is_avoided and self.is_in_service(visit.task.address) else None
 
+    def has_users(self, visit: Visit) -> bool:
+        """Whether the server is in service, or users get it because there is no better one."""
+        return self.is_in_service(visit.task.address) or visit in self.behind_failed_check
+
     def is_in_view(self, visit: Visit) -> bool:
         """Whether users get the server, and results can be expected."""
-        return visit not in self.obstacles and self.is_in_service(visit.task.address) and not self.has_left(visit)
+        return visit not in self.obstacles and self.has_users(visit) and not self.has_left(visit)
 
-    def is_in_doubt(self, visit: Visit, problem_type: ProblemType, now: float) -> bool:
-        """Whether a shared name's first response is awaited, or its last one had no page."""
+    def met_relapses(self) -> Iterator[Visit]:
+        """The visits whose users would not be moved if the page failed once more."""
+        return filter(self._met_failure, self.relapsed)
+
+    def is_in_doubt(self, visit: Visit, now: float) -> bool:
+        """Whether a shared name's first response is awaited, or its last one had no page. A 401 or 403 may hide a
+        failure, and so counts until it is confirmed."""
         if not (visit.domain and self.is_in_view(visit)) or now >= self._known_at[visit] + MAX_ENDING_SECONDS:
             return False
-        fault = self.faults.get((visit, problem_type))
-        return fault.takes_page if fault else visit not in self.results
+        faults = list(filter(None, (self.faults.get((visit, problem_type)) for problem_type in _types_of(visit))))
+        recent = (fault for fault in faults if fault.costs_page and now < fault.since + CONFIRM_SECONDS)
+        return visit not in self.results or any(fault.takes_page for fault in faults) or any(recent)
+
+    def gives_page(self, visit: Visit) -> bool:
+        """Whether the last response was as good as the web site has ever been, even if its symptom is accepted."""
+        result = self.results.get(visit)
+        if result is None or result.fails or visit in self.obstacles:
+            return False
+        is_error = result.grade is Grade.CLIENT_ERROR
+        costly = (one for one in result.symptoms if one.costs_page or (is_error and one is Symptom.UNASKED_STATUS))
+        return all(self.baselines.was_always_so(visit, symptom) for symptom in costly)
+
+    def serves(self, server: str, name: str) -> bool:
+        """Whether a server has been seen to give the page of a name. A request for the home page knows best."""
+        visits = (visit for visit in self.visits_of_name.get(name, ()) if self.server_of[visit] == server)
+        asked = [visit for visit in visits if visit not in self.obstacles]
+        deciding = [visit for visit in asked if visit.domain] or asked
+        return bool(deciding) and all(map(self.gives_page, deciding))
 
     def without_known_replacement(self) -> set[str]:
         """The names whose users have met a fault, and now get a server that has not served them since."""
@@ -307,7 +352,8 @@ class NameFaults:
     def proof_of(self, key: FaultKey, covered: Mapping[FaultKey, FaultKey]) -> NameFault | None:
         """The finding that makes a fault certain enough to page somebody, if there is one.
 
-        A server that has just got users may have been repaired for them, so it is first asked again for a shared name.
+        A server that has just got users, or passes its checks again, may have been repaired. So it is first asked again
+        for a shared name.
         """
         visit, _ = key
         fault = self.faults[key]
@@ -315,12 +361,14 @@ class NameFaults:
             return self._found_by_most(*key)
         if visit in self.obstacles:
             return None
-        if self._known_at[visit] <= fault.unused_at:
+        is_up_again = visit in self.behind_failed_check and self.is_in_service(visit.task.address)
+        if is_up_again or self._known_at[visit] <= fault.unused_at:
             self.to_repeat.add(visit)
             return None
         if key in covered and self.faults[covered[key]].takes_page:
             return self._found_by_most(*covered[key])
-        is_confirmed = _page_of(visit) in self._stored or self._known_at[visit] >= fault.since + CONFIRM_SECONDS
+        is_counted = self.is_stored(visit) or self.behind_failed_check.get(visit)
+        is_confirmed = is_counted or self._known_at[visit] >= fault.since + CONFIRM_SECONDS
         return fault if is_confirmed else None
 
     def _found_by_most(self, visit: Visit, problem_type: ProblemType) -> NameFault | None:
@@ -405,8 +453,12 @@ class NameFaults:
             if fault.costs_page and not fault.alert and (stored := self._met_failure(visit)):
                 fault.alert = alerts.get((visit.name, problem_type), stored.alert)
                 fault.alerted_at = now
+            elif fault.costs_page and not fault.alert and self.behind_failed_check.get(visit):
+                fault.alert = OF_FAILED_CHECK
+                fault.alerted_at = now
             is_replaced = fault.costs_page and self.has_left(visit)
-            if is_replaced or not (fault.alert or self.is_in_service(visit.task.address)):
+            needs_users = fault.alert in ("", OF_FAILED_CHECK)
+            if is_replaced or (needs_users and not self.has_users(visit)):
                 self.end(visit, problem_type, now)
                 self.results.pop(visit, None)
         if not (self.ending or self._just_broken):
@@ -424,10 +476,7 @@ class NameFaults:
             ended_at = max(self.ending[key].ended_at for key in keys)
             if (name, problem_type) not in continued:
                 may_continue = name in suspected or problem_type in suspected_types
-                may_relapse = any(visit in self.relapsed and self._met_failure(visit) for visit, _ in keys)
-                is_awaited = (
-                    may_continue or may_relapse or name in unserved or any(self._not_seen_since(ended_at, name))
-                )
+                is_awaited = may_continue or name in unserved or any(self._not_seen_since(ended_at, name))
                 if is_awaited and problem_type is not UNEXPECTED_STATUS and now < ended_at + MAX_ENDING_SECONDS:
                     continue
                 code = problem_type.code

@@ -1,7 +1,8 @@
 """Finds where the page of a name with `fail_over_alone` fails; `steering.failing_pages` decides what follows from that.
 
 The requests for its home page are counted like health checks. Three consecutive failures are stored once the other
-servers have been asked too. Three good responses end a failure. Times are monotonic.
+servers have been asked too, and so are scattered ones that make the page unsteady. Three good responses end a failure.
+Times are monotonic.
 """
 
 from __future__ import annotations
@@ -81,7 +82,16 @@ class PageCount:
     @property
     def is_down(self) -> bool:
         """Whether it has failed, and has not yet worked for long enough."""
-        return self.tally.state is TaskState.ALERT
+        return self.tally.state is TaskState.ALERT or self.is_unsteady
+
+    @property
+    def is_unsteady(self) -> bool:
+        """Whether many requests have failed, by the rule for checks."""
+        return self.tally.steadiness.fails_often
+
+    @property
+    def fails_sometimes(self) -> bool:
+        return self.is_unsteady and not self.tally.steadiness.passes_now
 
     @property
     def works(self) -> bool:
@@ -94,12 +104,14 @@ class PageCount:
     @property
     def is_returning(self) -> bool:
         """Whether only further good responses are missing for its return."""
-        return self.is_down and self.tally.successes > 0 and not self.calm
+        return self.is_down and self.tally.successes > 0 and not (self.calm or self.is_unsteady)
 
     def has_served_during(self, failing: PageCount) -> bool:
         """Whether this page worked both before and after the other's last failure but one."""
         tally = self.tally
         is_steady = not self.is_down or tally.checked >= tally.good_since + CALM_TIME
+        if not failing.fails:  # this one may fail as often, and have had more luck
+            is_steady = not tally.steadiness.has_failed_lately
         moment = failing.tally.checked - REPEAT_SECONDS
         return is_steady and tally.successes >= CONSECUTIVE and tally.good_since <= moment <= tally.checked
 
@@ -145,5 +157,6 @@ def pages_to_store(counts: Mapping[Page, PageCount], stored: Set[Page], usable: 
         if not any(all(other.is_known_since(first) for other in others) for first in repaired):
             return lasting | usable
         lasting = {page for page in lasting & usable if page not in known or known[page].tally.failures}
-    worse = (page for page, count in failing.items() if any(known[other].has_served_during(count) for other in serving))
+    troubled = ((page, count) for page, count in known.items() if count.fails or count.fails_sometimes)
+    worse = (page for page, count in troubled if any(other.has_served_during(count) for other in known.values()))
     return lasting.union(worse)

@@ -66,7 +66,7 @@ def failing_everywhere(faults: NameFaults) -> list[SiteFault]:
     found = {}
     for (_, symptom), (visit, problem_type) in sorted(examples.items()):
         peers = list(filter(faults.is_in_view, faults.peers(visit)))
-        if peers and all((peer, problem_type) in faults.faults for peer in peers):
+        if peers and all((peer, problem_type) in faults.faults or faults.is_stored(peer) for peer in peers):
             cause = _as_reason(faults.faults[visit, problem_type].cause)
             has_worked = not faults.baselines.was_always_so(visit, symptom)
             found[visit.name, symptom] = SiteFault(visit.name, symptom, cause, has_worked)

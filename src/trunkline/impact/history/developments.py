@@ -1,4 +1,4 @@
-"""Finds which failures have begun, got worse or may have ended between two states of the engine."""
+"""Finds which failures have begun or got worse between two states of the engine."""
 
 from __future__ import annotations
 
@@ -38,7 +38,6 @@ class Developments(NamedTuple):
     """Users have begun to meet them."""
     avoided_pages: Sequence[AvoidedPage]
     """Users have met them until this move. The oldest comes first."""
-    may_have_ended: Collection[str]
 
     @property
     def worse(self) -> Statuses:
@@ -77,14 +76,13 @@ def developments_since(
         unsteady=[name for name, status in others.items() if status.is_unsteady_somewhere],
         lost_pages=[page for page in pages.pages if (page.key, page.address) not in lost_before],
         avoided_pages=_just_avoided(before, pages),
-        may_have_ended=[*difference.addresses, *before.pages.failing_at],
     )
 
 
 def _just_avoided(before: Seen, pages: LostPages) -> list[AvoidedPage]:
     if before.state is None:
         return []
-    known = {(page.key, page.address) for page in (*before.pages.pages, *before.pages.left)}
+    known = {(page.key, page.address) for page in LostPages(before.pages.pages, left=before.pages.left).all}
     unknown = (page for page in pages.left if (page.key, page.address) not in known)
     avoided = [page for page in unknown if not page.is_stored_in(before.state.config)]
     return sorted(avoided, key=lambda page: page.began.low)

@@ -6,7 +6,8 @@ continues a recent one:
 - that incident still lasts, and has all servers of the episode. The failure has spread or returned; or
 - the same users have lost the same servers in it.
 
-The failure of single names on a server that works continues only a failure of one of these names.
+The failure of single names on a server that works continues only a failure of one of these names. While a name's page
+fails somewhere, its failures on further servers are of the same episode.
 
 Servers seldom die in the same second, so a *moment* is as long as the timeouts that find one down. Those of a site may
 fail one after the other, so their failures are one episode within SITE_SPREAD.
@@ -88,7 +89,7 @@ class _Episode:
     def single_names(self) -> set[str]:
         """The names whose pages have failed. Empty if a server has failed its checks."""
         failures = self.failures.values()
-        if any(failure.reason.code != "page_fails" for failure in failures):
+        if not all(failure.is_of_page for failure in failures):
             return set()
         return {name for failure in failures for period in failure.interruptions for name in period.names}
 
@@ -123,6 +124,9 @@ class Incidents:
         """The number of failures."""
         return len(self._episode_of)
 
+    def __contains__(self, id: FailureId) -> bool:
+        return id in self._episode_of
+
     def __getitem__(self, id: FailureId) -> Failure:
         return self._episode_of[id].failures[id]
 
@@ -137,12 +141,13 @@ class Incidents:
 
     def of_cause(self, cause: Key) -> Incident | None:
         """The incident of an object's newest failure. One that lasts and has hurt users comes first."""
-        harmful = (failure for failure in reversed(self.lasting_of(cause)) if self.has_hurt(failure))
+        lasting = sorted(self.lasting_of(cause), key=lambda failure: not failure.is_of_page)
+        harmful = (failure for failure in reversed(lasting) if self.has_hurt(failure))
         failure = next(harmful, None) or self._last.get(cause)
         return self._published.get(failure.incident) if failure else None
 
     def last_failure(self, cause: Key) -> Failure | None:
-        """The newest failure of a cause."""
+        """The newest failure of a cause. That of a page does not replace a lasting one of its checks."""
         return self._last.get(cause)
 
     def lasting_of(self, cause: Key) -> Sequence[Failure]:
@@ -174,6 +179,10 @@ class Incidents:
         if failure.revision:
             episode.earlier = ()
         return self._join(episode, failure)
+
+    def add_beside(self, other: FailureId, failure: Failure) -> Failure:
+        """Adds a new failure to the episode of another."""
+        return self._join(self._episode_of[other], failure)
 
     def note_endpoint(self, failure: Failure, endpoint: str) -> None:
         """Notes that the address of a failure has got this endpoint, and still fails."""
@@ -314,7 +323,9 @@ class Incidents:
             failure = replace(failure, incident=episode.incident)
         self._episode_of[failure.id] = episode
         self._of_cause.setdefault(failure.cause, {})[failure.id] = None
-        self._last[failure.cause] = failure
+        last = self._last.get(failure.cause)
+        if not (failure.is_of_page and last and not (last.ended or last.is_of_page)):
+            self._last[failure.cause] = failure
         self._of_endpoint[failure.endpoint] = episode
         if not (failure.is_continued and episode.causes):
             episode.causes.add(failure.cause)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence, Set
 from dataclasses import replace
 from functools import cached_property
 from itertools import chain
@@ -131,6 +131,15 @@ class Incident:
         location, *others = {str(dict(refusal.parameters)["location"]) if refusal else None for refusal in refusals}
         return None if others else location
 
+    def of_names(self, names: Set[str]) -> Incident:
+        """The incident without the users of other names."""
+
+        def limited(failure: Failure) -> Failure:
+            periods = (replace(period, names=period.names & names) for period in failure.interruptions)
+            return replace(failure, interruptions=tuple(period for period in periods if period.names))
+
+        return self if self.names <= names else Incident(list(map(limited, self.failures)))
+
     def under_present_names(self, config: Config) -> Incident:
         """The incident without the former names of its machines, which would read like further servers."""
         edited = {failure.endpoint for failure in self.failures if failure.is_continued}
@@ -156,7 +165,7 @@ class Incident:
 
     def _shared_by(self, config: Config) -> SharedCause:
         servers = config.servers
-        of_checks = [failure for failure in self.failures if failure.reason.code != "page_fails"]
+        of_checks = [failure for failure in self.failures if not failure.is_of_page]
         if of_checks and len(of_checks) < len(self.failures):  # a page does not stand for all names of its address
             return Incident(of_checks)._shared_by(config)
         if self.names and not of_checks:

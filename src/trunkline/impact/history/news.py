@@ -32,6 +32,13 @@ class UserNews:
     headline: Reason | None = None
     lasted: Reason | None = None
 
+    def duration(self, now: float) -> Reason:
+        """For how long the incident has lasted."""
+        began = self.incident.began.high
+        if self.incident.ended:
+            return Reason("incident_lasted", length=rounded_duration(self.incident.ended.high - began))
+        return Reason("incident_began", length=rounded_duration(now - began))
+
 
 class IncidentNews:
     """Reads a tracker for the alerts of one moment. What they have in common is computed once.

@@ -7,16 +7,18 @@ from __future__ import annotations
 
 import math
 from collections import defaultdict, deque
-from collections.abc import Callable, Collection, Hashable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import cache, cached_property
 from heapq import nsmallest
+from itertools import chain
 from typing import NamedTuple
 
 from trunkline.documents.config import Config, Key
 from trunkline.documents.kind_names import ACCESS_DOMAIN_TYPES
 from trunkline.health.availability import NO_ENABLED_ADDRESS
 from trunkline.health.counting import DELIVERY_TIME
+from trunkline.health.web.page_count import MAX_CALM_SECONDS
 from trunkline.health.web.shared_names import ROUND_SECONDS
 from trunkline.impact.history.developments import Developments, Seen, developments_since
 from trunkline.impact.history.exposure import Audience, Exposure, caught_users, recovered_lines, users_of_pages
@@ -32,9 +34,11 @@ from trunkline.impact.history.failures import (
 )
 from trunkline.impact.history.following import Difference, Follower
 from trunkline.impact.history.grouping import Incidents
-from trunkline.impact.history.incident import corrected_addresses
+from trunkline.impact.history.incident import Incident, corrected_addresses
+from trunkline.impact.history.page_failures import PageFailures
 from trunkline.impact.problems.effects import ANY, MAX_IN_SENTENCE
-from trunkline.impact.problems.lost_pages import NO_LOST_PAGES, LostPages
+from trunkline.impact.problems.lost_pages import NO_LOST_PAGES, FailingPage, LostPages
+from trunkline.impact.problems.proof import Proofs
 from trunkline.results.incidents import Bounds, LoggedIncident
 from trunkline.snapshot.state import EngineState
 
@@ -72,7 +76,9 @@ class _Step:
         at: float,
         began: dict[Key, Onset],
         lost_before: LostPages,
+        proofs: Proofs,
     ) -> None:
+        self._proofs = proofs
         self.state = state
         self.at = at
         self.began = began
@@ -89,10 +95,20 @@ class _Step:
         """The names of the step that have no working server for some users."""
         return frozenset().union(*(exposure.names for exposure in self.unserved if exposure.audience.level == "down"))
 
+    @cached_property
+    def proving(self) -> Mapping[str, Sequence[str]]:
+        """By name: the addresses whose checks have proved a failure of only some names, and of this one."""
+        addresses: defaultdict[str, list[str]] = defaultdict(list)
+        for address, names in self._proofs.items():
+            for name in names:
+                addresses[name].append(address)
+        return addresses
+
     def unseen_repair_time(self, names: Iterable[str]) -> float:
         """For how many seconds the lost pages of these names may have worked again before a request has shown it."""
         keys = (f"{name}/{type_}" for name in names for type_ in ACCESS_DOMAIN_TYPES) if self.lost_before.pages else ()
-        pages = [page for key in keys for page in self.lost_before.by_domain.get(key, ())]
+        lost = (page for key in keys for page in self.lost_before.by_domain.get(key, ()))
+        pages = [page for page in lost if not page.is_behind_failed_check]
         if any(page.visit.domain for page in pages):
             return ROUND_SECONDS
         return max((recovery_time(("address", page.address), self.state.config, {}) for page in pages), default=0.0)
@@ -121,6 +137,7 @@ class IncidentTracker:
         self.corrected: Mapping[str, float] = {}
         """When the check was corrected, for each of the `corrected_addresses`."""
         self._follower = Follower()
+        self._pages = PageFailures()
         self.unserved_by = self._follower.unserved_by
         self._suffering: dict[str, set[FailureId]] = {}
         """For each name: the failures that leave some of its users without service."""
@@ -158,11 +175,13 @@ class IncidentTracker:
         news = developments_since(
             before, self._follower.lost, self._follower.failing, difference, proven, self._is_recorded
         )
-        step = _Step(state, before.statuses, difference, at, self._onsets(news, onset_of), before.pages)
+        onsets = self._onsets(news, onset_of)
+        step = _Step(state, before.statuses, difference, at, onsets, before.pages, self._follower.proofs)
         if before.state is None:
             step.reviewed = dict.fromkeys(failure.id for failure in self.incidents.lasting())
         step.reviewed |= dict.fromkeys(sorted({id for name in step.names for id in self._suffering.pop(name, ())}))
         self._note_failures(news, onset_of, step)
+        without_pages = self._note_pages(step)
         if before.state:
             self._note_moved_users(news, before.state, step)
         if step.addresses:
@@ -171,7 +190,7 @@ class IncidentTracker:
         self._note_returns(step)
         self._note_lines_up_again(step)
         self._note_moves(state.config)
-        addresses = [*news.may_have_ended, *self._follow_awaited(state)]
+        addresses = [*step.addresses, *self._follow_awaited(state), *without_pages]
         causes = [*(("address", name) for name in addresses), *(cause for cause, _ in step.reviewed)]
         self._end_failures(dict.fromkeys(causes), state.config, at, step.known)
         self.incidents.publish()
@@ -182,6 +201,12 @@ class IncidentTracker:
     def has_unserved_users(self) -> bool:
         """Whether some users have no service now."""
         return bool(self._suffering)
+
+    def incident_of_pages(self, names: Iterable[str]) -> Incident | None:
+        """The newest incident in which a page of these names has failed."""
+        ids = filter(None, map(self._pages.newest.get, names))
+        newest = max(filter(self.incidents.__contains__, ids), key=lambda id: id[1], default=None)
+        return self.incidents.find(self.incidents[newest].incident) if newest else None
 
     def note_stop(self, stop: Bounds) -> None:
         """Notes a time in which the node did not run. What it notices right afterwards may have happened in it."""
@@ -229,6 +254,7 @@ class IncidentTracker:
         incidents.publish()
         self.incidents = incidents
         self._stop = Bounds(stopped, started)
+        self._restore_pages()
         self._suffering = {}
         for failure in incidents.lasting():
             for period in failure.interruptions:
@@ -255,6 +281,7 @@ class IncidentTracker:
             incidents.remove(oldest)
             incidents.publish()
             self.complete_since = max([self.complete_since, *(failure.detected for failure in oldest)])
+        self._pages.newest = {name: id for name, id in self._pages.newest.items() if id in incidents}
         self.returns = {cause: back for cause, back in self.returns.items() if incidents.last_failure(cause)}
         failures = (failure for incident in incidents.all() for failure in incident.failures)
         self._names = {period.names: period.names for failure in failures for period in failure.interruptions}
@@ -276,15 +303,17 @@ class IncidentTracker:
     def _onsets(self, news: Developments, onset_of: Callable[[str], Onset]) -> dict[Key, Onset]:
         """When the new failures began. That of a check stands for those of the address's pages."""
         onsets = {("address", name): self._since_edit(name, onset_of(name)) for name in news.began}
-        for page in (*news.lost_pages, *news.avoided_pages):
-            onsets.setdefault(("address", page.address), Onset(page.began))
+        pages: list[FailingPage] = [*news.lost_pages, *news.avoided_pages]
+        for page in pages:
+            onsets.setdefault(("address", page.address), _onset_of_page(page))
         return onsets
 
     def _note_failures(self, news: Developments, onset_of: Callable[[str], Onset], step: _Step) -> None:
         """Records the failures that have begun, and what has changed about those that last."""
-        for cause, onset in step.began.items():
+        for cause in step.began:
             self.returns.pop(cause, None)
-            self._note_failure(cause, onset, step)
+        for name in news.began:
+            self._note_failure(("address", name), step.began["address", name], step)
         for name in news.unsteady:
             self._note_share(("address", name), onset_of(name))
         for name in (*news.relapsed, *news.worsened):
@@ -293,13 +322,64 @@ class IncidentTracker:
             for failure in self.incidents.lasting_of(("address", name)):
                 self.incidents.store(replace(failure, reason=status.reason))
 
+    def _note_pages(self, step: _Step) -> Iterable[str]:
+        """Gives each failing page a failure. Returns the addresses at which some no longer fail."""
+        lost = self._follower.lost
+        pages = {(name, page.address): page for name, of_name in lost.by_name.items() for page in reversed(of_name)}
+        new = [(name, page) for (name, address), page in pages.items() if address not in self._pages.of_name(name)]
+        for name, page in sorted(new, key=lambda pair: pair[1].began.low):
+            if page.address in step.state.config.addresses:
+                self._pages.add(name, page.address, self._failure_of_page(name, page, step).id)
+        return self._pages.keep_only(pages) if lost.is_known else ()
+
+    def _failure_of_page(self, name: str, page: FailingPage, step: _Step) -> Failure:
+        """A failure of the page's address in the name's incident. If the name has none, one that was found after the
+        page last worked."""
+        cause = "address", page.address
+        other = self._lasting_for(name, step)
+        for failure in reversed(self.incidents.lasting_of(cause)):
+            is_covered = page.began.low <= failure.detected or not failure.is_of_page
+            if failure.detected == step.at or (failure.incident == other.incident if other else is_covered):
+                return failure
+        failure = replace(self._new_failure(cause, _onset_of_page(page), step, is_checked=True), reason=page.reason)
+        return self._add_failure(failure, [name], step)
+
+    def _restore_pages(self) -> None:
+        """The failures of pages last until the node knows that they are over."""
+        self._pages = PageFailures()
+        failing = self._follower.lost.by_name
+        for failure in self.incidents.lasting():
+            _, address = failure.cause
+            incident = self.incidents.find(failure.incident)
+            for name in incident.names if incident else ():
+                is_known = any(page.address == address for page in failing.get(name, ()))
+                if (failure.is_of_page or is_known) and address not in self._pages.of_name(name):
+                    self._pages.add(name, address, failure.id)
+
+    def _by_page_failure(self, names: frozenset[str], causes: Iterable[Key]) -> dict[FailureId | None, frozenset[str]]:
+        """Divides names by the failure of their page at one of these causes. The others are under None."""
+        if not self._pages:
+            return {None: names}
+        addresses = sorted((name for _, name in causes), reverse=True)
+        groups: defaultdict[FailureId | None, set[str]] = defaultdict(set)
+        for name in sorted(names):
+            groups[next(filter(None, map(self._pages.of_name(name).get, addresses)), None)].add(name)
+        return {id: frozenset(group) for id, group in groups.items()}
+
     def _note_moved_users(self, news: Developments, before: EngineState, step: _Step) -> None:
         """Records the users who had a failing server or page until this state."""
         if worse := news.worse:
             caught = caught_users(before, worse, step.state, self._follower.proofs, news.worsened.keys())
-            self._add_failovers(caught, step)
+            self._add_failovers(
+                ((exposure, self.incidents.last_failure(*exposure.causes)) for exposure in caught), step
+            )
         if news.avoided_pages:
-            self._add_failovers(users_of_pages(before, news.avoided_pages), step, certain_since=self._last_move)
+            self._add_failovers(self._of_pages(users_of_pages(before, news.avoided_pages)), step, self._last_move)
+
+    def _of_pages(self, exposures: Iterable[Exposure]) -> Iterator[tuple[Exposure, Failure | None]]:
+        for exposure in exposures:
+            for id, names in self._by_page_failure(exposure.names, exposure.causes).items():
+                yield exposure._replace(names=names), self.incidents[id] if id else None
 
     def _since_edit(self, address: str, onset: Onset) -> Onset:
         """A machine that was dead already can have hurt the users of this address from the edit on."""
@@ -319,11 +399,12 @@ class IncidentTracker:
         self._awaited = {name for name in self._follower.dead.suspects if state.current.addresses[name].awaits_result}
         return sorted(before - self._awaited)
 
-    def _add_failovers(self, caught: Iterable[Exposure], step: _Step, certain_since: float = -math.inf) -> None:
+    def _add_failovers(
+        self, caught: Iterable[tuple[Exposure, Failure | None]], step: _Step, certain_since: float = -math.inf
+    ) -> None:
         """Records the users who have got another answer. Those who still have no service are recorded as that."""
         unserved = _names_by_audience(step.unserved)
-        for audience, names, (cause,), ttl, lost_keys in caught:
-            failure = self.incidents.last_failure(cause)
+        for (audience, names, (cause,), ttl, lost_keys), failure in caught:
             moved = names
             for wider, unserved_names in unserved.items():
                 if wider.includes(audience):
@@ -421,16 +502,32 @@ class IncidentTracker:
         unexplained = step.at if step.known else self._stop.high or step.at  # after a restart, it has continued
         for audience, names, causes, ttl, _ in step.unserved:
             new_names = names.difference(recorded.get(audience, ()))
-            if new_names and causes:
-                failure = self._failure_behind(new_names, causes, suffered(), step)
+            for failure, of_failure in self._failures_behind(new_names, causes, suffered, step) if causes else ():
                 onset = step.began.get(failure.cause)
-                earliest = min([unexplained, *self._doubts_of(new_names)])
+                if failure.id in self._pages:  # the page may have failed on another of these servers last
+                    onset = next((step.began[cause] for cause in sorted(causes) if cause in step.began), None)
+                earliest = min([unexplained, *self._doubts_of(of_failure)])
                 began = onset.began if onset else Bounds(earliest, unexplained)
                 others = nsmallest(MAX_IN_SENTENCE, (name for _, name in causes - {failure.cause}))
                 failure = replace(failure, beside=tuple(others) or failure.beside)
-                self._add(failure, Interruption(audience, self._shared(new_names), ttl, began))
-                self._note_suffering(new_names, failure)
-                suffered().update(dict.fromkeys(new_names, failure.id))
+                self._add(failure, Interruption(audience, self._shared(of_failure), ttl, began))
+                self._note_suffering(of_failure, failure)
+                suffered().update(dict.fromkeys(of_failure, failure.id))
+
+    def _failures_behind(
+        self,
+        names: frozenset[str],
+        causes: frozenset[Key],
+        suffered: Callable[[], Mapping[str, FailureId]],
+        step: _Step,
+    ) -> Iterator[tuple[Failure, frozenset[str]]]:
+        """Divides names by the failure that has left them without service. A page that users meet comes first."""
+        by_name = self._follower.lost.by_name
+        met = frozenset(name for name in names & by_name.keys() if any(page.is_critical for page in by_name[name]))
+        groups = self._by_page_failure(met, causes) if met else {}
+        if others := names - met | groups.pop(None, frozenset()):
+            yield self._failure_behind(others, causes, suffered(), step), others
+        yield from ((self.incidents[id], group) for id, group in groups.items() if id)
 
     def _doubts_of(self, names: Iterable[str]) -> list[float]:
         """For the names that depend on a server which is down: when they were last seen to work there."""
@@ -465,7 +562,7 @@ class IncidentTracker:
         changed = step.changed_servers_of(names)
         just_failed = (cause for cause in causes | changed if cause in step.began)
         if recorded := [cause for cause in just_failed if self.incidents.lasting_of(cause)]:
-            return self.incidents.lasting_of(max(recorded))[-1]
+            return max(reversed(self.incidents.lasting_of(max(recorded))), key=lambda failure: not failure.is_of_page)
         if present := {suffered[name] for name in names if name in suffered}:
             return max(map(self.incidents.__getitem__, present), key=lambda failure: (failure.detected, failure.cause))
         if self._doubts_of(names) and (lasting := self.incidents.lasting_of(max(causes))):
@@ -478,11 +575,17 @@ class IncidentTracker:
             if self._still_fails(failure) or not all(period.ended for period in failure.interruptions):
                 continue
             if self.incidents.has_hurt(failure):
-                earliest = self._earliest(at - recovery_time(failure.cause, config, known))
+                earliest = self._earliest(at - recovery_time(failure.cause, config, known) - self._calm_time(failure))
                 ended = replace(failure, ended=_after(Bounds(earliest, at), failure.began.high))
                 self.incidents.store(ended.repaired_by(at) if self._is_repaired(failure, config) else ended)
             else:
                 self.incidents.remove([failure])
+
+    def _calm_time(self, failure: Failure) -> float:
+        """For how long a page may have worked before its users returned, if it has failed more than once."""
+        incident = self.incidents.find(failure.incident) if failure.is_of_page else None
+        causes = [other.cause for other in incident.failures] if incident else []
+        return MAX_CALM_SECONDS if incident and (failure.failed_percent or causes.count(failure.cause) > 1) else 0.0
 
     def _is_repaired(self, failure: Failure, config: Config) -> bool:
         """Whether an IP address that was down for all users passes its checks again."""
@@ -497,8 +600,10 @@ class IncidentTracker:
     def _still_fails(self, failure: Failure) -> bool:
         kind, name = failure.cause
         status = self._follower.failing.get(name) if kind == "address" else None
+        if failure.id in self._pages:
+            return True
         if status is None:
-            return kind == "address" and (name in self._awaited or name in self._follower.lost.failing_at)
+            return kind == "address" and name in self._awaited
         if failure.parts:
             return any(fails_in(status, part) for part in failure.parts)
         last = self.incidents.last_failure(failure.cause) or failure
@@ -506,49 +611,56 @@ class IncidentTracker:
 
     def _note_failure(self, cause: Key, onset: Onset, step: _Step) -> Failure:
         """The failure of a cause that began at that time. It is new unless other locations have found it already."""
+        _, name = cause
+        failure = self._new_failure(cause, onset, step, is_checked=cause in step.began)
+        last = self.incidents.last_failure(cause)
+        page = step.lost_before.by_address.get(name)
+        has_stricter_check = page is not None and page.is_of_check
+        if last and not last.ended and (failure.is_continued or onset.began.low <= last.detected or has_stricter_check):
+            parts = last.parts and last.parts | failure.parts
+            last = last.as_partial(onset) if onset.failed_percent else last
+            return self.incidents.store(replace(last, reason=failure.reason, parts=parts, lines=failure.lines))
+        return self._add_failure(failure, self._follower.proofs.get(name, ()), step)
+
+    def _add_failure(self, failure: Failure, names: Iterable[str], step: _Step) -> Failure:
+        """Adds a failure of only these `names`, or of a whole server. A name has one incident for as long as its page
+        fails somewhere."""
+        other = next(filter(None, (self._lasting_for(name, step) for name in sorted(names))), None)
+        if other and (failure.is_of_page or not failure.revision):
+            return self.incidents.add_beside(other.id, failure)
+        return self.incidents.add(failure, step.state.config)
+
+    def _lasting_for(self, name: str, step: _Step) -> Failure | None:
+        """A lasting failure of this name's page, which requests for it or checks have found."""
+        of_pages = map(self.incidents.__getitem__, self._pages.of_name(name).values())
+        of_checks = (self.incidents.last_failure(("address", address)) for address in step.proving.get(name, ()))
+        return next((failure for failure in chain(of_pages, of_checks) if failure and not failure.ended), None)
+
+    def _new_failure(self, cause: Key, onset: Onset, step: _Step, *, is_checked: bool) -> Failure:
         kind, name = cause
         config = step.state.config
         began = onset.began
         status = step.state.current.addresses[name] if kind == "address" else None
-        is_checked = cause in step.began
-        parts = further_parts(step.known.get(name), status) if status and is_checked else frozenset()
-        reason = status.reason if status else NO_ENABLED_ADDRESS
-        if status and name not in self._follower.failing and (page := self._follower.lost.failing_at.get(name)):
-            reason = page.reason
-        lines = cut_lines(status) if status and not onset.is_widespread else ()
         last = self.incidents.last_failure(cause)
         is_continued = is_checked and name in self._follower.dead.suspects
-        if last and not last.ended and (is_continued or began.low <= last.detected or self._had_lost_page(name, step)):
-            parts = last.parts and last.parts | parts
-            last = last.as_partial(onset) if onset.failed_percent else last
-            return self.incidents.store(replace(last, reason=reason, parts=parts, lines=lines))
         if last and last.ended and last.ended.low <= step.at:  # otherwise the clock was set back
             began = _onset_after(onset, last.ended.low)
-        revision = 0 if is_continued else self._revision_before(cause, began, config, is_checked=is_checked)
-        failure = Failure(
+        return Failure(
             incident="",
             cause=cause,
-            reason=reason,
+            reason=status.reason if status else NO_ENABLED_ADDRESS,
             began=began,
             detected=step.at,
-            parts=parts,
+            parts=further_parts(step.known.get(name), status) if status and is_checked else frozenset(),
             endpoint=config.addresses[name].endpoint if status else "",
-            lines=lines,
+            lines=cut_lines(status) if status and not onset.is_widespread else (),
             is_checked=is_checked,
-            revision=revision,
+            revision=0 if is_continued else self._revision_before(cause, began, config, is_checked=is_checked),
             failed_percent=onset.failed_percent,
             failing_locations=onset.failing_locations,
             locations=onset.locations,
             is_continued=is_continued,
         )
-        return self.incidents.add(failure, config)
-
-    def _had_lost_page(self, address: str, step: _Step) -> bool:
-        """Whether the failure of a page merely continues: in further names, or in a check that has become stricter."""
-        if address not in self._follower.failing:
-            return address in step.lost_before.failing_at
-        page = step.lost_before.by_address.get(address)
-        return page is not None and not page.visit.domain
 
     def _note_share(self, cause: Key, onset: Onset) -> None:
         """A server that was found down has turned out to be unsteady."""
@@ -572,6 +684,10 @@ class IncidentTracker:
 
     def _shared(self, names: frozenset[str]) -> frozenset[str]:
         return self._names.setdefault(names, names)
+
+
+def _onset_of_page(page: FailingPage) -> Onset:
+    return Onset(page.began, page.failed_percent)
 
 
 def _add_unlogged(incidents: Incidents, unlogged: Sequence[Failure], started: float) -> None:

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence, Set
+from collections.abc import Iterable, Mapping, Set
 from dataclasses import dataclass
-from typing import NamedTuple
+from typing import Protocol
 
 from trunkline.documents.config import Config
 from trunkline.documents.servers import Title
+from trunkline.health.web.name_faults import StoredFailure, StoredPage
 from trunkline.health.web.unexpected_status import MAX_NAMED, named_servers
 from trunkline.impact.analyses import once_per_state
 from trunkline.impact.problems.server_problems import first_names
@@ -15,7 +16,7 @@ from trunkline.reasons.reason import Reason, read_reason
 from trunkline.results.incidents import Bounds
 from trunkline.snapshot.state import EngineState
 from trunkline.steering.choice import NO_PAGE_AMONG_UP, distinct_choices
-from trunkline.steering.failing_pages import own_view, stored_failures
+from trunkline.steering.failing_pages import all_stored_failures, own_view, stored_failures
 
 
 @dataclass(frozen=True, slots=True)
@@ -27,8 +28,18 @@ class AvoidedPage:
     name: str
     cause: Reason
     began: Bounds
-    alerted_at: float
     server: Title
+    failed_percent: int = 0
+    """0 unless only some requests have failed."""
+    is_critical: bool = False
+    """Whether the users have only a server that is down instead."""
+
+    is_of_check = False
+    is_behind_failed_check = False
+
+    @property
+    def identity(self) -> tuple[object, ...]:
+        return self.key, self.address, self.name, self.is_critical
 
     @property
     def reason(self) -> Reason:
@@ -58,46 +69,49 @@ def avoided_pages_of(state: EngineState) -> tuple[AvoidedPage, ...]:
                 cause = read_reason(left.cause, str(left.cause.get("code")))
                 began = Bounds(left.worked_at, left.failed_at)
                 (server,) = config.servers.titles([address])
-                pages.append(AvoidedPage(key, address, left.name, cause, began, left.alerted_at, server))
+                pages.append(AvoidedPage(key, address, left.name, cause, began, server, left.failed_percent))
     return tuple(pages)
 
 
-class Stranded(NamedTuple):
-    """Access domains that fail on all servers that are up. `addresses_of` has what their users get, by key."""
-
-    addresses_of: Mapping[str, Set[str]]
-    reason: Reason
-
-    @property
-    def addresses(self) -> set[str]:
-        return set[str]().union(*self.addresses_of.values())
-
-
 @once_per_state
-def on_down_servers(state: EngineState) -> Stranded | None:
-    """The names that have only a server that is down; None if there are none."""
-    pages = avoided_pages_of(state)
+def stranded_on(state: EngineState) -> Mapping[str, Set[str]]:
+    """The access domains that fail on all servers that are up, each with the addresses that its users get."""
     addresses_of: dict[str, set[str]] = {}
-    for key in {page.key for page in pages}:
+    for key in {page.key for page in avoided_pages_of(state)}:
         choices = distinct_choices(state.compiled.choices[key])
         pools = [pool for choice in choices if NO_PAGE_AMONG_UP in choice.steps for pool in choice.pools]
         if pools:
             addresses_of[key] = {address.name for pool in pools for address in pool.addresses}
-    if not addresses_of:
-        return None
-    servers = state.config.servers
-    failing = [page for page in pages if page.key in addresses_of]
-    reason = Reason(
-        "only_down_server",
-        names=first_names(sorted({page.name for page in failing})),
-        servers=first_names(servers.names(sorted(set[str]().union(*addresses_of.values())))),
-        failing=first_names(servers.names(sorted({page.address for page in failing}))),
-    )
-    return Stranded(addresses_of, reason)
+    return addresses_of
 
 
-def in_words(pages: Sequence[AvoidedPage], config: Config) -> Reason:
-    """Which names have left which servers, and why. Names with the same failure share a sentence."""
+@once_per_state
+def stored_failures_of(state: EngineState) -> Mapping[StoredPage, StoredFailure]:
+    """What an operator overrules counts only as a part of a failure on all servers."""
+    config = state.config
+    avoided = {(page.key, page.address, page.name) for page in avoided_pages_of(state)}
+    moved = {key for key, _, _ in avoided}
+    failures = {}
+    for key in filter(state.compiled.choices.__contains__, config.left_addresses):
+        domain = config.access_domains[key]
+        fails_everywhere = key not in moved and stored_failures(domain, config)
+        for address, left in (all_stored_failures if fails_everywhere else stored_failures)(domain, config):
+            page = key, address, left.name
+            failures[page] = StoredFailure(str(left.alerted_at), page in avoided)
+    return failures
+
+
+class _Page(Protocol):
+    @property
+    def name(self) -> str: ...
+    @property
+    def address(self) -> str: ...
+    @property
+    def cause(self) -> Reason: ...
+
+
+def causes_in_words(pages: Iterable[_Page], config: Config) -> Reason:
+    """Which names have failed on which servers, and how. Names with the same failure share a sentence."""
     addresses_of: dict[tuple[str, Reason], set[str]] = {}
     for page in pages:
         addresses_of.setdefault((page.name, page.cause), set()).add(page.address)
@@ -108,10 +122,4 @@ def in_words(pages: Sequence[AvoidedPage], config: Config) -> Reason:
         Reason("names_failed_on", names=named_servers(names), servers=first_names(servers), cause=cause)
         for (cause, servers), names in names_of.items()
     ]
-    return Reason(
-        "name_failed_over",
-        names=first_names(sorted({page.name for page in pages})),
-        servers=first_names(config.servers.names(sorted({page.address for page in pages}))),
-        causes=tuple(sentences[:MAX_NAMED]),
-        more=len(sentences[MAX_NAMED:]) or None,
-    )
+    return Reason("page_causes", causes=tuple(sentences[:MAX_NAMED]), more=len(sentences[MAX_NAMED:]) or None)

@@ -1,6 +1,6 @@
-"""Finds the users who had a page, and now get a server that passes its checks but does not serve it.
+"""The record of each name whose page fails although checks pass: where, since when, and what its users get.
 
-That makes a fault of `health.web` critical, and corrects the statuses that operators see. No answer depends on it.
+Problems, statuses, incidents and alerts all read it. No answer depends on it.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ from trunkline.health.web.name_faults import NameFault, NameFaults
 from trunkline.health.web.response import as_reason
 from trunkline.health.web.visits import Visit
 from trunkline.impact.analyses import dead_ends_of, domain_statuses_of
-from trunkline.impact.problems.avoided_pages import AvoidedPage, avoided_pages_of, on_down_servers
+from trunkline.impact.problems.avoided_pages import AvoidedPage, avoided_pages_of, stranded_on
 from trunkline.reasons.reason import Reason
 from trunkline.results.incidents import Bounds
 from trunkline.results.problem_types import ProblemType
@@ -33,9 +33,25 @@ class LostPage:
     visit: Visit
     problem_type: ProblemType
     cause: Reason
-    subject: str
     began: Bounds = field(compare=False)
     server: Title
+    is_behind_failed_check: bool = False
+    """Whether the server was down when it was last asked."""
+
+    is_critical = True
+    failed_percent = 0
+
+    @property
+    def name(self) -> str:
+        return self.visit.name
+
+    @property
+    def is_of_check(self) -> bool:
+        return not self.visit.domain
+
+    @property
+    def identity(self) -> tuple[object, ...]:
+        return self.key, self.address, self.name, self.problem_type
 
     @property
     def address(self) -> str:
@@ -44,6 +60,9 @@ class LostPage:
     @property
     def reason(self) -> Reason:
         return Reason("page_fails", name=self.visit.name, server=self.server, cause=self.cause)
+
+
+FailingPage = LostPage | AvoidedPage
 
 
 @dataclass(frozen=True, slots=True)
@@ -64,6 +83,22 @@ class LostPages:
     everywhere: Set[str] = frozenset()
     left: Sequence[AvoidedPage] = ()
     doubted: Mapping[str, Doubt] = field(default_factory=dict)
+    unconfirmed: Sequence[FailingPage] = ()
+    """Those that were among `pages` or `left`, until it is known what the users of their name get now."""
+    is_known: bool = True
+    """False until a starting node has resumed its faults."""
+
+    @cached_property
+    def all(self) -> Sequence[FailingPage]:
+        return [*self.pages, *self.left, *self.unconfirmed]
+
+    @cached_property
+    def by_name(self) -> Mapping[str, Sequence[FailingPage]]:
+        """`all`, by the name of the access domain."""
+        pages: dict[str, list[FailingPage]] = {}
+        for page in self.all:
+            pages.setdefault(page.key.rpartition("/")[0], []).append(page)
+        return pages
 
     @cached_property
     def left_by_domain(self) -> Mapping[str, Sequence[AvoidedPage]]:
@@ -73,7 +108,7 @@ class LostPages:
         return pages
 
     @cached_property
-    def failing_at(self) -> Mapping[str, LostPage | AvoidedPage]:
+    def failing_at(self) -> Mapping[str, FailingPage]:
         """One page for each address, whether or not its users have left."""
         return {**{page.address: page for page in self.left}, **self.by_address}
 
@@ -90,13 +125,18 @@ class LostPages:
         return pages
 
     def within(self, state: EngineState) -> LostPages:
-        """Without the pages that no user gets in a state which may be newer or older."""
+        """The record in a state which may be newer or older. The pages that this state ends are unconfirmed."""
         answered = {key: _answered_addresses(key, state) for key in self.by_domain}
-        met = LostPages([page for page in self.pages if _is_met(page.visit, answered[page.key], state)])
+        known = (page for page in self.pages if not page.is_behind_failed_check or _is_down(page.address, state))
+        met = LostPages([page for page in known if _is_met(page.visit, answered[page.key], state)])
         everywhere = {key for key in met.by_domain if answered[key] <= met.useless_addresses(key, state.config)}
-        stranded = on_down_servers(state)
-        doubted = {key: doubt for key, doubt in self.doubted.items() if stranded and key in stranded.addresses_of}
-        return LostPages(met.pages, everywhere, avoided_pages_of(state), doubted)
+        stranded = stranded_on(state)
+        doubted = {key: doubt for key, doubt in self.doubted.items() if key in stranded}
+        left = [replace(page, is_critical=True) if page.key in stranded else page for page in avoided_pages_of(state)]
+        present = {page.identity for page in LostPages(met.pages, left=left).all}
+        ended = {page.identity: page for page in self.all if page.identity not in present}
+        unconfirmed = [page for page in ended.values() if page.key in state.compiled.choices]
+        return LostPages(met.pages, everywhere, left, doubted, unconfirmed, self.is_known)
 
     def useless_addresses(self, key: str, config: Config) -> set[str]:
         """The addresses that serve none of the names of an access domain."""
@@ -137,9 +177,9 @@ class LostPages:
 NO_LOST_PAGES = LostPages()
 
 
-def find_lost_pages(faults: NameFaults, state: EngineState, now: float, wall: float) -> LostPages:
-    """Also tells the record which faults no user meets. `now` is on its clock, and `wall` is the same moment in seconds
-    since the epoch."""
+def find_lost_pages(faults: NameFaults, state: EngineState, former: LostPages, now: float, wall: float) -> LostPages:
+    """The record after the `former` one. Also notes in `faults` which of them no user meets. `now` is on their clock,
+    and `wall` is the same moment in seconds since the epoch."""
     config = state.config
     answered = cache(lambda key: _answered_addresses(key, state))
     keys_of_check = cache(lambda name, address: _keys_with_name(name, address, config))
@@ -161,19 +201,21 @@ def find_lost_pages(faults: NameFaults, state: EngineState, now: float, wall: fl
         elif fault.alert and (proof := faults.proof_of((visit, problem_type), covered())):
             found.add(at_any_location)
             began = _onset(proof, fault.unused_at, now, wall)
-            subject = subject_of(visit, fault.alert)
             (server,) = config.servers.titles([address])
+            is_behind = visit in faults.behind_failed_check
             pages += [
-                LostPage(key, visit, problem_type, as_reason(fault.cause), subject, began, server) for key in keys
+                LostPage(key, visit, problem_type, as_reason(fault.cause), began, server, is_behind) for key in keys
             ]
-    return LostPages(pages, doubted=_doubts(faults, state, wall - now)).within(state)
+    lost = LostPages(pages, doubted=_doubts(faults, state, wall - now), unconfirmed=former.all).within(state)
+    ending = {visit.name for (visit, _), fault in faults.ending.items() if fault.takes_page}
+    is_unknown = cache(lambda key, name: name in ending or _may_lack_page(key, name, faults, state, now))
+    return replace(lost, unconfirmed=[page for page in lost.unconfirmed if is_unknown(page.key, page.name)])
 
 
 def _doubts(faults: NameFaults, state: EngineState, offset: float) -> dict[str, Doubt]:
     """`offset` turns the record's times into seconds since the epoch."""
-    stranded = on_down_servers(state)
     doubts = {}
-    for key, addresses in stranded.addresses_of.items() if stranded else ():
+    for key, addresses in stranded_on(state).items():
         domain = state.config.access_domains[key]
         visits = (
             visit for name in domain.public_names or (domain.name,) for visit in faults.visits_of_name.get(name, ())
@@ -189,25 +231,26 @@ def _asked_for_home_page(name: str, faults: NameFaults) -> set[str]:
     return {visit.task.address for visit in visits if visit.domain and visit not in faults.obstacles}
 
 
-def may_be_lost_still(pages: Iterable[LostPage], faults: NameFaults, state: EngineState, now: float) -> bool:
-    """Whether users of these names get a server that may be no better than the one that they have left."""
-    for name, problem_type in {(page.visit.name, page.problem_type) for page in pages}:
-        for visit in faults.visits_of_name.get(name, ()):
-            is_in_doubt = faults.is_in_doubt(visit, problem_type, now)
-            if is_in_doubt and visit.task.address in _answered_addresses(visit.domain, state):
-                return True
-    return False
+def _may_lack_page(key: str, name: str, faults: NameFaults, state: EngineState, now: float) -> bool:
+    """Whether the users of a public name get a server that may be no better than the one that has failed them."""
+    domains = state.config.domains_named(state.config.access_domains[key].name)
+    answered = set[str]().union(*(_answered_addresses(domain.key, state) for domain in domains))
+    visits = [visit for visit in faults.visits_of_name.get(name, ()) if visit.task.address in answered]
+    if all(_is_down(address, state) for address in answered):
+        return not any(map(faults.gives_page, visits))
+    return any(faults.is_in_doubt(visit, now) for visit in visits)
 
 
-def common_cause(pages: Iterable[LostPage | AvoidedPage]) -> Reason | None:
+def answered_servers(name: str, state: EngineState) -> set[str]:
+    """The servers that respond, and that the users of the access domains with this name get."""
+    addresses = (_answered_addresses(domain.key, state) for domain in state.config.domains_named(name))
+    return set(state.config.servers.names(set[str]().union(*addresses)))
+
+
+def common_cause(pages: Iterable[FailingPage]) -> Reason | None:
     """What all these pages have got, such as "HTTP 502"; None if that differs."""
     cause, *others = {page.cause for page in pages}
     return None if others else cause
-
-
-def subject_of(visit: Visit, alert: str) -> str:
-    """Each new subject causes a critical alert, such as a second checked web site on the same address."""
-    return f"{alert} {visit.host}"
 
 
 def with_other_server(pages: Iterable[LostPage], faults: NameFaults, config: Config) -> list[LostPage]:
@@ -218,7 +261,8 @@ def with_other_server(pages: Iterable[LostPage], faults: NameFaults, config: Con
     def has_other_server(key: str, name: str) -> bool:
         domains = config.domains_named(config.access_domains[key].name)
         addresses = [address.name for address in config.addresses_of(domains)]
-        failing = config.servers.names([address for address in addresses if (name, address) in faulty])
+        stored = {visit.task.address for visit in faults.visits_of_name[name] if faults.is_stored(visit)}
+        failing = config.servers.names(stored.union(address for address in addresses if (name, address) in faulty))
         in_service = config.servers.names(list(filter(faults.is_in_service, addresses)))
         return not set(in_service).issubset(failing)
 
@@ -239,7 +283,8 @@ def _is_met(visit: Visit, answered: Set[str], state: EngineState) -> bool:
 
 
 def _is_down(address: str, state: EngineState) -> bool:
-    return state.current.addresses[address].anywhere.health is Health.EXCEPTIONAL
+    status = state.current.addresses.get(address)
+    return status is not None and status.anywhere.health is Health.EXCEPTIONAL
 
 
 def _keys_with_name(name: str, address: str, config: Config) -> Collection[str]:

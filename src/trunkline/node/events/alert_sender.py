@@ -12,7 +12,7 @@ from functools import cache
 from itertools import islice
 from typing import Protocol
 
-from trunkline.alerts.alert import Alert
+from trunkline.alerts.alert import Alert, still_true
 from trunkline.alerts.channels import title_of, url_of
 from trunkline.alerts.gate import Gate
 from trunkline.alerts.grouping import Grouping
@@ -37,6 +37,9 @@ MAX_HELD_ALERTS = 10_000
 
 ALL_NODES = "all"
 """Replaces the node's name in an alert about a problem that several nodes share. Only one node sends such an alert."""
+
+MAX_SHARED_ALERTS = 1000
+"""The number of such alerts among which a starting node looks for open ones."""
 
 SHARED_PROBLEM_SPREAD = 10.0
 """Seconds within which all nodes notice a shared problem. So the alert that this node holds may be this much newer than
@@ -178,6 +181,12 @@ async def logged_alerts(store: Store, since: float) -> Sequence[Alert]:
     alerts = [alert_of(entry) async for entry in _entries_since(store, ALERT, since)]
     alerts.reverse()
     return alerts
+
+
+async def open_shared_alerts(store: Store) -> Sequence[Alert]:
+    """The last alert about each problem that nodes share, unless that is its end."""
+    entries = await store.read_log(ALERT, kind=NODE, key=ALL_NODES, limit=MAX_SHARED_ALERTS)
+    return [alert for alert in still_true([alert_of(entry) for entry in reversed(entries)]) if alert.event in BAD]
 
 
 def _id(alert: Alert) -> AlertId:

@@ -161,6 +161,10 @@ class IncidentRecord:
         """Whether `advance` must be called even without a new state."""
         return self.is_renewal_due(now) or self._has_news
 
+    def has_taken(self, pages: LostPages) -> bool:
+        """Whether the incidents show this record of failing pages."""
+        return pages is self._recorded_pages
+
     def is_renewal_due(self, now: float) -> bool:
         """Whether what lasts must be logged again."""
         return self.is_restored and abs(now - self._renewed) >= DAY
@@ -304,8 +308,11 @@ class IncidentRecord:
         if self._pause and self._pause.high <= at:
             self.tracker.note_stop(self._pause)
             self._pause = None
-        self._recorded_pages = self._lost_pages()
-        self.tracker.take(state, at, onset, self._recorded_pages, proven)
+        pages = self._lost_pages()
+        try:
+            self.tracker.take(state, at, onset, pages, proven)
+        finally:  # alerts wait for it
+            self._recorded_pages = pages
 
     def _renew(self, config: Config, now: float) -> list[LogEntry]:
         """Forgets what the log no longer keeps, and logs again what still lasts, so that the log keeps it."""

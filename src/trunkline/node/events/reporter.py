@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 import time
 from collections import deque
-from collections.abc import Callable, Mapping, Sequence, Set
+from collections.abc import Callable, Iterable, Mapping, Sequence, Set
 from dataclasses import replace
 from functools import partial
 from heapq import nsmallest
@@ -18,17 +18,22 @@ from trunkline.alerts.ends import with_site_fault
 from trunkline.alerts.gate import Gate
 from trunkline.alerts.impacts import Situation, site_fault_of
 from trunkline.alerts.kept import Addressed
-from trunkline.alerts.node_alerts import TeamNews, node_alert, reminder_alert, team_alert, with_length, with_users
+from trunkline.alerts.node_alerts import TeamNews, node_alert, reminder_alert, team_alert
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import BAD, Event, Severity
 from trunkline.documents.pool import Address
 from trunkline.health.events import MAX_LISTED_NAMES, AlertReasons, StatusChange, Subject
-from trunkline.impact.history.incident import newest_with
 from trunkline.impact.history.news import IncidentNews
-from trunkline.impact.history.summary import described
 from trunkline.node.engine_update import EngineUpdate
-from trunkline.node.events.alert_sender import ALL_NODES, RESEND_WINDOW, AlertDelivery, AlertSender, logged_alerts
+from trunkline.node.events.alert_sender import (
+    ALL_NODES,
+    RESEND_WINDOW,
+    AlertDelivery,
+    AlertSender,
+    logged_alerts,
+    open_shared_alerts,
+)
 from trunkline.node.events.clocks import ClockWatch
 from trunkline.node.events.entries import (
     PendingEvents,
@@ -40,9 +45,8 @@ from trunkline.node.events.status_tracker import Statuses, StatusTracker, log_an
 from trunkline.node.problems import PRIMARY_GONE, NodeProblem, Problems
 from trunkline.node.store_session import HANDOVER
 from trunkline.reasons.flapping import Flaps
-from trunkline.results.incidents import LoggedIncident
 from trunkline.results.logs import DeliveryResult
-from trunkline.results.problem_types import CHECKS_OFTEN_FAIL, NAME_FAILED_OVER
+from trunkline.results.problem_types import CHECKS_OFTEN_FAIL, WITHOUT_PAGE
 from trunkline.runtime.logs import log
 from trunkline.runtime.observers import Observers
 from trunkline.runtime.supervise import uninterrupted
@@ -118,6 +122,8 @@ class Reporter:
         """The codes of problems for which no alert was sent."""
         self._reported: dict[str, Alert] = {}
         """The last alert about each problem that lasts, by its code."""
+        self.open_before_start: Sequence[Alert] | None = None
+        """The alerts about shared problems that earlier processes have not ended; None until the log is read."""
         self._node_alerts = NodeAlerts(self._alert_of_node, problem_delay)
         self._without_alerts: deque[_Publication] = deque()
         """The publications whose alerts have not been created yet, oldest first."""
@@ -151,8 +157,8 @@ class Reporter:
         often_failing = (problem for problem in self._problems.present if problem.type is CHECKS_OFTEN_FAIL)
         half_dead = [name for problem in often_failing for name in problem.objects.get(Address.kind, ())]
         self.log.add_incidents(self._incidents.note_half_dead(half_dead, now))
-        if self._incidents.is_due(now) and not self._without_alerts:
-            self._queue(PendingEvents(now))
+        if self._incidents.is_due(now):
+            self.record_incidents()
 
     def cover_absence(self, calm_since: float, seen_at: float) -> None:
         """Called with the time since which another node had seen all users served, at the time `seen_at`."""
@@ -184,8 +190,17 @@ class Reporter:
 
     def node_problem(self, problem: NodeProblem, exists: bool) -> None:
         """Called when a problem of this node begins or ends. Sends an alert if the problem lasts."""
-        if problem.type.has_alert:
-            self._node_alerts.take(problem, exists)
+        self._node_alerts.take(problem, exists)
+
+    def send(self, alerts: Sequence[Alert]) -> None:
+        """Sends and logs alerts that another part has written."""
+        if alerts:
+            self._send(PendingEvents(time.time(), alerts=alerts))
+
+    def record_incidents(self) -> None:
+        """Lets the record of incidents take what has changed without a publication."""
+        if not self._without_alerts:
+            self._queue(PendingEvents(time.time()))
 
     def alert_team(self, problem: NodeProblem, news: TeamNews) -> None:
         """Sends the alert about a problem to a team, unless the team has no contact that needs it."""
@@ -222,6 +237,9 @@ class Reporter:
                     await asyncio.to_thread(self._gate.restore, alerts, logged, since, self._config())
         if not self._incidents.is_restored:
             await uninterrupted(self._restore_incidents(await store.last_per_subject(INCIDENT)))
+        if self.open_before_start is None:
+            self.open_before_start = () if self._is_restored else await open_shared_alerts(store)
+            self._node_alerts.resume(alert.problem for alert in self.open_before_start if not alert.is_critical)
         await self._catch_up(logged)
         await self._alerts.resend(store, alerts, since)
         self._is_restored = False
@@ -336,22 +354,9 @@ class Reporter:
         )
         domains = nsmallest(MAX_LISTED_NAMES, newest.objects.get(AccessDomain.kind, ()))
         alert = replace(alert, access_domains=domains)
-        if newest.failing:
-            alert = with_users(alert, reported, self._incident_of(newest, now))
-        if newest.type is NAME_FAILED_OVER:  # the problem may have outlasted the failure that began it
-            failures = (self._incidents.tracker.incidents.last_failure(("address", name)) for name in newest.failing)
-            began = min((failure.began.high for failure in failures if failure), default=newest.since)
-            alert = with_length(alert, "users_back_after", began)
-        else:
-            alert = with_length(alert, "problem_lasted", newest.since)
         if event is Event.NODE_PROBLEM:
-            alert = replace(alert, result=newest.result)
             self._reported[problem.code] = alert
         self._send(PendingEvents(now, alerts=[replace(alert, delay=delay)]))
-
-    def _incident_of(self, problem: NodeProblem, now: float) -> LoggedIncident | None:
-        incident = newest_with(problem.failing, self._incidents.tracker.incidents.open.values())
-        return described(incident, (), now, self._incidents.naming()) if incident else None
 
     def _is_left_out(self, event: Event, problem: NodeProblem) -> bool:
         """Whether to leave out the alert for this event, because there is another alert about its cause, or because
@@ -409,6 +414,9 @@ class NodeAlerts:
     def take(self, problem: NodeProblem, exists: bool) -> None:
         """Called when a problem begins or spreads, and when it ends."""
         code = problem.code
+        if exists and not problem.type.has_alert:
+            self._cancel(code)
+            return
         if exists and problem.is_resumed and code not in self._alerted:
             self._alerted.add(code)
             return
@@ -418,11 +426,18 @@ class NodeAlerts:
                 delay = self._delay if own_delay is None else own_delay
                 self._new[code] = asyncio.get_running_loop().call_later(delay, self._lasts, problem, delay)
             return
-        if timer := self._new.pop(code, None):
-            timer.cancel()
+        self._cancel(code)
         if code in self._alerted:
             self._alerted.remove(code)
             self._alert(Event.NODE_RECOVERED, problem, 0.0)
+
+    def resume(self, problems: Iterable[str]) -> None:
+        """Takes the warnings that an earlier process has sent. They get an end, even if they are critical now."""
+        self._alerted |= {warning.code for warning in WITHOUT_PAGE}.intersection(problems)
+
+    def _cancel(self, code: str) -> None:
+        if timer := self._new.pop(code, None):
+            timer.cancel()
 
     def _lasts(self, problem: NodeProblem, delay: float) -> None:
         del self._new[problem.code]

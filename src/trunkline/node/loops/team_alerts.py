@@ -34,10 +34,7 @@ class _Told:
 
 
 class TeamAlerts(Loop):
-    """Calls `alert` when a problem has reached objects of a team and lasted, and when it has left them all.
-
-    `for_team` returns a problem as it concerns one team.
-    """
+    """Calls `alert` when a problem has reached objects of a team and lasted, and when it has left them all."""
 
     name = "team_alerts"
     interval = 1.0
@@ -48,23 +45,22 @@ class TeamAlerts(Loop):
         problems: Callable[[], Sequence[NodeProblem]],
         config: Callable[[], Config],
         alert: Callable[[NodeProblem, TeamNews], None],
-        for_team: Callable[[NodeProblem, str], NodeProblem] = lambda problem, team: problem,
     ) -> None:
         super().__init__()
         self._problems = problems
         self._config = config
         self._alert = alert
-        self._for_team = for_team
         self._told: dict[TeamProblem, _Told] = {}
 
     async def step(self, now: Now) -> Outcome:
         """Compares the present problems with what each team has been told."""
         config = self._config()
         present = self._problems() if config.teams else ()
-        problems = {problem.code: problem for problem in present if problem.objects and problem.type.has_alert}
+        problems = {problem.code: problem for problem in present if problem.objects}
         concerns = await asyncio.to_thread(_concerns, problems.values(), config) if problems else {}
         for (code, team), concern in concerns.items():
-            self._note(self._for_team(problems[code], team), team, concern, now.monotonic)
+            if problems[code].type.has_alert:
+                self._note(problems[code], team, concern, now.monotonic)
         for code, team in sorted(self._told.keys() - concerns.keys()):
             told = self._told.pop((code, team))
             if told.objects:
@@ -76,11 +72,6 @@ class TeamAlerts(Loop):
         told = self._told.get((problem.code, team))
         if told is None:
             told = _Told(problem, concern.objects, concern.groups) if problem.is_resumed else _Told(problem)
-            self._told[problem.code, team] = told
-        if told.problem.type.is_critical != problem.type.is_critical:  # see Problems.replace
-            if told.objects and told.problem.type.is_critical:
-                self._alert(told.problem, TeamNews(Event.NODE_RECOVERED, team, told.objects, told.groups))
-            told = _Told(problem)
             self._told[problem.code, team] = told
         told.problem = problem
         if concern.objects <= told.objects and concern.groups <= told.groups:

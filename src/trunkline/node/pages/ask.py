@@ -22,6 +22,7 @@ from trunkline.health.web.response import Response
 from trunkline.health.web.shared_names import ROUND_SECONDS, NameCheck
 from trunkline.health.web.symptoms import Symptom
 from trunkline.health.web.visits import Visit
+from trunkline.impact.problems.avoided_pages import avoided_pages_of
 from trunkline.node.cluster import Cluster
 from trunkline.node.loops.loop import WATCH_CPU_SHARE, Loop, Now, Outcome
 from trunkline.node.pages.count import PageCounts
@@ -40,7 +41,7 @@ MAX_STARTS = 10
 
 
 class PageRequests(Loop):
-    """Adds its results to the record, whose faults PassedCheckWatch reports."""
+    """Adds its results to the record, whose faults PageReport reports."""
 
     name = "shared_names"
     interval = 5.0
@@ -81,8 +82,8 @@ class PageRequests(Loop):
 
     def warning(self, address: str, domain: str) -> Reason | None:
         """The reported faults that an address has for the access domain with this key."""
-        pages = self._record.reported.lost.left_by_domain.get(domain, ())
-        left = (page.reason for page in pages if page.address == address)
+        pages = avoided_pages_of(self._record.published())
+        left = (page.reason for page in pages if (page.key, page.address) == (domain, address))
         return next(left, None) or address_warning(address, domain, self._faults, self._record.config)
 
     def last_result(self, check: NameCheck) -> Response | None:

@@ -56,6 +56,8 @@ class PageCounts:
                     counts[visit].tally = Tally(TaskState.ALERT)
         self.of_visit = counts
         self._faults.relapsed.intersection_update(counts)
+        for visit in self._faults.behind_failed_check.keys() - counts.keys():
+            del self._faults.behind_failed_check[visit]
         self.visits_of_domain = by_domain
         self._passed_before_failure = {
             visit: at for visit, at in self._passed_before_failure.items() if visit in counts
@@ -96,7 +98,7 @@ class PageCounts:
         return [self.config.addresses[name].endpoint for name in up]
 
     def has_just_failed(self, visit: Visit) -> bool:
-        return visit in self.of_visit and self.of_visit[visit].tally.failures > 0
+        return visit in self.of_visit and self.of_visit[visit].tally.steadiness.has_failed_lately
 
     def known_of(self, visit: Visit) -> PageCount | None:
         """The count of a visit. If this node cannot make it, as without IPv6, the server's other address stands in."""
@@ -110,6 +112,7 @@ class PageCounts:
         """Notes that a visit has no result."""
         if count := self.of_visit.get(visit):
             count.interrupt()
+            self._faults.behind_failed_check.pop(visit, None)
 
     def add(self, visit: Visit, response: Response, asked_at: float, check: Report) -> Sequence[Repeat]:
         """Counts a response. `check` is the last one that shows the server at work.
@@ -123,7 +126,7 @@ class PageCounts:
         observation = observation_of(visit, response, self._faults.baselines)
         count.is_turned_away = observation is None and response.status in GATE_STATUSES
         if observation is None:
-            count.interrupt()
+            self.interrupt(visit)
             return ()
         if not count.tally.failures:
             self._passed_before_failure[visit] = check.checked
@@ -132,7 +135,11 @@ class PageCounts:
             return [Repeat(visit, asked_at + REPEAT_SECONDS, is_urgent=False)]
         count.add(observation, asked_at)
         count.was_server_up = check.state is TaskState.OK
-        if count.is_down and count.calm:
+        if observation.ok or count.was_server_up:
+            self._faults.behind_failed_check.pop(visit, None)
+        else:
+            self._faults.behind_failed_check[visit] = count.fails
+        if count.is_down and (count.calm or count.is_unsteady):
             self._faults.relapsed.add(visit)
         else:
             self._faults.relapsed.discard(visit)
@@ -146,7 +153,8 @@ class PageCounts:
         is_needed = any(self.of_visit[peer].fails and not self.is_left(peer) for peer in peers)
         if is_needed and count.tally.successes == 1:  # it has just become a possible replacement
             count.changed_at = now
-        if count.is_returning:
+        is_in_doubt = count.tally.steadiness.is_in_doubt and count.tally.successes > 0
+        if count.is_returning or is_in_doubt:
             yield Repeat(visit, now, is_urgent=True)
         is_suspected = 0 < count.tally.failures <= CONSECUTIVE and not self.is_left(visit)
         if is_suspected or now < count.changed_at + CALM_TIME:

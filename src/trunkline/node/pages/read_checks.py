@@ -1,4 +1,4 @@
-"""Reads statuses and certificates from the checks that pass, and reports all faults of web sites.
+"""Reads statuses and certificates from the checks that pass.
 
 Such a server stays in answers, because the others may have the same fault.
 """
@@ -6,7 +6,7 @@ Such a server stays in answers, because the others may have the same fault.
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import partial
 from math import inf
@@ -63,14 +63,15 @@ class _Reading(NamedTuple):
 
 
 class PassedCheckWatch(Loop):
-    """It also reports what PageRequests has added to the record."""
+    """Calls `on_read` after each step."""
 
     name = "passed_checks"
     interval = 1.0
     max_cpu_share = WATCH_CPU_SHARE
 
-    def __init__(self, health: HealthState, record: PageRecord) -> None:
+    def __init__(self, health: HealthState, record: PageRecord, on_read: Callable[[], None] = lambda: None) -> None:
         super().__init__()
+        self._on_read = on_read
         self._health = health
         self._record = record
         self._faults = record.faults
@@ -92,7 +93,8 @@ class PassedCheckWatch(Loop):
                 faults.record(visit, result, now.monotonic, unchanged_at=now.monotonic - age)
         for visit in reading.silent.keys() & faults.server_of.keys():
             self._note_silence(visit, reading.silent[visit], now.monotonic)
-        return Outcome(findings=await self._record.findings(now))
+        self._on_read()
+        return Outcome()
 
     def _note_silence(self, visit: Visit, elsewhere: Sequence[Response | None], now: float) -> None:
         """A lost location keeps no fault that others find repaired. And a status that a stricter monitor has made a

@@ -11,7 +11,8 @@ from trunkline.documents.config import Config
 from trunkline.documents.node_documents import LeftAddress, LeftAddresses
 from trunkline.health.web.name_faults import NameFaults
 from trunkline.health.web.page_count import Page, PageCount, pages_to_store
-from trunkline.health.web.shared_names import REQUEST_GAP
+from trunkline.health.web.shared_names import QUICK_ROUND_SECONDS, REQUEST_GAP
+from trunkline.impact.history.partial import as_percent, failed_share, missed_checks
 from trunkline.impact.name_counts import names_of
 from trunkline.node.loops.loop import DerivedChange, Loop, Now, Outcome, watch_slowdown
 from trunkline.node.pages.count import PageCounts
@@ -104,7 +105,7 @@ class PageStorer(Loop):
 
     def _wanted(self, stored: Records, now: Now) -> Records:
         counts = self._counts
-        failing = {visit.domain for visit, count in counts.of_visit.items() if count.fails}
+        failing = {visit.domain for visit, count in counts.of_visit.items() if count.fails or count.fails_sometimes}
         unknown = self._unknown_pages(stored)
         self._unknown_since = {page: self._unknown_since.get(page, now.monotonic) for page in unknown}
         expired = {page for page, since in self._unknown_since.items() if now.monotonic >= since + UNKNOWN_SECONDS}
@@ -168,12 +169,21 @@ def _new_entry(page: Page, count: PageCount, last_alert: float | None, now: Now)
     offset = now.wall - now.monotonic
     has_worked = count.worked_at > -inf
     is_covered = last_alert is not None and offset + count.worked_at <= last_alert
+    steadiness = count.tally.steadiness
+    cause = (steadiness.cause or count.tally.reason).as_json()
+    failed_at = count.changed_at
+    worked_at = count.worked_at if has_worked else failed_at
+    if steadiness.is_partial:
+        share = failed_share([steadiness])
+        cause |= {"failed_percent": as_percent(share)}
+        failed_at = steadiness.first_failed
+        worked_at = failed_at - missed_checks(share) * QUICK_ROUND_SECONDS
     return LeftAddress(
         endpoint=page.endpoint,
         name=page.name,
-        cause=count.tally.reason.as_json(),
-        worked_at=offset + (count.worked_at if has_worked else count.changed_at),
-        failed_at=offset + count.changed_at,
+        cause=cause,
+        worked_at=offset + worked_at,
+        failed_at=offset + failed_at,
         alerted_at=last_alert if last_alert and is_covered else now.wall,
     )
 

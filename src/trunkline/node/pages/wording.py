@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence, Set
+from collections.abc import Container, Iterable, Iterator, Mapping, Sequence, Set
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
@@ -17,14 +17,17 @@ from trunkline.health.web.site_survey import failing_everywhere
 from trunkline.health.web.symptoms import Symptom
 from trunkline.health.web.unexpected_status import MAX_NAMED, find_unexpected, named_servers, warning_of
 from trunkline.health.web.visits import Visit
-from trunkline.impact.problems.lost_pages import LostPage, common_cause, with_other_server
+from trunkline.impact.problems.avoided_pages import AvoidedPage, causes_in_words, stranded_on
+from trunkline.impact.problems.lost_pages import FailingPage, LostPage, LostPages, with_other_server
 from trunkline.impact.problems.server_problems import first_names
-from trunkline.node.problems import Finding
+from trunkline.node.problems import Finding, Objects
 from trunkline.reasons.check_results import FLAWS
 from trunkline.reasons.reason import Reason, several
 from trunkline.reasons.shell import shell_arguments
 from trunkline.results.problem_types import (
     FAILED_SITE_PASSES,
+    NAME_FAILED_OVER,
+    ONLY_DOWN_SERVER,
     SERVER_CERTIFICATE_EXPIRES,
     SERVER_CERTIFICATE_REFUSED,
     SHARED_NAME_FAILS,
@@ -32,6 +35,7 @@ from trunkline.results.problem_types import (
     WITHOUT_PAGE,
     ProblemType,
 )
+from trunkline.snapshot.state import EngineState
 from trunkline.steering.failing_pages import could_move_alone
 
 MAX_DRAINED = 10
@@ -41,12 +45,14 @@ Shown = Mapping[Visit, NameFault]
 """Faults of one type."""
 
 
-def finding_of(problem_type: ProblemType, faults: NameFaults, config: Config) -> Finding | None:
-    """The problem that the reported faults of this type are; None if there are none."""
-    reported = _reported(problem_type, faults)
+def finding_of(
+    problem_type: ProblemType, faults: NameFaults, config: Config, names: Container[str] | None = None
+) -> Finding | None:
+    """The warning that the reported faults of this type are; None if there are none. It may be limited to `names`."""
+    reported = _reported(problem_type, faults, names)
     if problem_type is UNEXPECTED_STATUS:
         return _finding_of_statuses(reported, faults, config)
-    ending = {visit: fault for (visit, type_), fault in faults.ending.items() if type_ is problem_type}
+    ending = {visit: fault for (visit, type_), fault in faults.ending.items() if type_ is problem_type and not names}
     listed = {**ending, **reported}
     if not listed:
         return None
@@ -71,18 +77,80 @@ def _finding_of_statuses(reported: Shown, faults: NameFaults, config: Config) ->
     )
 
 
-def as_critical(warning: Finding, pages: Sequence[LostPage], faults: NameFaults, config: Config) -> Finding:
-    """The problem while users meet some of its faults, with the commands that move them if they can go elsewhere."""
-    names = first_names(sorted({page.visit.name for page in pages}))
+def critical_finding(warning: Finding, lost: LostPages, faults: NameFaults, config: Config) -> Finding | None:
+    """What a warning becomes while users meet some of its faults, and until it is known that they no longer do."""
+    code = warning.type.code
+    if pages := [page for page in lost.pages if page.problem_type.code == code]:
+        return _without_page(warning.reason, pages, faults, config, warning.objects)
+    pages = [page for page in lost.unconfirmed if isinstance(page, LostPage) and page.problem_type.code == code]
+    if not pages:
+        return None
+    reason = Reason("page_being_confirmed", names=_names_of(pages), cause=warning.reason)
+    return _about(WITHOUT_PAGE[pages[0].problem_type], reason, pages, warning.objects)
+
+
+def failover_findings(lost: LostPages, state: EngineState) -> Iterator[Finding]:
+    """A move counts as a failover only once users are known to have a page."""
+    doubted = {page.key for page in lost.unconfirmed if isinstance(page, LostPage)}
+    if moved := [page for page in lost.left if page.key not in doubted]:
+        yield _failover(moved, state.config)
+    if stranded := [page for page in lost.left if page.is_critical]:
+        yield _only_down_server(stranded, state)
+    elif stranded := [page for page in lost.unconfirmed if isinstance(page, AvoidedPage) and page.is_critical]:
+        yield _about(ONLY_DOWN_SERVER, Reason("page_not_yet_seen", names=_names_of(stranded)), stranded)
+
+
+def findings_of_pages(pages: Sequence[FailingPage], faults: NameFaults, state: EngineState) -> list[Finding]:
+    """The problems that only these pages would be, the worst first."""
+    findings = []
+    for problem_type in WITHOUT_PAGE:
+        if met := [page for page in pages if isinstance(page, LostPage) and page.problem_type is problem_type]:
+            warning = finding_of(problem_type, faults, state.config, {page.name for page in met})
+            cause = warning.reason if warning else causes_in_words(met, state.config)
+            findings.append(_without_page(cause, met, faults, state.config))
+    avoided = [page for page in pages if isinstance(page, AvoidedPage)]
+    if stranded := [page for page in avoided if page.is_critical]:
+        findings.append(_only_down_server(stranded, state))
+    elif avoided:
+        findings.append(_failover(avoided, state.config))
+    return findings
+
+
+def _without_page(
+    cause: Reason, pages: Sequence[LostPage], faults: NameFaults, config: Config, objects: Objects | None = None
+) -> Finding:
+    """With the commands that move the users, if they can go elsewhere."""
     avoidable = with_other_server(pages, faults, config)
     way_out = _way_out(avoidable, faults, config) if avoidable else None
-    reason = Reason("users_without_page", names=names, cause=warning.reason, way_out=way_out)
-    subjects = {page.subject for page in pages}
-    began = min(page.began.high for page in pages)
+    reason = Reason("users_without_page", names=_names_of(pages), cause=cause, way_out=way_out)
+    return _about(WITHOUT_PAGE[pages[0].problem_type], reason, pages, objects)
+
+
+def _failover(pages: Sequence[AvoidedPage], config: Config) -> Finding:
+    servers = first_names(config.servers.names(sorted({page.address for page in pages})))
+    reason = Reason("name_failed_over", causes=causes_in_words(pages, config), names=_names_of(pages), servers=servers)
+    return _about(NAME_FAILED_OVER, reason, pages)
+
+
+def _only_down_server(pages: Sequence[AvoidedPage], state: EngineState) -> Finding:
+    servers = state.config.servers
+    down = set[str]().union(*(stranded_on(state).get(page.key, ()) for page in pages))
+    failing = first_names(servers.names(sorted({page.address for page in pages})))
+    given = first_names(servers.names(sorted(down))) or failing
+    reason = Reason("only_down_server", names=_names_of(pages), servers=given, failing=failing)
+    return _about(ONLY_DOWN_SERVER, reason, pages)
+
+
+def _about(
+    problem_type: ProblemType, reason: Reason, pages: Sequence[FailingPage], objects: Objects | None = None
+) -> Finding:
+    objects = objects or {AccessDomain.kind: {page.key for page in pages}}
     failing = {page.address for page in pages}
-    problem_type = WITHOUT_PAGE[pages[0].problem_type]
-    result = common_cause(pages) if problem_type.code == SHARED_NAME_FAILS.code else None  # other titles have it
-    return Finding(problem_type, reason, subjects, objects=warning.objects, failing=failing, result=result, began=began)
+    return Finding(problem_type, reason, objects=objects, failing=failing, began=min(page.began.high for page in pages))
+
+
+def _names_of(pages: Iterable[FailingPage]) -> Reason | None:
+    return first_names(sorted({page.name for page in pages}))
 
 
 def _way_out(pages: Sequence[LostPage], faults: NameFaults, config: Config) -> Reason:
@@ -113,8 +181,10 @@ def address_warning(address: str, domain: str, faults: NameFaults, config: Confi
     return several(reasons) if reasons else None
 
 
-def _reported(problem_type: ProblemType, faults: NameFaults) -> Shown:
+def _reported(problem_type: ProblemType, faults: NameFaults, names: Container[str] | None = None) -> Shown:
     of_type = {visit: fault for (visit, type_), fault in faults.faults.items() if type_ is problem_type and fault.alert}
+    if names is not None:
+        of_type = {visit: fault for visit, fault in of_type.items() if visit.name in names}
     covered = faults.covered() if of_type else {}
     return {visit: fault for visit, fault in of_type.items() if (visit, problem_type) not in covered}
 
@@ -122,7 +192,7 @@ def _reported(problem_type: ProblemType, faults: NameFaults) -> Shown:
 def _reason(problem_type: ProblemType, shown: Shown, faults: NameFaults, config: Config) -> Reason:
     """The first causes, and the remedy."""
     lasting = {visit: fault for visit, fault in shown.items() if (visit, problem_type) in faults.faults}
-    serving = {visit: fault for visit, fault in lasting.items() if faults.is_in_service(visit.task.address)}
+    serving = {visit: fault for visit, fault in lasting.items() if faults.has_users(visit)}
     out = {visit: fault for visit, fault in lasting.items() if visit not in serving}
     causes = _sentences(problem_type, serving if lasting else shown, faults, config)
     causes += [Reason("on_server_out", cause=cause) for cause in _sentences(problem_type, out, faults, config)]

@@ -7,7 +7,7 @@ import platform
 import time
 from collections.abc import Callable, Sequence
 
-from trunkline.alerts.alert import Alert
+from trunkline.alerts.alert import Alert, Remaining
 from trunkline.alerts.attempt import Send
 from trunkline.alerts.delivery import Delivery
 from trunkline.alerts.node_alerts import TeamNews
@@ -18,6 +18,7 @@ from trunkline.node.events.alert_situation import live_situation
 from trunkline.node.events.incidents import IncidentRecord
 from trunkline.node.events.reporter import Reporter
 from trunkline.node.loops.installation_id import key_scopes
+from trunkline.node.pages.alerts import PageAlerts
 from trunkline.node.parts.answers import Answers
 from trunkline.node.parts.common import Common
 from trunkline.node.parts.monitoring import Monitoring
@@ -26,9 +27,9 @@ from trunkline.node.parts.traffic import Traffic
 from trunkline.node.parts.watches import Watches
 from trunkline.node.problem_list import ProblemLister, ProblemSources
 from trunkline.node.problems import NodeProblem
-from trunkline.node.remaining_problem import remaining_problem
+from trunkline.node.remaining_problem import remaining_problems
 from trunkline.node.traffic.series_recorder import SERIES
-from trunkline.reasons.reason import UNNAMED, Reason
+from trunkline.reasons.reason import UNNAMED
 from trunkline.results.logs import DeliveryResult
 
 
@@ -61,7 +62,7 @@ class Alerting:
             send=send_alert,
             attempted=watches.alert_watch.note,
             key_scopes=lambda: key_scopes(storage.config()),
-            remaining_problem=self._remaining_problem,
+            remaining_problems=self._remaining_problems,
         )
         """Sends alerts, and repeats failed attempts."""
         saved_files = common.snapshot_file, common.state_folder / STATE, common.state_folder / SERIES
@@ -71,7 +72,7 @@ class Alerting:
             last_ran,
             lambda: traffic.queries.read().counts,
             takes_over=takes_over,
-            lost_pages=lambda: watches.page_record.reported.lost,
+            lost_pages=lambda: watches.page_report.lost,
         )
         """Who had no service because of failures, and for how long."""
         situation = live_situation(
@@ -93,20 +94,23 @@ class Alerting:
             observers=common.observers,
         )
         """Turns changes of health, answers and problems into alerts and log entries."""
+        report = watches.page_report
+        self.page_alerts = PageAlerts(watches.page_record, lambda: report.lost, self.incidents, self.reporter)
+        report.on_step = self.page_alerts.due.set
 
     def problem_changed(self, problem: NodeProblem, exists: bool) -> None:
         """Called when a problem of this node begins or ends."""
-        self.reporter.node_problem(problem if exists else self._watches.page_record.reported.as_ended(problem), exists)
+        self.reporter.node_problem(problem if exists else self._watches.page_report.as_ended(problem), exists)
 
     def alert_team(self, problem: NodeProblem, news: TeamNews) -> None:
         """Tells a team about a problem, or about its end."""
         has_ended = news.event is Event.NODE_RECOVERED
-        self.reporter.alert_team(self._watches.page_record.reported.as_ended(problem) if has_ended else problem, news)
+        self.reporter.alert_team(self._watches.page_report.as_ended(problem) if has_ended else problem, news)
 
-    async def _remaining_problem(self, ends: Sequence[Alert]) -> Reason | None:
+    async def _remaining_problems(self, ends: Sequence[Alert]) -> Sequence[Remaining]:
         with self._observers.guard("alert_updates"):
-            return await asyncio.to_thread(remaining_problem, ends, self._problem_lister, self._problem_sources())
-        return None
+            return await asyncio.to_thread(remaining_problems, ends, self._problem_lister, self._problem_sources())
+        return ()
 
     async def _note_delivered(self, result: DeliveryResult) -> None:
         self.reporter.log.delivered(result, time.time())

@@ -93,6 +93,8 @@ TEXTS = {
     ),
     "in_failures": Text("{summary}, in {count} failures", "{summary}，共故障 {count} 次"),
     "users_first": Text("{headline} ({title})", "{headline}（{title}）"),
+    "incident_lasted": Text("The incident lasted {length}", "该故障事件持续了 {length}"),
+    "incident_began": Text("The incident began {length} ago", "该故障事件始于 {length} 前"),
     "recovered_after": Text("{title} after {length}", "{title}，历时 {length}"),
     "no_such_incident": Text(
         "this node has no record of the incident {id} | ask a node that was running at that time, or list the "

@@ -46,8 +46,8 @@ TEXTS = {
         "[{names}: ]users are kept away[ from {servers}]", "[{names}：]用户已避开故障服务器[ {servers}]"
     ),
     "name_failed_over": Text(
-        "{causes:‹; ›}[‹; ›and {more} more][‹. ›Users get other servers until {servers} can serve {names} again]",
-        "{causes:‹；›}[‹；›另有 {more} 项][‹。›在 {servers} 恢复提供 {names} 之前，用户会解析到其他服务器]",
+        "{causes:‹; ›}[‹. ›Users get other servers until {servers} can serve {names} again]",
+        "{causes:‹；›}[‹。›在 {servers} 恢复提供 {names} 之前，用户会解析到其他服务器]",
     ),
     "fault_only_down_server": Text(
         "[{names}: ]only a server that is down is left", "[{names}：]只剩下检查失败的服务器"
@@ -61,14 +61,25 @@ TEXTS = {
         "{names} had only a server that was down, and has not been seen to work since",
         "{names} 此前只剩下检查失败的服务器，此后尚未确认其页面正常",
     ),
+    "page_causes": Text("{causes:‹; ›}[‹; ›and {more} more]", "{causes:‹；›}[‹；›另有 {more} 项]"),
+    "back_but": Text("{back}, but users are kept away from {servers}", "{back}，但用户仍避开 {servers}"),
+    "page_works": Text("{names}: users get a page again", "{names}：用户已能打开页面"),
+    "page_failed": Text("the alert about {names} ends", "{names} 的告警结束"),
+    "no_repair_seen": Text(
+        "No response has shown that the web site works. The name is gone or cannot be asked for, or its fault was "
+        "accepted or has changed",
+        "没有响应表明站点已恢复正常。该域名已被移除或无法请求，或其故障已被接受或发生了变化",
+    ),
+    "servers_unrepaired": Text(
+        "Users no longer get {servers}, where no response has shown a repair",
+        "用户已不再解析到 {servers}，但没有响应表明其已修复",
+    ),
     "name_has_returned": Text("{names}: users get {servers} again", "{names}：用户已切回 {servers}"),
     "names_failed_on": Text("{names} failed on {servers}‹: ›{cause}", "{names} 在 {servers} 上访问失败‹：›{cause}"),
     "name_avoids": Text(
         "it has left {server}, where its page failed: {cause}", "已切离 {server}，其上的页面访问失败：{cause}"
     ),
     "name_has_left": Text("the page of this name has failed on it", "此域名的页面在其上访问失败"),
-    "users_back_after": Text("Users were kept away for {length}. {cause}", "用户被切走了 {length}。{cause}"),
-    "problem_lasted": Text("It lasted {length}. {cause}", "该问题持续了 {length}。{cause}"),
     "brake_holds_names": Text(
         "moving {name}[ and {more:more name|more names}] from a server on which the page fails would exceed the limit "
         "of {per_cent} %",

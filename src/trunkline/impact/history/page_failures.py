@@ -1,0 +1,44 @@
+"""Remembers to which recorded failure each failing page belongs. That failure lasts as long as one of its pages."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Container, Iterable
+
+from trunkline.impact.history.failures import FailureId
+
+
+class PageFailures:
+    """A page is the name of an access domain at an address."""
+
+    def __init__(self) -> None:
+        self._of_name: dict[str, dict[str, FailureId]] = {}
+        self._page_counts: Counter[FailureId] = Counter()
+        self.newest: dict[str, FailureId] = {}
+        """By name. It stays after the repair."""
+
+    def __bool__(self) -> bool:
+        return bool(self._of_name)
+
+    def __contains__(self, id: FailureId) -> bool:
+        return id in self._page_counts
+
+    def of_name(self, name: str) -> dict[str, FailureId]:
+        """The failures of a name's pages, by address."""
+        return self._of_name.get(name, {})
+
+    def add(self, name: str, address: str, id: FailureId) -> None:
+        """Notes a page that is not known to fail yet."""
+        self._of_name.setdefault(name, {})[address] = id
+        self._page_counts[id] += 1
+        self.newest[name] = id
+
+    def keep_only(self, pages: Container[tuple[str, str]]) -> Iterable[str]:
+        """Forgets all other pages, and returns their addresses."""
+        known = [(name, address) for name, of_name in self._of_name.items() for address in of_name]
+        ended = [page for page in known if page not in pages]
+        for name, address in ended:
+            self._page_counts -= Counter([self._of_name[name].pop(address)])
+            if not self._of_name[name]:
+                del self._of_name[name]
+        return dict.fromkeys(address for _, address in ended)

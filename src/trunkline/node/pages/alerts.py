@@ -1,0 +1,268 @@
+"""Sends one alert for the names whose pages fail together. It gets worse, gets better and ends under one ID.
+
+    users are kept away from servers ◄──► users have no page
+               (warning)                     (critical)
+                   └───────────► over ◄──────────┘
+
+A channel for critical alerts learns of each way out of the critical state as an end.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from dataclasses import dataclass, field, replace
+from heapq import nsmallest
+from math import inf
+
+from trunkline.alerts.alert import AffectedUsers, Alert
+from trunkline.alerts.compose import subscribed_groups, temporary_numbers
+from trunkline.alerts.node_alerts import NODE
+from trunkline.alerts.recipients import page_recipients
+from trunkline.documents.contact_group import Event, Severity
+from trunkline.documents.pool import Address
+from trunkline.health.events import MAX_LISTED_NAMES, AlertReasons
+from trunkline.impact.history.incident import Incident
+from trunkline.impact.history.summary import described
+from trunkline.impact.name_counts import names_of
+from trunkline.impact.problems.lost_pages import FailingPage, LostPages, common_cause
+from trunkline.node.events.alert_sender import ALL_NODES
+from trunkline.node.events.incidents import IncidentRecord
+from trunkline.node.events.reporter import PROBLEM_DELAY, Reporter
+from trunkline.node.loops.loop import Loop, Now, Outcome
+from trunkline.node.pages.messages import PageMessages
+from trunkline.node.pages.record import PageRecord
+from trunkline.results.problem_types import PAGE_TYPES
+
+PAGES = "pages"
+"""Begins the `problem` of these alerts. The first name follows."""
+
+INCIDENT_WAIT = 0.05
+"""Seconds until the next step, while the record of incidents is behind."""
+
+
+@dataclass(eq=False)
+class _Story:
+    """The failure of some names of one team. Times are in seconds since the epoch."""
+
+    problem: str
+    team: str | None
+    began: float
+    names: set[str] = field(default_factory=set)
+    pages: dict[object, FailingPage] = field(default_factory=dict)
+    """All that have failed in it, by identity."""
+    servers: set[str] = field(default_factory=set)
+    lasting: set[object] = field(default_factory=set)
+    """The identities of the pages that failed at the last step."""
+    everywhere: set[str] = field(default_factory=set)
+    """The keys of the access domains that had no page for any user at the last step."""
+    open: dict[str, Alert] = field(default_factory=dict)
+    """The last alerts that have not ended, by `problem`. Only an earlier process can have left several."""
+    told_at: float = inf
+    due: float | None = None
+    """When its news is sent, on the monotonic clock."""
+
+    @property
+    def is_critical(self) -> bool:
+        """Whether its contacts have last heard that users have no page."""
+        return any(alert.is_critical for alert in self.open.values())
+
+    def covers(self, page: FailingPage, server: str) -> bool:
+        """A round finds the names with one fault one after the other. So the last message covers a further name on its
+        servers, unless that name has worked since."""
+        return not self.open or (server in self.servers and page.began.low <= self.told_at)
+
+
+class PageAlerts(Loop):
+    """It takes a step after each step of PageReport, whose record `lost` returns."""
+
+    name = "page_alerts"
+
+    def __init__(
+        self, record: PageRecord, lost: Callable[[], LostPages], incidents: IncidentRecord, reporter: Reporter
+    ) -> None:
+        super().__init__()
+        self._record = record
+        self._lost = lost
+        self._incidents = incidents
+        self._reporter = reporter
+        self._stories: list[_Story] = []
+        self._story_of: dict[str, _Story] = {}
+        """By the name of an access domain."""
+        self._followed: LostPages | None = None
+        self._is_restored = False
+
+    async def step(self, now: Now) -> Outcome:
+        """Compares the record with what contacts know. The incidents must have taken it first."""
+        lost = self._lost()
+        if not (lost.is_known and (lost.all or self._stories or not self._is_restored)):
+            return Outcome()
+        if not self._is_restored and self._reporter.open_before_start is not None:
+            self._restore(self._reporter.open_before_start, lost, now)
+        if lost is not self._followed:
+            self._follow(lost, now)
+        if not self._incidents.has_taken(lost):
+            self._reporter.record_incidents()
+            return Outcome(due_in=INCIDENT_WAIT)
+        for story in list(self._stories):
+            self._reporter.send(list(self._news(story, lost, now)))
+        waits = (story.due - now.monotonic for story in self._stories if story.due is not None)
+        return Outcome(due_in=min(waits, default=None))
+
+    def _follow(self, lost: LostPages, now: Now) -> None:
+        """Gives each failing name its story, and notes what is news."""
+        self._followed = lost
+        config = self._record.config
+        for name, pages in sorted(lost.by_name.items()):
+            story = self._story_of.get(name) or self._story_for(name, pages)
+            for page in (page for page in pages if page.identity not in story.lasting):
+                is_covered = page.began.low <= story.told_at or page.key in story.everywhere
+                if not is_covered and page.is_critical >= story.is_critical:
+                    story.due = story.due or now.monotonic + PROBLEM_DELAY
+                story.pages[page.identity] = page
+                story.servers.add(config.servers.of(page.address).name)
+                story.lasting.add(page.identity)
+        for story in self._stories:
+            pages = _pages_of(story, lost)
+            untold = (page for page in pages if not self._is_part_of_outage(page))
+            if any(page.is_critical > story.is_critical or not story.open for page in untold):
+                story.due = story.due or now.monotonic + PROBLEM_DELAY
+            if pages:  # otherwise a relapse is no news
+                story.lasting = {page.identity for page in pages}
+                story.everywhere = {page.key for page in pages if page.key in lost.everywhere}
+
+    def _is_part_of_outage(self, page: FailingPage) -> bool:
+        """Whether the page has failed together with its server's checks, whose alert tells of that."""
+        failure = self._incidents.tracker.incidents.last_failure((Address.kind, page.address))
+        return page.is_behind_failed_check and failure is not None and page.began.low <= failure.detected
+
+    def _story_for(self, name: str, pages: Sequence[FailingPage]) -> _Story:
+        config = self._record.config
+        team = config.name_owners.team_of(name)
+        of_team = (story for story in reversed(self._stories) if story.team == team)
+        places = [(page, config.servers.of(page.address).name) for page in pages]
+        story = next((story for story in of_team if any(story.covers(*place) for place in places)), None)
+        if story is None:
+            story = _Story(f"{PAGES}/{name}", team, min(page.began.high for page in pages))
+            self._stories.append(story)
+        self._add_names([name], story)
+        return story
+
+    def _add_names(self, names: Iterable[str], story: _Story) -> None:
+        for name in names:
+            story.names.add(name)
+            self._story_of[name] = story
+
+    def _restore(self, logged: Iterable[Alert], lost: LostPages, now: Now) -> None:
+        """Continues the alerts that an earlier process has left open. They list only their first names."""
+        self._is_restored = True
+        self._followed = None
+        for alert in filter(is_about_pages, logged):
+            names = set(alert.users.names if alert.users else ())
+            incident = self._incidents.find(alert.users.incident) if alert.users else None
+            names |= lost.by_name.keys() & (incident.names if incident else lost.by_name)
+            story = next((self._story_of[name] for name in sorted(names) if name in self._story_of), None)
+            if story is None:
+                first = min(names, default="")
+                problem = alert.problem if alert.problem.startswith(PAGES) else f"{PAGES}/{first}"
+                team = self._record.config.name_owners.team_of(first) if first else None
+                story = _Story(problem, team, alert.users.start if alert.users else alert.at)
+                self._stories.append(story)
+            self._add_names(names - self._story_of.keys(), story)
+            story.open.setdefault(alert.problem, alert)
+            story.told_at = now.wall
+            story.due = None
+
+    def _news(self, story: _Story, lost: LostPages, now: Now) -> Iterator[Alert]:
+        pages = _pages_of(story, lost)
+        is_critical = any(page.is_critical for page in pages)
+        if not pages:
+            story.due = None
+            if not (story.open and self._awaits_calm(story)):
+                yield from self._ends(story, list(story.open.values()), lost, now)
+                self._forget(story)
+        elif story.is_critical and not is_critical:
+            critical = [alert for alert in story.open.values() if alert.is_critical]
+            yield from self._ends(story, critical, lost, now)
+            yield from self._failure(story, lost, now, was_critical=True)
+        elif story.due is not None and now.monotonic >= story.due:
+            story.due = None
+            yield from self._failure(story, lost, now, was_critical=False)
+
+    def _awaits_calm(self, story: _Story) -> bool:
+        """A page that keeps coming and going causes no message each time."""
+        return not story.names.isdisjoint(names_of(visit.domain for visit in self._record.faults.met_relapses()))
+
+    def _forget(self, story: _Story) -> None:
+        self._stories.remove(story)
+        for name in story.names:
+            del self._story_of[name]
+
+    def _failure(self, story: _Story, lost: LostPages, now: Now, *, was_critical: bool) -> Iterator[Alert]:
+        """Pages that are unconfirmed are no news."""
+        pages = _pages_of(story, lost)
+        is_critical = any(page.is_critical for page in pages)
+        unconfirmed = set(lost.unconfirmed)
+        worst = [page for page in pages if page.is_critical == is_critical and page not in unconfirmed]
+        if not was_critical and all(map(self._is_part_of_outage, worst)):
+            return
+        message = self._messages(story, lost, now).failure(worst or pages, is_better=was_critical)
+        severity = Severity.CRITICAL if is_critical else Severity.WARNING
+        alert = self._alert(story, Event.NODE_PROBLEM, message, severity, now)
+        story.open[story.problem] = replace(alert, result=common_cause(worst or pages))
+        story.told_at = now.wall
+        story.due = None
+        yield story.open[story.problem]
+
+    def _ends(self, story: _Story, ended: Sequence[Alert], lost: LostPages, now: Now) -> Iterator[Alert]:
+        for alert in ended:
+            del story.open[alert.problem]
+            message = self._messages(story, lost, now).end(alert)
+            end = self._alert(story, Event.NODE_RECOVERED, message, alert.severity, now, alert.groups)
+            yield replace(end, problem=alert.problem, users=end.users or alert.users)
+
+    def _messages(self, story: _Story, lost: LostPages, now: Now) -> PageMessages:
+        pages = list(story.pages.values())
+        incident = self._incident_of(story)
+        naming = self._incidents.naming()
+        return PageMessages(self._record, lost, story.names, pages, story.began, incident, naming, now.wall)
+
+    def _incident_of(self, story: _Story) -> Incident | None:
+        """Its part that concerns these names."""
+        known = (alert.users.incident for alert in story.open.values() if alert.users)
+        newest = self._incidents.tracker.incident_of_pages(story.names)
+        incident = newest or next(filter(None, map(self._incidents.find, known)), None)
+        return incident.of_names(story.names) if incident else None
+
+    def _alert(
+        self,
+        story: _Story,
+        event: Event,
+        message: AlertReasons,
+        severity: Severity,
+        now: Now,
+        told_groups: Sequence[str] = (),
+    ) -> Alert:
+        config = self._record.config
+        keys = {page.key for page in story.pages.values()}
+        checked = {page.address for page in story.pages.values() if page.is_of_check}
+        recipients = dict.fromkeys((*page_recipients(event, keys, checked, config), *told_groups))
+        groups = subscribed_groups(list(recipients), event, severity, config)
+        alert = Alert.of(next(temporary_numbers), now.wall, event, NODE, ALL_NODES, message, groups, severity)
+        incident = self._incident_of(story)
+        logged = described(incident, (), now.wall, self._incidents.naming()) if incident else None
+        return replace(
+            alert,
+            problem=story.problem,
+            users=AffectedUsers.of(logged) if logged else None,
+            access_domains=nsmallest(MAX_LISTED_NAMES, keys),
+        )
+
+
+def is_about_pages(alert: Alert) -> bool:
+    """The log may also have alerts whose ID is the code of one of the problems that show the record."""
+    code, _, _ = alert.problem.partition("/")
+    return code == PAGES or any((type_.code, type_.kind.severity) == (code, alert.severity) for type_ in PAGE_TYPES)
+
+
+def _pages_of(story: _Story, lost: LostPages) -> list[FailingPage]:
+    return [page for name in sorted(story.names & lost.by_name.keys()) for page in lost.by_name[name]]

@@ -1,0 +1,105 @@
+"""Writes the messages about the names whose pages fail together. An end is written from their incident."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence, Set
+from dataclasses import dataclass
+from math import inf
+
+from trunkline.alerts.alert import Alert
+from trunkline.documents.contact_group import Event
+from trunkline.health.events import AlertReasons, node_message
+from trunkline.impact.history.incident import Incident
+from trunkline.impact.history.news import UserNews
+from trunkline.impact.history.summary import described
+from trunkline.impact.history.timelines import seconds_without_service
+from trunkline.impact.problems.avoided_pages import causes_in_words
+from trunkline.impact.problems.lost_pages import FailingPage, LostPages, answered_servers
+from trunkline.impact.problems.server_problems import first_names
+from trunkline.impact.typed_names import Naming, typed_names, with_subject
+from trunkline.node.pages.record import PageRecord
+from trunkline.node.pages.wording import findings_of_pages
+from trunkline.reasons.reason import Reason
+from trunkline.results.incidents import Bounds, length_of
+
+
+@dataclass(frozen=True)
+class PageMessages:
+    """`pages` are all that have failed for the access domains with these `names`, from the time `began` on."""
+
+    record: PageRecord
+    lost: LostPages
+    names: Set[str]
+    pages: Sequence[FailingPage]
+    began: float
+    incident: Incident | None
+    naming: Naming
+    now: float
+
+    def failure(self, worst: Sequence[FailingPage], *, is_better: bool) -> AlertReasons:
+        """What users get now. If that `is_better` than before, the title begins with the end of the outage."""
+        findings = findings_of_pages(worst, self.record.faults, self.record.published())
+        title = node_message(Event.NODE_PROBLEM, "", findings[0].type, findings[0].reason).title
+        sentences = [finding.reason for finding in findings]
+        if is_better and (back := self._return()):
+            title = Reason("back_but", back=back, servers=self._servers_of(worst))
+            sentences += self._summary()
+        return AlertReasons(title, Reason("message", sentences=tuple(sentences)))
+
+    def end(self, alert: Alert) -> AlertReasons:
+        """The end of an alert: who had no service, for how long, and why."""
+        config = self.record.config
+        unrepaired = {server for server, name in self._places() if not self.record.faults.serves(server, name)}
+        answered = [answered_servers(name, self.record.published()) for name in self.names]
+        causes = [Reason("cause_is", cause=causes_in_words(self.pages, config))] if self.pages else []
+        sentences = [*self._summary(), *causes]
+        names = first_names(sorted({page.name for page in self.pages} or map(self.naming.typed, self.names)))
+        is_avoided = any(self.names & self.lost.by_name.keys())
+        if not any(answered) or (not is_avoided and any(servers & unrepaired for servers in answered)):
+            title = Reason("fault_closed", title=self._with_length(Reason("page_failed", names=names)))
+            return AlertReasons(title, Reason("message", sentences=(Reason("no_repair_seen"), *sentences)))
+        if unrepaired and not is_avoided:
+            sentences.append(Reason("servers_unrepaired", servers=first_names(sorted(unrepaired))))
+        returned = Reason("name_has_returned", names=names, servers=self._servers_of(self.pages))
+        back = self._return() if alert.is_critical or unrepaired else None
+        title = back or self._with_length(
+            Reason("page_works", names=names) if unrepaired or not self.pages else returned
+        )
+        return AlertReasons(title, Reason("message", sentences=tuple(sentences)))
+
+    def _places(self) -> set[tuple[str, str]]:
+        """Each server and public name that has failed. After a restart, that may be any which users get."""
+        config = self.record.config
+        if self.pages:
+            return {(config.servers.of(page.address).name, page.name) for page in self.pages}
+        servers_of = {name: answered_servers(name, self.record.published()) for name in self.names}
+        return {(server, typed_names(name, config)[0]) for name, servers in servers_of.items() for server in servers}
+
+    def _servers_of(self, pages: Sequence[FailingPage]) -> Reason | None:
+        return first_names(self.record.config.servers.names(sorted({page.address for page in pages})))
+
+    def _with_length(self, title: Reason) -> Reason:
+        """The length is a bound: after a relapse, users return some time after the repair."""
+        ended = self.incident.ended.high if self.incident and self.incident.ended else self.now
+        return Reason("recovered_after", title=title, length=length_of(Bounds(0.0, ended - self.began)))
+
+    def _return(self) -> Reason | None:
+        """Such as "shop.example.com is back after up to 3 min"; None unless users have certainly met the failure."""
+        proven = self.incident.proven if self.incident else ()
+        recent = (period for period in proven if not period.ended or period.ended.high > self.began)
+        periods = list(recent)
+        outages = [period for period in periods if period.audience.level != "failover"]
+        if not (self.incident and outages):
+            return None
+        shown = self.naming.shown(frozenset(period.names for period in outages))
+        length = None if self.incident.failed_percent else length_of(seconds_without_service(periods, 0, inf, self.now))
+        return with_subject("back_after", shown.typed[0], shown.total, length=length)
+
+    def _summary(self) -> list[Reason]:
+        logged = described(self.incident, (), self.now, self.naming) if self.incident else None
+        if not (self.incident and logged):
+            return []
+        has_only_pages = all(failure.is_of_page for failure in self.incident.failures)
+        return (
+            [logged.summary_reason] if has_only_pages else [logged.summary_reason, UserNews(logged).duration(self.now)]
+        )
