@@ -15,7 +15,7 @@ from typing import NamedTuple
 
 from tests.simulation import one_story
 from tests.simulation.installation import CARRIERS
-from tests.simulation.name_stage import name_of
+from tests.simulation.name_stage import SITES, name_of
 from tests.simulation.statements import (
     PAST_CLAIMS,
     PRESENT_CLAIMS,
@@ -86,7 +86,8 @@ def _has_no_false_success(truth):
                 if number in names and all(recent) and truth.would_hear(channel, recent[-1]):
                     yield f"{said}, but {number, carrier} have no page"
             for server in _still_failing(truth, channel, message, names):
-                if f"{server}-1" not in message.text:
+                has_site = truth.story.has_sites and SITES[server].title() in message.text
+                if not (has_site or f"{server}-1" in message.text):
                     yield f"{said}, but {server} still fails"
 
 

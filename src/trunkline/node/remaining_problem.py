@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence, Set
+from collections.abc import Callable, Iterable, Iterator, Sequence, Set
 
 from trunkline.alerts.alert import Alert, Remaining
 from trunkline.alerts.node_alerts import NODE
@@ -20,7 +20,12 @@ from trunkline.results.problems import ListedProblem
 KINDS_OF_FAILURES = {kind.name for kind in (kinds.OUTAGE, kinds.FAILING_SERVER, kinds.FAILOVER, kinds.SPARE)}
 
 
-def remaining_problems(ends: Sequence[Alert], lister: ProblemLister, sources: ProblemSources) -> list[Remaining]:
+SeverityOfEnd = Callable[[str, Severity], Severity | None]
+
+
+def remaining_problems(
+    ends: Sequence[Alert], lister: ProblemLister, sources: ProblemSources, severity_of_end: SeverityOfEnd
+) -> list[Remaining]:
     """The failures that last for the names of these alerts, the worst first. Blocks, so call it in a thread."""
     config = sources.published.config
     recovered = {end.key for end in ends if end.kind == Address.kind and end.is_end}
@@ -31,7 +36,9 @@ def remaining_problems(ends: Sequence[Alert], lister: ProblemLister, sources: Pr
     remaining = []
     for row in lister.list(sources).problems if names else ():
         if _is_failure(row):
-            problem, concerned = next(_of_node(row, sources), None) or _of_servers(row, recovered, config)
+            problem, concerned = next(_of_node(row, sources), None) or _of_servers(
+                row, recovered, config, severity_of_end
+            )
             if not names.isdisjoint(concerned):
                 remaining.append(problem)
     return remaining
@@ -49,20 +56,23 @@ def _of_node(row: ListedProblem, sources: ProblemSources) -> Iterator[tuple[Rema
             title = node_message(Event.NODE_PROBLEM, "", problem.type, problem.reason).title
             addresses = problem.objects.get(Address.kind, ())
             keys = problem.objects.get(AccessDomain.kind, ())
-            groups = frozenset(page_recipients(Event.NODE_RECOVERED, keys, addresses, config))
+            is_told = not all(page.is_behind_failed_check for page in sources.lost_pages.all)
+            groups = frozenset(page_recipients(Event.NODE_RECOVERED, keys, addresses, config) if is_told else ())
             remaining = Remaining(title, Event.NODE_RECOVERED, Severity(row.severity), groups)
             yield remaining, _names_on(addresses, config) | names_of(keys)
 
 
-def _of_servers(row: ListedProblem, recovered: Set[str], config: Config) -> tuple[Remaining, Set[str]]:
+def _of_servers(
+    row: ListedProblem, recovered: Set[str], config: Config, severity_of_end: SeverityOfEnd
+) -> tuple[Remaining, Set[str]]:
     """A server that has just recovered may still have a row, because the last location has yet to find it up."""
     addresses = set(row.addresses) - recovered
     users = users_of({pool for name in addresses for pool in config.pools_of_address.get(name, ())}, config)
-    subjects = ((Address.kind, name) for name in addresses)
+    severities = {name: severity_of_end(name, Severity(row.severity)) for name in addresses}
+    subjects = ((Address.kind, name) for name, severity in severities.items() if severity)
     groups = frozenset(group for subject in subjects for group in recipients(Event.ADDR_RESUME, subject, users, config))
-    return Remaining(row.summary_reason, Event.ADDR_RESUME, Severity(row.severity), groups), _names_on(
-        addresses, config
-    )
+    severity = Severity.CRITICAL if Severity.CRITICAL in severities.values() else Severity.WARNING
+    return Remaining(row.summary_reason, Event.ADDR_RESUME, severity, groups), _names_on(addresses, config)
 
 
 def _names_on(addresses: Iterable[str], config: Config) -> set[str]:

@@ -316,11 +316,13 @@ class NameFaults:
     def is_in_doubt(self, visit: Visit, now: float) -> bool:
         """Whether a shared name's first response is awaited, or its last one had no page. A 401 or 403 may hide a
         failure, and so counts until it is confirmed."""
-        if not (visit.domain and self.is_in_view(visit)) or now >= self._known_at[visit] + MAX_ENDING_SECONDS:
+        asked_at = max(self._known_at[visit], self.unused_at.get(visit, -inf))
+        if not (visit.domain and self.is_in_view(visit)) or now >= asked_at + MAX_ENDING_SECONDS:
             return False
         faults = list(filter(None, (self.faults.get((visit, problem_type)) for problem_type in _types_of(visit))))
         recent = (fault for fault in faults if fault.costs_page and now < fault.since + CONFIRM_SECONDS)
-        return visit not in self.results or any(fault.takes_page for fault in faults) or any(recent)
+        is_known = visit in self.results and self._known_at[visit] > self.unused_at.get(visit, -inf)
+        return not is_known or any(fault.takes_page for fault in faults) or any(recent)
 
     def gives_page(self, visit: Visit) -> bool:
         """Whether the last response was as good as the web site has ever been, even if its symptom is accepted."""

@@ -208,7 +208,7 @@ def find_lost_pages(faults: NameFaults, state: EngineState, former: LostPages, n
             ]
     lost = LostPages(pages, doubted=_doubts(faults, state, wall - now), unconfirmed=former.all).within(state)
     ending = {visit.name for (visit, _), fault in faults.ending.items() if fault.takes_page}
-    is_unknown = cache(lambda key, name: name in ending or _may_lack_page(key, name, faults, state, now))
+    is_unknown = cache(lambda key, name: name in ending or may_lack_page(key, name, faults, state, now))
     return replace(lost, unconfirmed=[page for page in lost.unconfirmed if is_unknown(page.key, page.name)])
 
 
@@ -231,7 +231,7 @@ def _asked_for_home_page(name: str, faults: NameFaults) -> set[str]:
     return {visit.task.address for visit in visits if visit.domain and visit not in faults.obstacles}
 
 
-def _may_lack_page(key: str, name: str, faults: NameFaults, state: EngineState, now: float) -> bool:
+def may_lack_page(key: str, name: str, faults: NameFaults, state: EngineState, now: float) -> bool:
     """Whether the users of a public name get a server that may be no better than the one that has failed them."""
     domains = state.config.domains_named(state.config.access_domains[key].name)
     answered = set[str]().union(*(_answered_addresses(domain.key, state) for domain in domains))

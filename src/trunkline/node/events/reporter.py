@@ -170,6 +170,13 @@ class Reporter:
         """Sends the alerts."""
         return self._alerts
 
+    def severity_of_end(self, address: str, present: Severity) -> Severity | None:
+        """How contacts will learn that a failure of this `present` severity is over; None if they will not."""
+        if self._gate.holds_failure(Address.kind, address):
+            return present
+        told = self._gate.told_severity(address)
+        return present if told is Severity.CRITICAL else told
+
     def _as_of_now(self, end: Alert) -> Alert | None:
         with self._observers.guard("alert_updates"):
             present = self._statuses.as_of_now(end, time.time())

@@ -24,7 +24,7 @@ from trunkline.health.events import MAX_LISTED_NAMES, AlertReasons
 from trunkline.impact.history.incident import Incident
 from trunkline.impact.history.summary import described
 from trunkline.impact.name_counts import names_of
-from trunkline.impact.problems.lost_pages import FailingPage, LostPages, common_cause
+from trunkline.impact.problems.lost_pages import FailingPage, LostPages, common_cause, may_lack_page
 from trunkline.node.events.alert_sender import ALL_NODES
 from trunkline.node.events.incidents import IncidentRecord
 from trunkline.node.events.reporter import PROBLEM_DELAY, Reporter
@@ -128,7 +128,8 @@ class PageAlerts(Loop):
                 story.due = story.due or now.monotonic + PROBLEM_DELAY
             if pages:  # otherwise a relapse is no news
                 story.lasting = {page.identity for page in pages}
-                story.everywhere = {page.key for page in pages if page.key in lost.everywhere}
+                critical = {page.key for page in pages if page.is_critical}
+                story.everywhere = critical & (story.everywhere | lost.everywhere)
 
     def _is_part_of_outage(self, page: FailingPage) -> bool:
         """Whether the page has failed together with its server's checks, whose alert tells of that."""
@@ -177,7 +178,7 @@ class PageAlerts(Loop):
         is_critical = any(page.is_critical for page in pages)
         if not pages:
             story.due = None
-            if not (story.open and self._awaits_calm(story)):
+            if not (story.open and (self._awaits_calm(story) or self._is_unknown(story, now))):
                 yield from self._ends(story, list(story.open.values()), lost, now)
                 self._forget(story)
         elif story.is_critical and not is_critical:
@@ -191,6 +192,15 @@ class PageAlerts(Loop):
     def _awaits_calm(self, story: _Story) -> bool:
         """A page that keeps coming and going causes no message each time."""
         return not story.names.isdisjoint(names_of(visit.domain for visit in self._record.faults.met_relapses()))
+
+    def _is_unknown(self, story: _Story, now: Now) -> bool:
+        """Whether the alert is from before the start, and this process has yet to learn what its users get."""
+        state = self._record.published()
+        domains = (domain for name in story.names for domain in state.config.domains_named(name) if domain.enabled)
+        pages = ((domain.key, name) for domain in domains for name in domain.public_names or (domain.name,))
+        return not story.pages and any(
+            may_lack_page(*page, self._record.faults, state, now.monotonic) for page in pages
+        )
 
     def _forget(self, story: _Story) -> None:
         self._stories.remove(story)

@@ -96,8 +96,10 @@ def failover_findings(lost: LostPages, state: EngineState) -> Iterator[Finding]:
         yield _failover(moved, state.config)
     if stranded := [page for page in lost.left if page.is_critical]:
         yield _only_down_server(stranded, state)
-    elif stranded := [page for page in lost.unconfirmed if isinstance(page, AvoidedPage) and page.is_critical]:
-        yield _about(ONLY_DOWN_SERVER, Reason("page_not_yet_seen", names=_names_of(stranded)), stranded)
+        return
+    unconfirmed = (page for page in lost.unconfirmed if isinstance(page, AvoidedPage) and page.is_critical)
+    if unseen := [page for page in unconfirmed if page.key not in lost.by_domain]:
+        yield _about(ONLY_DOWN_SERVER, Reason("page_not_yet_seen", names=_names_of(unseen)), unseen)
 
 
 def findings_of_pages(pages: Sequence[FailingPage], faults: NameFaults, state: EngineState) -> list[Finding]:

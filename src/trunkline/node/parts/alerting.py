@@ -109,7 +109,9 @@ class Alerting:
 
     async def _remaining_problems(self, ends: Sequence[Alert]) -> Sequence[Remaining]:
         with self._observers.guard("alert_updates"):
-            return await asyncio.to_thread(remaining_problems, ends, self._problem_lister, self._problem_sources())
+            sources = self._problem_sources()
+            severity_of_end = self.reporter.severity_of_end
+            return await asyncio.to_thread(remaining_problems, ends, self._problem_lister, sources, severity_of_end)
         return ()
 
     async def _note_delivered(self, result: DeliveryResult) -> None:
