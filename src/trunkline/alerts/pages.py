@@ -78,7 +78,7 @@ class Pages:
         is_critical = any(alert.is_critical for alert in newest)
         calls = bool(failed) and (is_new or (is_critical and not before.is_critical))
         page = _Page(before.name, before.key, cause, remaining | failed, is_critical if calls else before.is_critical)
-        guessed = sorted(ended - before.failing)[:MAX_GUESSED_PAGES]
+        guessed = sorted({alert.id for alert in alerts if alert.is_end} - before.failing)[:MAX_GUESSED_PAGES]
         closed = [key for name in guessed if name not in self._open for key in self._keys_of(name)]
         if before.failing and not page.failing:
             closed = [page.key, *self._keys_of(page.name), *closed]

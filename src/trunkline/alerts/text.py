@@ -138,7 +138,7 @@ def _text_of_all(
     if alerts[0].event in BAD:  # good news must not bury the failure
         alerts = [_without_body(alert) if alert.is_end and not alert.is_unchecked else alert for alert in alerts]
     alerts = [_with_cause_first(alert).written_in(language) for alert in alerts]
-    still_wrong = [language(Reason("still_wrong", title=title.without_remedy())) for title in unheard[:MAX_IN_FULL]]
+    still_wrong = [language(Reason("still_wrong", title=title)) for title in unheard[:MAX_IN_FULL]]
     footer = "".join(f"\n{line}" for line in still_wrong) + _footer(alerts, language)
     if len(alerts) == 1:
         alert = alerts[0]

@@ -6,6 +6,8 @@ chosen with `tests/simulation` and `bench/failover/lost_checks.py`.
 
 from __future__ import annotations
 
+import math
+from collections.abc import Iterable
 from dataclasses import replace
 from enum import StrEnum
 
@@ -44,6 +46,13 @@ KEPT_RESULTS = 40
 
 ASKS_FOR_FEWER = "http_retry_later"
 """The reason code of a failure that may come from a rate limit."""
+
+MIN_SHARE = 0.2
+MAX_SHARE = 0.5
+"""The range of the share that the earliest beginning is computed from. The first few checks overstate it."""
+
+MISS_CHANCE = 0.01
+"""How likely it may be that a partial failure began before its earliest beginning, and passed all checks until then."""
 
 _ALL_PASSED = 1 << KEPT_RESULTS
 
@@ -214,3 +223,19 @@ class Steadiness:
 
 
 UNMEASURED = Steadiness()
+
+
+def failed_share(locations: Iterable[Steadiness]) -> float:
+    """The trouble at each location begins with a failure, whatever the share. So that one is left out."""
+    results = "".join(steadiness.trouble[1:] for steadiness in locations)
+    return results.count("1") / len(results)
+
+
+def as_percent(share: float) -> int:
+    """A partial failure is never 0 or 100 %."""
+    return min(99, max(1, round(100 * share)))
+
+
+def missed_checks(share: float) -> float:
+    """How many checks may have passed by chance before the first one that has failed."""
+    return math.log(MISS_CHANCE) / math.log(1 - min(max(share, MIN_SHARE), MAX_SHARE))

@@ -18,6 +18,7 @@ from typing import NamedTuple
 
 from trunkline.documents.monitors.http import GATE_STATUSES
 from trunkline.health.observation import Task
+from trunkline.health.web.page_count import ScatteredFailures
 from trunkline.health.web.response import Cause, Grade, Response
 from trunkline.health.web.symptoms import Baselines, Symptom
 from trunkline.health.web.visits import Site, Visit
@@ -122,6 +123,8 @@ class NameFaults:
         self.behind_failed_check: dict[Visit, bool] = {}
         """The visits that have failed on a server which was down, and which users still got. The value says whether
         three requests have proved that. Nothing is stored for them, because no move would help."""
+        self.scattered: dict[Visit, ScatteredFailures] = {}
+        """The visits that fail often, whatever their last response was."""
         self.was_repaired: dict[str, bool] = {}
         """By the code of a problem: whether its faults that ended last were repaired."""
         self.has_expired = False

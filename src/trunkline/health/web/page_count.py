@@ -13,11 +13,13 @@ from math import inf
 from typing import NamedTuple
 
 from trunkline.health.observation import Observation
-from trunkline.health.steadiness import CALM_TIME
+from trunkline.health.steadiness import CALM_TIME, as_percent, failed_share, missed_checks
 from trunkline.health.tally import NOT_CHECKED, Rules, Tally
 from trunkline.health.web.response import Response, as_reason
+from trunkline.health.web.shared_names import QUICK_ROUND_SECONDS
 from trunkline.health.web.symptoms import Baselines, Symptom
 from trunkline.health.web.visits import Visit
+from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
 
 CONSECUTIVE = 3
@@ -34,6 +36,23 @@ class Page(NamedTuple):
 
     endpoint: str
     name: str
+
+
+class ScatteredFailures(NamedTuple):
+    """Only this `share` of the requests has failed."""
+
+    cause: Reason
+    first_failed: float
+    share: float
+
+    @property
+    def percent(self) -> int:
+        return as_percent(self.share)
+
+    @property
+    def earliest(self) -> float:
+        """When they may have begun."""
+        return self.first_failed - missed_checks(self.share) * QUICK_ROUND_SECONDS
 
 
 @dataclass(slots=True)
@@ -92,6 +111,14 @@ class PageCount:
     @property
     def fails_sometimes(self) -> bool:
         return self.is_unsteady and not self.tally.steadiness.passes_now
+
+    @property
+    def scattered(self) -> ScatteredFailures | None:
+        """None unless there were good responses between the failures."""
+        steadiness = self.tally.steadiness
+        if not (steadiness.is_partial and steadiness.cause):
+            return None
+        return ScatteredFailures(steadiness.cause, steadiness.first_failed, failed_share([steadiness]))
 
     @property
     def works(self) -> bool:

@@ -9,15 +9,8 @@ from typing import NamedTuple
 from trunkline.documents.config import Config
 from trunkline.documents.failover_time import JITTER
 from trunkline.health.observation import Report
-from trunkline.health.steadiness import OUTAGE_ROW, Steadiness
+from trunkline.health.steadiness import MIN_SHARE, OUTAGE_ROW, as_percent, failed_share, missed_checks
 from trunkline.results.checks import TaskState
-
-MIN_SHARE = 0.2
-MAX_SHARE = 0.5
-"""The range of the share that the earliest beginning is computed from. The first few checks overstate it."""
-
-MISS_CHANCE = 0.01
-"""How likely it may be that a partial failure began before its earliest beginning, and passed all checks until then."""
 
 RECENT_CHECKS = 6
 
@@ -52,22 +45,6 @@ def partial_failure(reports: Sequence[Report], config: Config) -> PartialFailure
     locations = len({report.place for report in reports})
     certain_since = min(certain, default=math.inf)
     return PartialFailure(first_failed - unnoticed, certain_since, as_percent(share), is_widespread, failing, locations)
-
-
-def failed_share(locations: Iterable[Steadiness]) -> float:
-    """The trouble at each location begins with a failure, whatever the share. So that one is left out."""
-    results = "".join(steadiness.trouble[1:] for steadiness in locations)
-    return results.count("1") / len(results)
-
-
-def as_percent(share: float) -> int:
-    """A partial failure is never 0 or 100 %."""
-    return min(99, max(1, round(100 * share)))
-
-
-def missed_checks(share: float) -> float:
-    """How many checks may have passed by chance before the first one that has failed."""
-    return math.log(MISS_CHANCE) / math.log(1 - min(max(share, MIN_SHARE), MAX_SHARE))
 
 
 def fails_where_up(reports: Iterable[Report]) -> bool:

@@ -339,7 +339,9 @@ class IncidentTracker:
         other = self._lasting_for(name, step)
         for failure in reversed(self.incidents.lasting_of(cause)):
             is_covered = page.began.low <= failure.detected or not failure.is_of_page
-            if failure.detected == step.at or (failure.incident == other.incident if other else is_covered):
+            is_alike = bool(failure.failed_percent) >= bool(page.failed_percent)
+            is_related = failure.incident == other.incident if other else is_covered
+            if failure.detected == step.at or (is_alike and is_related):
                 return failure
         failure = replace(self._new_failure(cause, _onset_of_page(page), step, is_checked=True), reason=page.reason)
         return self._add_failure(failure, [name], step)

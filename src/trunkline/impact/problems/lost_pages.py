@@ -5,7 +5,7 @@ Problems, statuses, incidents and alerts all read it. No answer depends on it.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Mapping, Sequence, Set
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence, Set
 from dataclasses import dataclass, field, replace
 from functools import cache, cached_property
 from math import inf
@@ -21,7 +21,7 @@ from trunkline.impact.analyses import dead_ends_of, domain_statuses_of
 from trunkline.impact.problems.avoided_pages import AvoidedPage, avoided_pages_of, stranded_on
 from trunkline.reasons.reason import Reason
 from trunkline.results.incidents import Bounds
-from trunkline.results.problem_types import ProblemType
+from trunkline.results.problem_types import SHARED_NAME_FAILS, ProblemType
 from trunkline.snapshot.state import EngineState
 
 
@@ -37,9 +37,10 @@ class LostPage:
     server: Title
     is_behind_failed_check: bool = False
     """Whether the server was down when it was last asked."""
+    failed_percent: int = field(default=0, compare=False)
+    """0 unless only some requests fail."""
 
     is_critical = True
-    failed_percent = 0
 
     @property
     def name(self) -> str:
@@ -51,7 +52,7 @@ class LostPage:
 
     @property
     def identity(self) -> tuple[object, ...]:
-        return self.key, self.address, self.name, self.problem_type
+        return self.key, self.address, self.name, self.problem_type, bool(self.failed_percent)
 
     @property
     def address(self) -> str:
@@ -142,7 +143,7 @@ class LostPages:
         """The addresses that serve none of the names of an access domain."""
         names: dict[str, set[str]] = {}
         for page in self.by_domain[key]:
-            if not page.visit.task.ip:  # a flattened host may have other IP addresses
+            if not (page.visit.task.ip or page.failed_percent):  # a flattened host may have other IP addresses
                 names.setdefault(page.address, set()).add(page.visit.name)
         return {address for address, lost in names.items() if lost.issuperset(config.access_domains[key].public_names)}
 
@@ -189,7 +190,7 @@ def find_lost_pages(faults: NameFaults, state: EngineState, former: LostPages, n
     found: set[tuple[object, ...]] = set()
     for (visit, problem_type), fault in faults.faults.items():
         at_any_location = visit.check, problem_type
-        if not fault.takes_page or at_any_location in found:
+        if not fault.takes_page or at_any_location in found or visit in faults.scattered:
             continue
         address = visit.task.address
         if not visit.domain and address in asked(visit.name):  # the request for the home page knows better
@@ -206,10 +207,21 @@ def find_lost_pages(faults: NameFaults, state: EngineState, former: LostPages, n
             pages += [
                 LostPage(key, visit, problem_type, as_reason(fault.cause), began, server, is_behind) for key in keys
             ]
+    pages += _scattered_pages(faults, state, wall - now)
     lost = LostPages(pages, doubted=_doubts(faults, state, wall - now), unconfirmed=former.all).within(state)
     ending = {visit.name for (visit, _), fault in faults.ending.items() if fault.takes_page}
     is_unknown = cache(lambda key, name: name in ending or may_lack_page(key, name, faults, state, now))
     return replace(lost, unconfirmed=[page for page in lost.unconfirmed if is_unknown(page.key, page.name)])
+
+
+def _scattered_pages(faults: NameFaults, state: EngineState, offset: float) -> Iterator[LostPage]:
+    """The pages that users meet, and that fail only some requests."""
+    for visit, failures in faults.scattered.items():
+        if visit.task.address in _answered_addresses(visit.domain, state):
+            (server,) = state.config.servers.titles([visit.task.address])
+            began = Bounds(offset + failures.earliest, offset + failures.first_failed)
+            page = LostPage(visit.domain, visit, SHARED_NAME_FAILS, failures.cause, began, server)
+            yield replace(page, failed_percent=failures.percent)
 
 
 def _doubts(faults: NameFaults, state: EngineState, offset: float) -> dict[str, Doubt]:

@@ -56,8 +56,8 @@ class PageCounts:
                     counts[visit].tally = Tally(TaskState.ALERT)
         self.of_visit = counts
         self._faults.relapsed.intersection_update(counts)
-        for visit in self._faults.behind_failed_check.keys() - counts.keys():
-            del self._faults.behind_failed_check[visit]
+        for visit in {*self._faults.behind_failed_check, *self._faults.scattered} - counts.keys():
+            self._forget(visit)
         self.visits_of_domain = by_domain
         self._passed_before_failure = {
             visit: at for visit, at in self._passed_before_failure.items() if visit in counts
@@ -112,7 +112,11 @@ class PageCounts:
         """Notes that a visit has no result."""
         if count := self.of_visit.get(visit):
             count.interrupt()
-            self._faults.behind_failed_check.pop(visit, None)
+            self._forget(visit)
+
+    def _forget(self, visit: Visit) -> None:
+        self._faults.behind_failed_check.pop(visit, None)
+        self._faults.scattered.pop(visit, None)
 
     def add(self, visit: Visit, response: Response, asked_at: float, check: Report) -> Sequence[Repeat]:
         """Counts a response. `check` is the last one that shows the server at work.
@@ -135,10 +139,11 @@ class PageCounts:
             return [Repeat(visit, asked_at + REPEAT_SECONDS, is_urgent=False)]
         count.add(observation, asked_at)
         count.was_server_up = check.state is TaskState.OK
-        if observation.ok or count.was_server_up:
-            self._faults.behind_failed_check.pop(visit, None)
-        else:
+        self._forget(visit)
+        if not (observation.ok or count.was_server_up):
             self._faults.behind_failed_check[visit] = count.fails
+        if count.fails_sometimes and not count.tally.steadiness.is_dead_now and (scattered := count.scattered):
+            self._faults.scattered[visit] = scattered
         if count.is_down and (count.calm or count.is_unsteady):
             self._faults.relapsed.add(visit)
         else:

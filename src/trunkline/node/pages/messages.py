@@ -40,6 +40,8 @@ class PageMessages:
         """What users get now. If that `is_better` than before, the title begins with the end of the outage."""
         findings = findings_of_pages(worst, self.record.faults, self.record.published())
         title = node_message(Event.NODE_PROBLEM, "", findings[0].type, findings[0].reason).title
+        if all(page.is_critical and page.failed_percent for page in worst):
+            title = Reason("page_fails_often", names=first_names(sorted({page.name for page in worst})))
         sentences = [finding.reason for finding in findings]
         if is_better and (back := self._return()):
             title = Reason("back_but", back=back, servers=self._servers_of(worst))
@@ -85,14 +87,18 @@ class PageMessages:
 
     def _return(self) -> Reason | None:
         """Such as "shop.example.com is back after up to 3 min"; None unless users have certainly met the failure."""
-        proven = self.incident.proven if self.incident else ()
-        recent = (period for period in proven if not period.ended or period.ended.high > self.began)
-        periods = list(recent)
-        outages = [period for period in periods if period.audience.level != "failover"]
+        known = self.incident.interruptions if self.incident else ()
+        periods = [period for period in known if not period.ended or period.ended.high > self.began]
+        proven = (period for period in periods if not period.audience.is_unproven)
+        outages = [period for period in proven if period.audience.level != "failover"]
         if not (self.incident and outages):
             return None
         shown = self.naming.shown(frozenset(period.names for period in outages))
-        length = None if self.incident.failed_percent else length_of(seconds_without_service(periods, 0, inf, self.now))
+        length = (
+            None
+            if self.incident.worst_partial_failure
+            else length_of(seconds_without_service(periods, 0, inf, self.now))
+        )
         return with_subject("back_after", shown.typed[0], shown.total, length=length)
 
     def _summary(self) -> list[Reason]:

@@ -97,9 +97,10 @@ class PageReport(Loop):
         self._findings = {}
         for problem_type in FAULT_TYPES:
             warning = finding_of(problem_type, faults, state.config)
-            if warning and (critical := critical_finding(warning, lost, faults, state.config)):
+            if critical := critical_finding(problem_type, warning, lost, faults, state.config):
                 self._findings[problem_type] = critical
-                self._last_warnings.setdefault(problem_type.code, warning)
+                if warning:
+                    self._last_warnings.setdefault(problem_type.code, warning)
             elif warning and warning.subjects != {OF_FAILED_CHECK}:
                 self._findings[problem_type] = warning
                 self._last_warnings[problem_type.code] = warning

@@ -11,8 +11,7 @@ from trunkline.documents.config import Config
 from trunkline.documents.node_documents import LeftAddress, LeftAddresses
 from trunkline.health.web.name_faults import NameFaults
 from trunkline.health.web.page_count import Page, PageCount, pages_to_store
-from trunkline.health.web.shared_names import QUICK_ROUND_SECONDS, REQUEST_GAP
-from trunkline.impact.history.partial import as_percent, failed_share, missed_checks
+from trunkline.health.web.shared_names import REQUEST_GAP
 from trunkline.impact.name_counts import names_of
 from trunkline.node.loops.loop import DerivedChange, Loop, Now, Outcome, watch_slowdown
 from trunkline.node.pages.count import PageCounts
@@ -169,15 +168,13 @@ def _new_entry(page: Page, count: PageCount, last_alert: float | None, now: Now)
     offset = now.wall - now.monotonic
     has_worked = count.worked_at > -inf
     is_covered = last_alert is not None and offset + count.worked_at <= last_alert
-    steadiness = count.tally.steadiness
-    cause = (steadiness.cause or count.tally.reason).as_json()
+    cause = (count.tally.steadiness.cause or count.tally.reason).as_json()
     failed_at = count.changed_at
     worked_at = count.worked_at if has_worked else failed_at
-    if steadiness.is_partial:
-        share = failed_share([steadiness])
-        cause |= {"failed_percent": as_percent(share)}
-        failed_at = steadiness.first_failed
-        worked_at = failed_at - missed_checks(share) * QUICK_ROUND_SECONDS
+    if scattered := count.scattered:
+        cause |= {"failed_percent": scattered.percent}
+        failed_at = scattered.first_failed
+        worked_at = scattered.earliest
     return LeftAddress(
         endpoint=page.endpoint,
         name=page.name,

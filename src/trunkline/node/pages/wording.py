@@ -77,16 +77,17 @@ def _finding_of_statuses(reported: Shown, faults: NameFaults, config: Config) ->
     )
 
 
-def critical_finding(warning: Finding, lost: LostPages, faults: NameFaults, config: Config) -> Finding | None:
+def critical_finding(
+    problem_type: ProblemType, warning: Finding | None, lost: LostPages, faults: NameFaults, config: Config
+) -> Finding | None:
     """What a warning becomes while users meet some of its faults, and until it is known that they no longer do."""
-    code = warning.type.code
-    if pages := [page for page in lost.pages if page.problem_type.code == code]:
-        return _without_page(warning.reason, pages, faults, config, warning.objects)
-    pages = [page for page in lost.unconfirmed if isinstance(page, LostPage) and page.problem_type.code == code]
-    if not pages:
+    if pages := [page for page in lost.pages if page.problem_type is problem_type]:
+        return _without_page(warning, pages, faults, config)
+    pages = [page for page in lost.unconfirmed if isinstance(page, LostPage) and page.problem_type is problem_type]
+    if not (pages and warning):
         return None
     reason = Reason("page_being_confirmed", names=_names_of(pages), cause=warning.reason)
-    return _about(WITHOUT_PAGE[pages[0].problem_type], reason, pages, warning.objects)
+    return _about(WITHOUT_PAGE[problem_type], reason, pages, warning.objects)
 
 
 def failover_findings(lost: LostPages, state: EngineState) -> Iterator[Finding]:
@@ -108,8 +109,7 @@ def findings_of_pages(pages: Sequence[FailingPage], faults: NameFaults, state: E
     for problem_type in WITHOUT_PAGE:
         if met := [page for page in pages if isinstance(page, LostPage) and page.problem_type is problem_type]:
             warning = finding_of(problem_type, faults, state.config, {page.name for page in met})
-            cause = warning.reason if warning else causes_in_words(met, state.config)
-            findings.append(_without_page(cause, met, faults, state.config))
+            findings.append(_without_page(warning, met, faults, state.config))
     avoided = [page for page in pages if isinstance(page, AvoidedPage)]
     if stranded := [page for page in avoided if page.is_critical]:
         findings.append(_only_down_server(stranded, state))
@@ -118,14 +118,17 @@ def findings_of_pages(pages: Sequence[FailingPage], faults: NameFaults, state: E
     return findings
 
 
-def _without_page(
-    cause: Reason, pages: Sequence[LostPage], faults: NameFaults, config: Config, objects: Objects | None = None
-) -> Finding:
+def _without_page(warning: Finding | None, pages: Sequence[LostPage], faults: NameFaults, config: Config) -> Finding:
     """With the commands that move the users, if they can go elsewhere."""
+    problem_type = WITHOUT_PAGE[pages[0].problem_type]
+    if all(page.failed_percent for page in pages):
+        reason = Reason("page_fails_often", names=_names_of(pages), cause=causes_in_words(pages, config))
+        return _about(problem_type, reason, pages)
     avoidable = with_other_server(pages, faults, config)
     way_out = _way_out(avoidable, faults, config) if avoidable else None
+    cause = warning.reason if warning else causes_in_words(pages, config)
     reason = Reason("users_without_page", names=_names_of(pages), cause=cause, way_out=way_out)
-    return _about(WITHOUT_PAGE[pages[0].problem_type], reason, pages, objects)
+    return _about(problem_type, reason, pages, warning.objects if warning else None)
 
 
 def _failover(pages: Sequence[AvoidedPage], config: Config) -> Finding:
