@@ -212,6 +212,8 @@ class Remaining(NamedTuple):
     """A failure that lasts for the names of a recovery. The alert about its own `end` will go to these `groups`."""
 
     title: Reason
+    fault: Reason
+    """Like the title, without effects and advice."""
     end: Event
     severity: Severity
     groups: frozenset[str]

@@ -58,7 +58,7 @@ def _of_node(row: ListedProblem, sources: ProblemSources) -> Iterator[tuple[Rema
             keys = problem.objects.get(AccessDomain.kind, ())
             is_told = not all(page.is_behind_failed_check for page in sources.lost_pages.all)
             groups = frozenset(page_recipients(Event.NODE_RECOVERED, keys, addresses, config) if is_told else ())
-            remaining = Remaining(title, Event.NODE_RECOVERED, Severity(row.severity), groups)
+            remaining = Remaining(title, title, Event.NODE_RECOVERED, Severity(row.severity), groups)
             yield remaining, _names_on(addresses, config) | names_of(keys)
 
 
@@ -72,7 +72,10 @@ def _of_servers(
     subjects = ((Address.kind, name) for name, severity in severities.items() if severity)
     groups = frozenset(group for subject in subjects for group in recipients(Event.ADDR_RESUME, subject, users, config))
     severity = Severity.CRITICAL if Severity.CRITICAL in severities.values() else Severity.WARNING
-    return Remaining(row.summary_reason, Event.ADDR_RESUME, severity, groups), _names_on(addresses, config)
+    remaining = Remaining(
+        row.summary_reason, row.cause_reason or row.summary_reason, Event.ADDR_RESUME, severity, groups
+    )
+    return remaining, _names_on(addresses, config)
 
 
 def _names_on(addresses: Iterable[str], config: Config) -> set[str]:

@@ -16,7 +16,7 @@ from trunkline.impact.history.tracker import IncidentTracker
 from trunkline.impact.typed_names import Naming, with_subject
 from trunkline.reasons.durations import rounded_duration
 from trunkline.reasons.reason import Reason
-from trunkline.results.incidents import LEVELS, LoggedIncident
+from trunkline.results.incidents import LEVELS, Bounds, LoggedIncident, length_of
 
 MAX_SMALL_GROUP = 50
 """Larger groups of names are united only once, because thousands of alerts may have them in common."""
@@ -36,7 +36,7 @@ class UserNews:
         """For how long the incident has lasted."""
         began = self.incident.began.high
         if self.incident.ended:
-            return Reason("incident_lasted", length=rounded_duration(self.incident.ended.high - began))
+            return Reason("incident_lasted", length=length_of(Bounds(0.0, self.incident.ended.high - began)))
         return Reason("incident_began", length=rounded_duration(now - began))
 
 

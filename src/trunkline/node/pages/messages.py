@@ -105,7 +105,5 @@ class PageMessages:
         logged = described(self.incident, (), self.now, self.naming) if self.incident else None
         if not (self.incident and logged):
             return []
-        has_only_pages = all(failure.is_of_page for failure in self.incident.failures)
-        return (
-            [logged.summary_reason] if has_only_pages else [logged.summary_reason, UserNews(logged).duration(self.now)]
-        )
+        is_in_title = all(failure.is_of_page and not failure.failed_percent for failure in self.incident.failures)
+        return [logged.summary_reason] if is_in_title else [logged.summary_reason, UserNews(logged).duration(self.now)]
