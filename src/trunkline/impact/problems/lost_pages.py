@@ -37,6 +37,8 @@ class LostPage:
     server: Title
     is_behind_failed_check: bool = False
     """Whether the server was down when it was last asked."""
+    served_at: float = field(default=-inf, compare=False)
+    """When the server last gave this node the page."""
     failed_percent: int = field(default=0, compare=False)
     """0 unless only some requests fail."""
 
@@ -203,10 +205,8 @@ def find_lost_pages(faults: NameFaults, state: EngineState, former: LostPages, n
             found.add(at_any_location)
             began = _onset(proof, fault.unused_at, now, wall)
             (server,) = config.servers.titles([address])
-            is_behind = visit in faults.behind_failed_check
-            pages += [
-                LostPage(key, visit, problem_type, as_reason(fault.cause), began, server, is_behind) for key in keys
-            ]
+            details = began, server, visit in faults.behind_failed_check, wall - now + faults.served_at.get(visit, -inf)
+            pages += [LostPage(key, visit, problem_type, as_reason(fault.cause), *details) for key in keys]
     pages += _scattered_pages(faults, state, wall - now)
     lost = LostPages(pages, doubted=_doubts(faults, state, wall - now), unconfirmed=former.all).within(state)
     ending = {visit.name for (visit, _), fault in faults.ending.items() if fault.takes_page}

@@ -21,10 +21,11 @@ from trunkline.alerts.recipients import page_recipients
 from trunkline.documents.contact_group import Event, Severity
 from trunkline.documents.pool import Address
 from trunkline.health.events import MAX_LISTED_NAMES, AlertReasons
+from trunkline.health.web.name_faults import CERTIFICATE_TYPES
 from trunkline.impact.history.incident import Incident
 from trunkline.impact.history.summary import described
 from trunkline.impact.name_counts import names_of
-from trunkline.impact.problems.lost_pages import FailingPage, LostPages, common_cause, may_lack_page
+from trunkline.impact.problems.lost_pages import FailingPage, LostPage, LostPages, common_cause, may_lack_page
 from trunkline.node.events.alert_sender import ALL_NODES
 from trunkline.node.events.incidents import IncidentRecord
 from trunkline.node.events.reporter import PROBLEM_DELAY, Reporter
@@ -134,7 +135,9 @@ class PageAlerts(Loop):
     def _is_part_of_outage(self, page: FailingPage) -> bool:
         """Whether the page has failed together with its server's checks, whose alert tells of that."""
         failure = self._incidents.tracker.incidents.last_failure((Address.kind, page.address))
-        return page.is_behind_failed_check and failure is not None and page.began.low <= failure.detected
+        if not (failure and isinstance(page, LostPage) and page.is_behind_failed_check):
+            return False
+        return page.served_at <= failure.detected
 
     def _story_for(self, name: str, pages: Sequence[FailingPage]) -> _Story:
         config = self._record.config
@@ -218,7 +221,8 @@ class PageAlerts(Loop):
         message = self._messages(story, lost, now).failure(worst or pages, is_better=was_critical)
         severity = Severity.CRITICAL if is_critical else Severity.WARNING
         alert = self._alert(story, Event.NODE_PROBLEM, message, severity, now)
-        story.open[story.problem] = replace(alert, result=common_cause(worst or pages))
+        is_of_certificate = any(isinstance(page, LostPage) and page.problem_type in CERTIFICATE_TYPES for page in worst)
+        story.open[story.problem] = replace(alert, result=None if is_of_certificate else common_cause(worst or pages))
         story.told_at = now.wall
         story.due = None
         yield story.open[story.problem]
