@@ -336,9 +336,11 @@ class NameFaults:
         costly = (one for one in result.symptoms if one.costs_page or (is_error and one is Symptom.UNASKED_STATUS))
         return all(self.baselines.was_always_so(visit, symptom) for symptom in costly)
 
-    def serves(self, server: str, name: str) -> bool:
+    def serves(self, server: str, name: str, *, needs_home_page: bool = False) -> bool:
         """Whether a server has been seen to give the page of a name. A request for the home page knows best."""
-        visits = (visit for visit in self.visits_of_name.get(name, ()) if self.server_of[visit] == server)
+        visits = [visit for visit in self.visits_of_name.get(name, ()) if self.server_of[visit] == server]
+        if needs_home_page:
+            visits = [visit for visit in visits if visit.domain] or visits
         asked = [visit for visit in visits if visit not in self.obstacles]
         deciding = [visit for visit in asked if visit.domain] or asked
         return bool(deciding) and all(map(self.gives_page, deciding))

@@ -417,6 +417,7 @@ class NodeAlerts:
         self._delay = delay
         self._new: dict[str, asyncio.TimerHandle] = {}
         self._alerted: set[str] = set()
+        self._open_before_start: set[str] = set()
 
     def take(self, problem: NodeProblem, exists: bool) -> None:
         """Called when a problem begins or spreads, and when it ends."""
@@ -434,13 +435,14 @@ class NodeAlerts:
                 self._new[code] = asyncio.get_running_loop().call_later(delay, self._lasts, problem, delay)
             return
         self._cancel(code)
-        if code in self._alerted:
-            self._alerted.remove(code)
+        if code in self._alerted or code in self._open_before_start:
+            self._alerted.discard(code)
+            self._open_before_start.discard(code)
             self._alert(Event.NODE_RECOVERED, problem, 0.0)
 
     def resume(self, problems: Iterable[str]) -> None:
         """Takes the warnings that an earlier process has sent. They get an end, even if they are critical now."""
-        self._alerted |= {warning.code for warning in WITHOUT_PAGE}.intersection(problems)
+        self._open_before_start = {warning.code for warning in WITHOUT_PAGE}.intersection(problems)
 
     def _cancel(self, code: str) -> None:
         if timer := self._new.pop(code, None):

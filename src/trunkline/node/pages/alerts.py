@@ -32,7 +32,7 @@ from trunkline.node.events.reporter import PROBLEM_DELAY, Reporter
 from trunkline.node.loops.loop import Loop, Now, Outcome
 from trunkline.node.pages.messages import PageMessages
 from trunkline.node.pages.record import PageRecord
-from trunkline.results.problem_types import PAGE_TYPES
+from trunkline.results.problem_types import PAGE_TYPES, ProblemType
 
 PAGES = "pages"
 """Begins the `problem` of these alerts. The first name follows."""
@@ -52,6 +52,8 @@ class _Story:
     pages: dict[object, FailingPage] = field(default_factory=dict)
     """All that have failed in it, by identity."""
     servers: set[str] = field(default_factory=set)
+    types: set[ProblemType] = field(default_factory=set)
+    """Those of the faults that users have met."""
     lasting: set[object] = field(default_factory=set)
     """The identities of the pages that failed at the last step."""
     everywhere: set[str] = field(default_factory=set)
@@ -71,6 +73,19 @@ class _Story:
         """A round finds the names with one fault one after the other. So the last message covers a further name on its
         servers, unless that name has worked since."""
         return not self.open or (server in self.servers and page.began.low <= self.told_at)
+
+    def is_news(self, page: FailingPage, server: str) -> bool:
+        """Another server or type of fault needs another remedy than the last message has given."""
+        is_other_type = isinstance(page, LostPage) and page.problem_type not in self.types
+        is_told = page.began.low <= self.told_at and server in self.servers and not is_other_type
+        return not (is_told or page.key in self.everywhere) and page.is_critical >= self.is_critical
+
+    def add(self, page: FailingPage, server: str) -> None:
+        self.pages[page.identity] = page
+        self.servers.add(server)
+        self.lasting.add(page.identity)
+        if isinstance(page, LostPage):
+            self.types.add(page.problem_type)
 
 
 class PageAlerts(Loop):
@@ -116,12 +131,10 @@ class PageAlerts(Loop):
         for name, pages in sorted(lost.by_name.items()):
             story = self._story_of.get(name) or self._story_for(name, pages)
             for page in (page for page in pages if page.identity not in story.lasting):
-                is_covered = page.began.low <= story.told_at or page.key in story.everywhere
-                if not is_covered and page.is_critical >= story.is_critical:
+                server = config.servers.of(page.address).name
+                if story.open and story.is_news(page, server):
                     story.due = story.due or now.monotonic + PROBLEM_DELAY
-                story.pages[page.identity] = page
-                story.servers.add(config.servers.of(page.address).name)
-                story.lasting.add(page.identity)
+                story.add(page, server)
         for story in self._stories:
             pages = _pages_of(story, lost)
             untold = (page for page in pages if not self._is_part_of_outage(page))
@@ -159,7 +172,6 @@ class PageAlerts(Loop):
     def _restore(self, logged: Iterable[Alert], lost: LostPages, now: Now) -> None:
         """Continues the alerts that an earlier process has left open. They list only their first names."""
         self._is_restored = True
-        self._followed = None
         for alert in filter(is_about_pages, logged):
             names = set(alert.users.names if alert.users else ())
             incident = self._incidents.find(alert.users.incident) if alert.users else None
@@ -175,6 +187,23 @@ class PageAlerts(Loop):
             story.open.setdefault(alert.problem, alert)
             story.told_at = now.wall
             story.due = None
+            for page in filter(self._is_from_before_start, _pages_of(story, lost)):
+                story.add(page, self._record.config.servers.of(page.address).name)
+        self._follow(lost, now)
+        if len(self._record.config.nodes) > 1:
+            self._adopt_moves(lost, now)
+
+    def _is_from_before_start(self, page: FailingPage) -> bool:
+        if not isinstance(page, LostPage):
+            return True
+        fault = self._record.faults.faults.get((page.visit, page.problem_type))
+        return fault is None or fault.since == -inf
+
+    def _adopt_moves(self, lost: LostPages, now: Now) -> None:
+        """Another node has sent the alerts about the moves that it stored while this one was away."""
+        for story in self._stories:
+            if not (story.open or any(isinstance(page, LostPage) for page in story.pages.values())):
+                list(self._failure(story, lost, now, was_critical=False))
 
     def _news(self, story: _Story, lost: LostPages, now: Now) -> Iterator[Alert]:
         pages = _pages_of(story, lost)

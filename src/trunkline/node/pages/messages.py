@@ -51,7 +51,7 @@ class PageMessages:
     def end(self, alert: Alert) -> AlertReasons:
         """The end of an alert: who had no service, for how long, and why."""
         config = self.record.config
-        unrepaired = {server for server, name in self._places() if not self.record.faults.serves(server, name)}
+        unrepaired = self._unrepaired_servers()
         answered = [answered_servers(name, self.record.published()) for name in self.names]
         causes = [Reason("cause_is", cause=causes_in_words(self.pages, config))] if self.pages else []
         sentences = [*self._summary(), *causes]
@@ -68,6 +68,14 @@ class PageMessages:
             Reason("page_works", names=names) if unrepaired or not self.pages else returned
         )
         return AlertReasons(title, Reason("message", sentences=tuple(sentences)))
+
+    def _unrepaired_servers(self) -> set[str]:
+        """A check of another page does not show the repair of a home page."""
+        home_pages = {page.name for page in self.pages if not page.is_of_check}
+        serves = self.record.faults.serves
+        return {
+            server for server, name in self._places() if not serves(server, name, needs_home_page=name in home_pages)
+        }
 
     def _places(self) -> set[tuple[str, str]]:
         """Each server and public name that has failed. After a restart, that may be any which users get."""
