@@ -48,7 +48,7 @@ def test_only_the_failing_name_leaves(response, by):
     "story",
     [
         pytest.param(NameStory(everywhere(30, 39.9)), id="all servers restart"),
-        pytest.param(NameStory(tuple(Failure("mobile", at, at + 9.9) for at in range(30, 120, 17))), id="restarts"),
+        pytest.param(NameStory((Failure("mobile", 30, 39.9),)), id="one server restarts"),
         *(
             pytest.param(NameStory((CRASH._replace(response=response),)), id=str(response))
             for response in (403, 404, 429, "challenge")
@@ -66,10 +66,16 @@ def test_nobody_moves(story):
     assert (stage.moved_names, stage.messages) == (set(), [])
 
 
+def test_a_name_leaves_a_server_whose_application_keeps_restarting():
+    stage = play(*(Failure("mobile", at, at + 9.9) for at in range(30, 120, 17)), seconds=130)
+    assert [servers for _, servers in stage.answers["ns1", 0, "A"]] == [CARRIERS, MOVED]
+    assert [message.type for message in stage.messages] == ["warning"]
+
+
 def test_everybody_gets_the_usual_server_once_the_failure_has_reached_all():
     stage = play(CRASH, Failure("telecom", 70), Failure("unicom", 100), seconds=300)
     assert [stage.servers_at(time) for time in (65, 95, 125)] == [MOVED, ("unicom",) * 3, CARRIERS]
-    assert not any(title.startswith("resolved") for title in titles(stage))
+    assert {alert["state"] for message in stage.messages for alert in message.alerts} == {"failing"}
     assert [problem.severity for problem in stage.problems] == ["critical"]
 
 
@@ -115,8 +121,8 @@ def test_a_repair_ends_the_alert_and_the_incident():
         ("failing", incident.id),
         ("resolved", incident.id),
     ]
-    assert stage.messages[1].body.startswith("Users were kept away for ")
-    assert titles(stage)[1] == "resolved: app0.example.com: users get mobile-1 again"
+    assert stage.messages[1].body.startswith("app0.example.com: users on China Mobile and other lines had no service")
+    assert re.fullmatch(r"app0.example.com: users get mobile-1 again after up to \d+ s", titles(stage)[1])
     assert "Users get other servers" not in stage.messages[1].body
 
 
@@ -159,9 +165,10 @@ def test_a_name_leaves_soon_after_a_replacement_is_back():
 
 @pytest.mark.parametrize("status", [403, 429])
 def test_a_name_returns_to_a_server_that_cannot_be_asked(status):
-    stage = play(CRASH._replace(ends=70), Failure("mobile", 70, response=status), seconds=220)
+    stage = play(CRASH._replace(ends=70), Failure("mobile", 70, response=status), seconds=340)
     assert [stage.servers_at(time) for time in (180, 210)] == [MOVED, CARRIERS]
-    assert titles(stage)[-1].startswith("closed without a repair")
+    (end,) = (message for message in stage.messages if any(alert["state"] == "resolved" for alert in message.alerts))
+    assert "closed without a repair: the alert about app0.example.com ends" in end.title + end.body
 
 
 @pytest.mark.parametrize("write", [BrakeRelease(at=0), brake(90), brake(None)])
@@ -206,6 +213,6 @@ def test_users_are_back_after_the_time_of_the_last_failure_of_their_name():
     stage = play(CRASH._replace(ends=70), Failure("mobile", 170, 210), installation=JOINS_FAILURES, seconds=700)
     (incident,) = stage.incidents
     assert incident.failures == 2
-    length = re.match(r"Users were kept away for (?:(\d+) min)? ?(?:(\d+) s)?", stage.messages[-1].body)
+    length = re.search(r"again after up to (?:(\d+) min)? ?(?:(\d+) s)?", stage.messages[-1].title)
     minutes, seconds = map(int, length.groups("0"))
     assert incident.ended.high - 60 * minutes - seconds > incident.began.high + 100

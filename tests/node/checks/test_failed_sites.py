@@ -5,13 +5,13 @@ from pathlib import Path
 
 import pytest
 
+from tests.node.checks.page_loops import CheckReading
 from tests.support import given
 from trunkline.documents.monitors.requests import HttpReply
 from trunkline.health.assignment import expected_of
 from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Report, Task
 from trunkline.node.loops.loop import Now
-from trunkline.node.pages.read_checks import PassedCheckWatch
 from trunkline.node.pages.record import PageRecord
 from trunkline.results.checks import TaskState
 
@@ -30,7 +30,7 @@ class Sites:
         self.health = HealthState()
         self.health.expect(expected_of(self.config, "here"), self.now)
         record = PageRecord("here", lambda: self.published, file or Path("absent"), lambda: bool(file))
-        self.loop = PassedCheckWatch(self.health, record)
+        self.loop = CheckReading(self.health, record)
 
     def configure(self, *more, **fields):
         self.monitor = given.monitor(protocol="http", **fields)

@@ -12,9 +12,11 @@ from typing import Any
 import pytest
 import trustme
 
+from tests.node.checks.page_loops import PageLoops
 from tests.support import given
 from tests.support.in_process_node import StandingBy
 from tests.support.ports import free_port
+from trunkline.alerts.alert import Alert
 from trunkline.alerts.node_alerts import TeamNews, team_alert
 from trunkline.checks.prober import NetworkProber
 from trunkline.documents.accepted_gap import AcceptedGap
@@ -23,7 +25,6 @@ from trunkline.documents.document import Document
 from trunkline.documents.monitors.requests import CheckCost
 from trunkline.documents.team import Team
 from trunkline.health.assignment import expected_of
-from trunkline.health.events import node_message
 from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Report, Task
 from trunkline.health.web.site_survey import survey
@@ -31,12 +32,7 @@ from trunkline.health.web.visits import Visit
 from trunkline.impact.gaps.installation import Installation
 from trunkline.impact.gaps.rules import examine
 from trunkline.node.cluster import Alone
-from trunkline.node.loops.loop import Now
-from trunkline.node.pages.ask import PageRequests
 from trunkline.node.pages.queue import PageQueue
-from trunkline.node.pages.read_checks import PassedCheckWatch
-from trunkline.node.pages.record import PageRecord
-from trunkline.node.problems import NodeProblem, Problems
 from trunkline.reasons.reason import Reason, several
 from trunkline.results.checks import TaskState
 from trunkline.results.problem_types import SHARED_NAME_FAILS
@@ -55,6 +51,7 @@ STEP = 1.5
 SPARE = "127.0.0.3"
 FAULTS = "502", "404", "0", "chain", "checked chain", "both chains"
 CLOSED = "closed without a repair"
+MOVED = "users get another server"
 
 
 def certified(name: str, authority: trustme.CA = AUTHORITY, days: float = 1000) -> ssl.SSLContext:
@@ -64,6 +61,12 @@ def certified(name: str, authority: trustme.CA = AUTHORITY, days: float = 1000) 
 
 
 UNTRUSTED = certified(PAY, trustme.CA())
+
+
+def kind_of_end(alert: Alert) -> str:
+    if "where no response has shown a repair" in alert.body:
+        return MOVED
+    return CLOSED if alert.title.startswith(CLOSED) else "resolved"
 
 
 class Company:
@@ -76,8 +79,7 @@ class Company:
         self.statuses: dict[tuple[str, str], int] = {}
         self.certificates: dict[tuple[str, str], ssl.SSLContext] = {}
         self.requests: list[tuple[str, str]] = []
-        self.alerts: list[str] = []
-        self.critical: list[bool] = []
+        self.log: list[Alert] = []
         self.head_status: int | None = None
         self.reasons: dict[str, Reason] = {}
         self.endpoints = dict(ENDPOINTS)
@@ -128,20 +130,18 @@ class Company:
 
     def start(self, destinations: Destinations = DEFAULT) -> None:
         prober = NetworkProber(destinations=destinations)
-        self.problems = Problems(self._note_alert)
-        self.record = PageRecord("here", lambda: self.published, self.file, lambda: True)
-        self.names = PageRequests(prober, self.health, self.record, lambda: self.cluster)
-        self.loops = self.names, PassedCheckWatch(self.health, self.record)
+        self.loops = PageLoops(prober, self.health, lambda: self.published, self.file, lambda: self.cluster, self.log)
+        self.record = self.loops.record
+        self.names = self.loops.requests
 
-    def _note_alert(self, problem: NodeProblem, exists: bool) -> None:
-        if not exists:
-            message = node_message(
-                Event.NODE_RECOVERED, "here", problem.type, self.record.reported.as_ended(problem).reason
-            )
-            self.alerts.append(str(message.title).partition(":")[0])
-        elif not problem.is_resumed:
-            self.alerts.append(problem.message)
-            self.critical.append(problem.type.is_critical)
+    @property
+    def alerts(self) -> list[str]:
+        """The text of each failure, and the kind of each end."""
+        return [alert.body if alert.event is Event.NODE_PROBLEM else kind_of_end(alert) for alert in self.log]
+
+    @property
+    def critical(self) -> list[bool]:
+        return [alert.is_critical for alert in self.log if alert.event is Event.NODE_PROBLEM]
 
     def spoil(self, fault: str, *servers: str) -> None:
         """Gives these servers one of the FAULTS, and repairs the others."""
@@ -171,11 +171,8 @@ class Company:
                 state = TaskState.ALERT if is_down else TaskState.OK
                 report = Report(task, "here", state, reason, self.now, self.now + 3600, checked=checked)
                 self.health.add_reports([report], self.now)
-            for loop in self.loops:
-                outcome = await loop.step(Now(self.now, self.now))
-                self.problems.replace(loop.name, outcome.findings)
-            await asyncio.gather(*self.names.running.values(), return_exceptions=True)
-        return {problem.code: problem.message for problem in self.problems.present}
+            await self.loops.step(self.now)
+        return {problem.code: problem.message for problem in self.loops.problems.present}
 
 
 @pytest.fixture
@@ -343,7 +340,8 @@ async def test_faults_outlast_a_restart_and_the_loss_of_the_good_server_and_end_
     await company.after(5)
     company.start()
     assert await company.after(0.03) == {}
-    assert company.alerts == [*problems.values(), "resolved", "resolved"]
+    failure, end = company.alerts
+    assert (set(failure.splitlines()), end) == ({*problems.values()}, "resolved")
 
 
 @pytest.mark.slow_cases
@@ -369,8 +367,9 @@ async def test_only_a_good_response_resolves_a_fault(company: Company, fault: st
     assert "doctor --accept" in (await company.after(0.5))[code]
     company.spoil(fault)
     assert await company.after(5.5) == {}
-    assert company.alerts[1::4] == [CLOSED, "resolved"]
-    assert len(company.alerts) == 6
+    assert company.critical == [True, False, True, True]
+    assert [company.alerts[1], *company.alerts[5:]] == [MOVED, "resolved", "resolved"]
+    assert list({alert.id: alert.event for alert in company.log}.values()) == [Event.NODE_RECOVERED] * 2
 
 
 @pytest.mark.slow_cases
@@ -394,13 +393,13 @@ async def test_a_change_on_all_servers_is_a_fault_until_it_is_accepted(company: 
 
 
 @pytest.mark.slow_cases
-@pytest.mark.parametrize(("second", "endings"), [("502", []), ("chain", [CLOSED])])
-async def test_a_fault_that_moves_is_not_resolved(company: Company, second: str, endings: list[str]) -> None:
+@pytest.mark.parametrize("second", ["502", "chain"])
+async def test_a_fault_that_moves_is_not_resolved(company: Company, second: str) -> None:
     company.spoil("502", "primary")
     await company.after(3)
     company.spoil(second, "standby")
     (message,) = (await company.after(5)).values()
-    assert company.alerts[1:] == [*endings, message]
+    assert company.alerts[1:] == [message]
 
 
 async def test_a_certificate_is_not_resolved_by_silence_or_by_that_of_another_name(company: Company) -> None:
@@ -418,20 +417,24 @@ async def test_a_repair_is_seen_while_the_server_is_drained(company: Company) ->
     company.configure([PAY], given.override("primary", "drain"))
     company.spoil("502")
     await company.after(3)
-    assert company.alerts[1::2] == [CLOSED, "resolved"]
+    assert company.alerts[1::2] == [MOVED, "resolved"]
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("change", [{"names": []}, {"names": [PAY], "host": PAY}])
-async def test_a_fault_is_closed_while_its_name_is_not_asked_for(company: Company, change: dict[str, Any]) -> None:
+@pytest.mark.parametrize(("change", "is_closed"), [({"names": []}, True), ({"names": [PAY], "host": PAY}, False)])
+async def test_a_fault_is_not_resolved_while_its_name_is_not_asked_for(
+    company: Company, change: dict[str, Any], is_closed: bool
+) -> None:
     await company.after(0.2)
     company.spoil("502", "primary", "standby")
     (message,) = (await company.after(7.5)).values()
+    company.last_checked = company.now  # no check has asked for the name yet
     company.configure(**change)
     await company.after(0.2)
+    company.last_checked = None
     company.configure([PAY])
     await company.after(2.5)
-    assert company.alerts == [message, CLOSED, message]
+    assert company.alerts == ([message, CLOSED, message] if is_closed else [message])
 
 
 @pytest.mark.slow_cases
@@ -536,7 +539,7 @@ async def test_a_node_alerts_of_what_the_lost_sender_had_not_found(company: Comp
     company.statuses["standby", PAY] = 502
     assert await company.after(5) == {}
     company.cluster = Alone()
-    await company.after(0.1)
+    await company.after(0.2)
     assert len(company.alerts) == 1
 
 

@@ -6,6 +6,7 @@ from typing import Any
 import pytest
 
 from tests.checks.web_servers import responding, serve
+from tests.node.checks.page_loops import CheckReading
 from tests.support import given
 from trunkline.checks.prober import NetworkProber
 from trunkline.documents.monitors.requests import HttpReply, SeenCertificate
@@ -13,7 +14,6 @@ from trunkline.health.assignment import expected_of
 from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Report, Task
 from trunkline.node.loops.loop import Now
-from trunkline.node.pages.read_checks import PassedCheckWatch
 from trunkline.node.pages.record import PageRecord
 from trunkline.reasons.durations import DAY
 from trunkline.reasons.reason import Reason, text
@@ -36,10 +36,8 @@ class Watch:
         self.health = HealthState()
         self.health.expect(expected_of(self.config, "here"), NOW)
         self.changes = []
-        record = PageRecord(
-            "here", lambda: given.state(self.config), Path("absent"), lambda: False, self.changes.append
-        )
-        self.loop = PassedCheckWatch(self.health, record)
+        record = PageRecord("here", lambda: given.state(self.config), Path("absent"), lambda: False)
+        self.loop = CheckReading(self.health, record, self.changes.append)
 
     def respond(self, status: int, location: str = "here") -> None:
         head = f"HTTP/1.1 {status} Text\r\n\r\n".encode()
@@ -119,9 +117,9 @@ async def test_following_is_not_advised_for_a_redirect_to_another_host(target: s
     assert ("follow_redirects" in warning) != leaves_host
 
 
-def certificate_watch(watch: Watch, folder: Path) -> PassedCheckWatch:
+def certificate_watch(watch: Watch, folder: Path) -> CheckReading:
     published = given.state(watch.config)
-    return PassedCheckWatch(watch.health, PageRecord("here", lambda: published, folder / "saved", lambda: True))
+    return CheckReading(watch.health, PageRecord("here", lambda: published, folder / "saved", lambda: True))
 
 
 async def test_a_certificate_is_one_problem_before_its_expiry_and_another_after_it(tmp_path: Path) -> None:

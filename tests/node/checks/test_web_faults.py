@@ -9,9 +9,10 @@ from tests.support import given
 from trunkline.alerts.limits import TextLimit
 from trunkline.alerts.node_alerts import node_alert
 from trunkline.alerts.text import message_of_all
-from trunkline.documents.contact_group import Event
+from trunkline.documents.contact_group import Channel, ContactGroup, Event
 from trunkline.documents.team import Team
 from trunkline.health.events import node_message
+from trunkline.node.loops.loop import Now
 from trunkline.node.loops.team_alerts import TeamAlerts
 from trunkline.reasons.reason import Reason
 
@@ -113,7 +114,7 @@ async def test_the_alert_names_the_web_site_and_what_moves_its_users(tmp_path, n
     title = node_message(Event.NODE_PROBLEM, "here", problem.type, problem.reason).title
     assert str(title).startswith(f"users of {name} get no page: ")
     assert re.findall("`trunkline (.*?)`", site.message) == commands
-    statuses = site.record.reported.lost.domain_statuses(site.published)
+    statuses = site.report.lost.domain_statuses(site.published)
     unavailable = {key: status.health for key, status in statuses.items() if not status.available}
     assert unavailable == {f"{name}/A": "exceptional" if servers == "ab" else "ok_alert"}
 
@@ -187,25 +188,60 @@ async def test_a_sign_in_gateway_is_named_as_the_cause(tmp_path, status):
 
 async def test_a_team_is_paged_only_for_its_own_page_and_learns_of_the_end(tmp_path):
     teams = [Team(name=name.partition(".")[0], names=(name,)) for name in (CHECKED, SHARED)]
+    channels = [Channel(url="json://127.0.0.1/")]
+    groups = [ContactGroup(name=team.name, team=team.name, channels=channels) for team in teams]
     site = WebSite(tmp_path)
-    site.configure(*teams)
-    told = []
+    site.configure(*teams, *groups)
+    warnings = []
 
-    def alert(problem, news):
-        told.append((news.team, news.event is Event.NODE_PROBLEM, problem.type.kind.severity))
+    def warn(problem, news):
+        warnings.append((news.team, news.event, problem.type.kind.severity))
 
-    site.loops += (
-        TeamAlerts(lambda: site.problems.present, lambda: site.config, alert, site.record.reported.for_team),
-    )
-    await site.settled(2)
-    for status in (403, 502, 403):
+    team_alerts = TeamAlerts(lambda: site.problems.present, lambda: site.config, warn)
+
+    async def pages_sent():
+        site.alerts.clear()
+        for _ in range(10):
+            await site.step()
+            await team_alerts.step(Now(site.now, site.now))
+        return [(*alert.groups, alert.event, alert.severity) for alert in site.alerts if alert.groups]
+
+    assert await pages_sent() == []
+    for status, events in ((403, []), (502, [Event.NODE_PROBLEM]), (403, [Event.NODE_RECOVERED])):
         site.spoil(SHARED, status, "a")
-        await site.settled()
-    expected = [(True, "warning"), (True, "critical"), (False, "critical"), (True, "warning")]
-    assert told == [("pay", *message) for message in expected]
+        assert await pages_sent() == [("pay", event, "critical") for event in events]
+    assert warnings == [("pay", Event.NODE_PROBLEM, "warning")]
     site.spoil(CHECKED, "untrusted", "a")
+    assert await pages_sent() == [("www", Event.NODE_PROBLEM, "critical")]
+    site.spoil(CHECKED, None, "a")
+    assert await pages_sent() == [("www", Event.NODE_RECOVERED, "critical")]
+    assert warnings[1:] == [("pay", Event.NODE_RECOVERED, "warning")]
+
+
+async def test_the_first_alert_about_an_expiry_has_all_names_that_had_its_notice(tmp_path):
+    names = [SHARED, "shop.example.com", "wiki.example.com"]
+    site = WebSite(tmp_path)
+    site.configure(*(given.domain(name, ["all"], public_names=[name]) for name in names))
+    for symptom in ("expires", "expired"):
+        site.symptoms = {(name, ip, "here"): symptom for name in (CHECKED, *names) for ip in SERVERS.values()}
+        await site.settled(20)
+    (alert,) = (alert for alert in site.alerts if alert.is_critical)
+    assert list(alert.access_domains) == [f"{name}/A" for name in (*names, CHECKED)]
+    assert alert.title.startswith(f"users of {', '.join(names)}")
+
+
+@pytest.mark.parametrize("status", [401, 403])
+async def test_a_sign_in_page_in_place_of_a_failure_on_all_servers_is_no_repair(tmp_path, status):
+    site = WebSite(tmp_path)
+    await site.settled(2)
+    site.spoil(SHARED, 502, "ab")
     await site.settled()
-    assert [team for team, _, severity in told[len(expected) :] if severity == "critical"] == ["www"]
+    site.spoil(SHARED, status, "ab")
+    assert await site.settled(20) == {"shared_name_fails": "warning"}
+    (end,) = (alert for alert in site.alerts if alert.event is Event.NODE_RECOVERED)
+    assert end.severity == "critical"
+    assert end.title.startswith("closed without a repair")
+    assert not re.search("resolved|is back|again", f"{end.title} {end.body}".lower())
 
 
 @pytest.mark.parametrize(("servers", "level"), [("a", "failing"), ("ab", "down")])
@@ -270,7 +306,7 @@ async def test_messages_have_the_name_of_the_server(tmp_path, symptom, words):
     site.spoil(CHECKED, symptom, "a")
     await site.settled(1)
     assert words in site.message
-    assert "fails on a-1," in str(site.record.reported.lost.by_address["a"].reason)
+    assert "fails on a-1," in str(site.report.lost.by_address["a"].reason)
 
 
 @pytest.mark.parametrize("is_repaired", [False, True])
@@ -280,13 +316,13 @@ async def test_a_lost_page_is_not_resolved_by_deleting_its_check(tmp_path, is_re
     site.spoil(CHECKED, 404, "a")
     site.symptoms[CHECKED, SERVERS["b"], "here"] = 302
     assert await site.settled() == {"unexpected_status": "critical"}
-    (problem,) = site.problems.present
     if is_repaired:
         site.spoil(CHECKED, 302, "b")
     else:
         site.configure(given.address("a", SERVERS["a"]))
     assert await site.settled() == {"unexpected_status": "warning"}
-    assert (site.record.reported.as_ended(problem).reason.code == "closed_unrepaired") != is_repaired
+    (end,) = (alert for alert in site.alerts if alert.event is Event.NODE_RECOVERED)
+    assert end.title.startswith(f"{CHECKED} is back" if is_repaired else "closed without a repair")
 
 
 async def test_the_failure_of_a_verifying_check_replaces_the_notice_of_the_expiry(tmp_path):
@@ -298,7 +334,7 @@ async def test_the_failure_of_a_verifying_check_replaces_the_notice_of_the_expir
     site.spoil(CHECKED, Reason("certificate_untrusted", error=Reason("certificate_expired")), "a")
     site.configure(verify=True, down=["a"])
     assert await site.settled(1) == {}
-    reason = site.record.reported.as_ended(notice).reason
+    reason = site.report.as_ended(notice).reason
     assert reason.code == "closed_by_expiry"
     end = node_alert(Event.NODE_RECOVERED, "", "all", notice.type, reason, given.config(), 0)
     message = message_of_all([end], TextLimit(250, 2000))

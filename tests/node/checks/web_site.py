@@ -1,24 +1,15 @@
 """The watches of a node over a web site whose responses a test dictates, on a clock that the test advances."""
 
-import asyncio
-
+from tests.node.checks.page_loops import PageLoops
 from tests.support import given
 from trunkline.documents.monitors.requests import HttpReply, SeenCertificate
 from trunkline.health.assignment import expected_of
 from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Observation, Report
-from trunkline.impact.history.failures import Onset
-from trunkline.impact.history.tracker import IncidentTracker
 from trunkline.node.cluster import Alone
-from trunkline.node.loops.loop import Now
-from trunkline.node.pages.ask import PageRequests
-from trunkline.node.pages.read_checks import PassedCheckWatch
-from trunkline.node.pages.record import PageRecord
-from trunkline.node.problems import Problems
 from trunkline.reasons.durations import DAY
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
-from trunkline.results.incidents import Bounds
 
 CHECKED = "www.example.com"
 SHARED = "pay.example.com"
@@ -37,7 +28,9 @@ def reply_with(symptom):
     headers = {"age": "9000", "cache-control": "max-age=60"} if symptom == "old copy" else {}
     left = DAYS_LEFT.get(symptom, 80) * DAY
     refusal = REFUSALS.get(symptom)
-    return HttpReply(status, 0.003, headers, certificate=SeenCertificate(left, 90 * DAY, refusal=refusal))
+    return HttpReply(
+        status, 0.003, headers, certificate=SeenCertificate(left, 90 * DAY, date="2030-01-31", refusal=refusal)
+    )
 
 
 class WebSite:
@@ -47,6 +40,7 @@ class WebSite:
         self.folder = folder
         self.now = 1000.0
         self.symptoms = {}
+        self.alerts = []
         self.health = HealthState()
         self.configure(**fields)
         self.start()
@@ -64,11 +58,11 @@ class WebSite:
         self.health.expect(expected_of(self.config, "here"), self.now)
 
     def start(self):
-        self.problems = Problems()
-        self.tracker = IncidentTracker()
-        self.record = PageRecord("here", lambda: self.published, self.folder / "saved", lambda: True)
-        self.names = PageRequests(self, self.health, self.record, Alone)
-        self.loops = self.names, PassedCheckWatch(self.health, self.record)
+        self.loops = PageLoops(self, self.health, lambda: self.published, self.folder / "saved", Alone, self.alerts)
+        self.problems = self.loops.problems
+        self.record = self.loops.record
+        self.report = self.loops.report
+        self.tracker = self.loops.incidents.tracker
 
     def spoil(self, name, symptom, servers, locations=("here",)):
         """Repairs all else."""
@@ -90,12 +84,7 @@ class WebSite:
                 state = TaskState.OK if seen.ok else TaskState.ALERT
                 report = Report(task, location, state, seen.reason, 0, self.now + 3600, checked=self.now)
                 self.health.add_reports([report], self.now)
-        for loop in self.loops:
-            outcome = await loop.step(Now(self.now, self.now))
-            self.problems.replace(loop.name, outcome.findings)
-        onset = Onset(Bounds(self.now, self.now))
-        self.tracker.take(self.published, self.now, lambda _: onset, self.record.reported.lost)
-        await asyncio.gather(*self.names.running.values(), return_exceptions=True)
+        await self.loops.step(self.now)
 
     async def settled(self, steps=10):
         """The severity of each problem. By default, every name has had its turn and its confirmation."""

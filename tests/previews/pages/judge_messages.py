@@ -13,9 +13,12 @@ from tests.previews.pages.browser import Page
 from tests.previews.pages.machines import NAMES
 from tests.previews.pages.scene import Message, Scene, Use, Verdict
 
-GOOD_NEWS = re.compile(r"\b(resolved|(is|are) (up|available) again)\b", re.IGNORECASE)
+GOOD_NEWS = re.compile(
+    r"\b(resolved|(is|are) ((up|available) again|back)|users get [^:\n]* again after)\b", re.IGNORECASE
+)
 
 ERRORS_OF_PROBLEMS = {
+    "/pages/": ("expired certificate", "refused certificate", "status", "no response"),
     "certificate_expired": ("expired certificate",),
     "certificate": ("refused certificate",),
     "name": ("status", "no response"),

@@ -15,6 +15,7 @@ from tests.previews.pages.scene import Message, Reply, Scene, User, Write
 
 OLD = Page(IPS[0], NAMES[0], 443)
 NEW = Page(IPS[1], NAMES[0], 443)
+PAGES = f"node/all/pages/{OLD.name}"
 MIXED = f"web-2 is up again\n\nthe site may still fail at {OLD.ip}"
 MOVED = "{} is up again\n\n{} has another endpoint now\nThis does not mean that it works again"
 
@@ -147,6 +148,10 @@ def test_a_refusal_needs_a_cause(error, errors_of_checks, kind):
         ("pool/web", "status 502", "resolved\npool other may still fail", scene_at(OLD, "status 404"), True),
         ("address/web-1", "status 502", MIXED, scene_at(OLD, "status 404"), False),
         ("address/web-1", "status 502", f"{OLD.name} is back: {MIXED}", scene_at(OLD, "status 404"), True),
+        (PAGES, "status 502", f"{OLD.name} is back after up to 3 min", scene_at(OLD, "status 502"), True),
+        (PAGES, "no response", "users get a page again after up to 9 s", scene_at(OLD, "refused certificate"), True),
+        (PAGES, "status 502", f"{OLD.name} is back after up to 3 min", scene_at(NEW), False),
+        (PAGES, "status 502", "closed without a repair", scene_at(OLD, "status 502"), False),
         ("node/all/shared_name_fails", "status 502", "resolved", scene_at(OLD, "status 502"), True),
         ("node/all/shared_name_fails", "status 502", "resolved", scene_at(NEW), False),
         ("node/all/shared_name_fails", "status 502", "no longer watched", scene_at(OLD, "status 502"), False),
