@@ -106,7 +106,7 @@ def lost_pages(state: EngineState, key: str, addresses: Iterable[str]) -> LostPa
     name = key.partition("/")[0]
     tasks = (task for address in addresses for task in tasks_of(config.addresses[address], config))
     visits = (Visit(name, key, task, config.addresses[task.address].endpoint, "here", name) for task in tasks)
-    failure = SHARED_NAME_FAILS, Reason("hung_up"), "", Bounds(0, 0)
+    failure = SHARED_NAME_FAILS, Reason("hung_up"), Bounds(0, 0)
     pages = [LostPage(key, visit, *failure, visit.task.address) for visit in visits]
     return LostPages(pages).within(state)
 

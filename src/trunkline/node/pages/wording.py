@@ -92,8 +92,8 @@ def critical_finding(
 
 def failover_findings(lost: LostPages, state: EngineState) -> Iterator[Finding]:
     """A move counts as a failover only once users are known to have a page."""
-    doubted = {page.key for page in lost.unconfirmed if isinstance(page, LostPage)}
-    if moved := [page for page in lost.left if page.key not in doubted]:
+    doubted = {(page.key, page.name) for page in lost.unconfirmed if isinstance(page, LostPage)}
+    if moved := [page for page in lost.left if (page.key, page.name) not in doubted]:
         yield _failover(moved, state.config)
     if stranded := [page for page in lost.left if page.is_critical]:
         yield _only_down_server(stranded, state)
