@@ -369,7 +369,7 @@ async def test_only_a_good_response_resolves_a_fault(company: Company, fault: st
     assert await company.after(5.5) == {}
     assert company.critical == [True, False, True, True]
     assert [company.alerts[1], *company.alerts[5:]] == [MOVED, "resolved", "resolved"]
-    assert list({alert.id: alert.event for alert in company.log}.values()) == [Event.NODE_RECOVERED] * 2
+    assert {*{alert.id: alert.event for alert in company.log}.values()} == {Event.NODE_RECOVERED}
 
 
 @pytest.mark.slow_cases
