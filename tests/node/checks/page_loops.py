@@ -33,7 +33,7 @@ class PageLoops:
         self.report = PageReport(self.record)
         self.incidents = IncidentRecord(lost_pages=lambda: self.report.lost)
         self._watches = self.requests, PassedCheckWatch(health, self.record), self.report
-        self._alerts = PageAlerts(self.record, lambda: self.report.lost, self.incidents, self)
+        self._alerts = PageAlerts(self.record, self.report, self.incidents, self)
 
     async def step(self, now):
         self._now = now

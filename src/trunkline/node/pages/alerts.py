@@ -9,7 +9,7 @@ A channel for critical alerts learns of each way out of the critical state as an
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from heapq import nsmallest
 from math import inf
@@ -32,6 +32,7 @@ from trunkline.node.events.reporter import PROBLEM_DELAY, Reporter
 from trunkline.node.loops.loop import Loop, Now, Outcome
 from trunkline.node.pages.messages import PageMessages
 from trunkline.node.pages.record import PageRecord
+from trunkline.node.pages.report import PageReport
 from trunkline.results.problem_types import PAGE_TYPES, ProblemType
 
 PAGES = "pages"
@@ -89,16 +90,15 @@ class _Story:
 
 
 class PageAlerts(Loop):
-    """It takes a step after each step of PageReport, whose record `lost` returns."""
+    """It takes a step after each step of the `report`."""
 
     name = "page_alerts"
 
-    def __init__(
-        self, record: PageRecord, lost: Callable[[], LostPages], incidents: IncidentRecord, reporter: Reporter
-    ) -> None:
+    def __init__(self, record: PageRecord, report: PageReport, incidents: IncidentRecord, reporter: Reporter) -> None:
         super().__init__()
         self._record = record
-        self._lost = lost
+        self.due = report.stepped
+        self._report = report
         self._incidents = incidents
         self._reporter = reporter
         self._stories: list[_Story] = []
@@ -109,7 +109,7 @@ class PageAlerts(Loop):
 
     async def step(self, now: Now) -> Outcome:
         """Compares the record with what contacts know. The incidents must have taken it first."""
-        lost = self._lost()
+        lost = self._report.lost
         if not (lost.is_known and (lost.all or self._stories or not self._is_restored)):
             return Outcome()
         if not self._is_restored and self._reporter.open_before_start is not None:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 from collections.abc import Callable, Iterable, Mapping, Set
 from dataclasses import replace
 from weakref import ref
@@ -35,7 +36,8 @@ class PageReport(Loop):
         super().__init__()
         self.lost = LostPages(is_known=False)
         """It is replaced as a whole, so any thread may read it."""
-        self.on_step: Callable[[], None] = lambda: None
+        self.stepped = asyncio.Event()
+        """Wakes the loop that sends the alerts."""
         self._record = record
         self._faults = record.faults
         self._on_change = on_change
@@ -65,7 +67,7 @@ class PageReport(Loop):
         self._record.saved_since.clear()
         alerted = {key: since for key, since in self._since.items() if now.wall >= since + PROBLEM_DELAY}
         await self._record.save(self._rows, alerted)
-        self.on_step()
+        self.stepped.set()
         return Outcome(findings=[*findings, *self._failovers])
 
     def as_ended(self, problem: NodeProblem) -> NodeProblem:

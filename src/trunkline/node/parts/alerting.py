@@ -94,9 +94,8 @@ class Alerting:
             observers=common.observers,
         )
         """Turns changes of health, answers and problems into alerts and log entries."""
-        report = watches.page_report
-        self.page_alerts = PageAlerts(watches.page_record, lambda: report.lost, self.incidents, self.reporter)
-        report.on_step = self.page_alerts.due.set
+        self.page_alerts = PageAlerts(watches.page_record, watches.page_report, self.incidents, self.reporter)
+        """Sends the alerts about names whose pages fail."""
 
     def problem_changed(self, problem: NodeProblem, exists: bool) -> None:
         """Called when a problem of this node begins or ends."""
