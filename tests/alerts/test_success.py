@@ -15,8 +15,12 @@ from trunkline.reasons.reason import Reason, text
 
 pytestmark = pytest.mark.anyio
 
-SERVER = Remaining(text("b is down"), Event.ADDR_RESUME, Severity.WARNING, frozenset({"ops"}))
-PAGE = Remaining(text("shop has no page"), Event.NODE_RECOVERED, Severity.CRITICAL, frozenset({"ops"}))
+SERVER = Remaining(
+    text("b is down: its users get c"), text("b is down"), Event.ADDR_RESUME, Severity.WARNING, frozenset({"ops"})
+)
+PAGE = Remaining(
+    text("users of shop get no page"), text("shop fails"), Event.NODE_RECOVERED, Severity.CRITICAL, frozenset({"ops"})
+)
 OF_OTHERS = SERVER._replace(groups=frozenset({"others"}))
 
 CRITICAL = {"severity": "critical"}
@@ -55,4 +59,4 @@ async def test_each_channel_has_its_own_end(channel, remaining, leading, title):
         assert (message_type, still_wrong) == ("warning", [])
         assert str(leading.title) in message.title
     else:
-        assert (message_type, still_wrong) == ("success", [f"Still wrong: {left.title}" for left in remaining])
+        assert (message_type, still_wrong) == ("success", [f"Still wrong: {left.fault}" for left in remaining])
