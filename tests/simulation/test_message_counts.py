@@ -45,4 +45,5 @@ def test_a_thousand_names_whose_pages_fail_together_cause_few_messages(monkeypat
     stage = play_names(story, stage_class=StageWithoutAnswers)
     types = [message.type for message in stage.messages]
     assert (len(types) <= 4, "failure" in types, types[-1]) == (True, True, "success"), types
-    assert len(stage.incidents) == 1
+    (incident,) = stage.incidents
+    assert (incident.name_count > MANY / 10, stage.problems) == (True, ()), incident.name_count

@@ -6,7 +6,7 @@ from functools import cache
 
 import pytest
 
-from tests.simulation.fault_pairs import Fault, catalogue, judge, story_of
+from tests.simulation.fault_pairs import FURTHER_STORIES, Fault, catalogue, judge, story_of
 from tests.simulation.name_stage import play_names
 from tests.simulation.processes import FIRST_DAY
 from tests.simulation.promises import broken_promises
@@ -20,6 +20,7 @@ PAIRS = [
     "403@all:30-165 silence@mobile:70-245",
     "403@mobile:30-165 shop-502@all:70-245",
     "shop-502@all:30-165 www-503@all:70-245",
+    "www-503@all:30-165 shop-502@all:70-245",
     "drain@mobile:30-165 shop-502@all:70-245",
     "shop-502@mobile:30-245 shop-502@all:70-165",
     "mistyped-path@all:30-245 502@mobile:70-165",
@@ -35,24 +36,20 @@ def play(*faults, **details):
 played_once = cache(play)
 
 
-def of_single_moments(broken):
-    return [(promise, what) for promise, what in broken if int(promise[1:]) <= 7]
-
-
 def test_the_catalogue_has_each_fault_and_each_ordered_pair():
     assert (len(SINGLE_FAULTS), len(catalogue())) == (10, 262)
 
 
-@pytest.mark.parametrize("name", [*PAIRS, 1, 62, 77, 96])
+@pytest.mark.parametrize("name", [*PAIRS, *FURTHER_STORIES, 1, 62, 77, 96])
 def test_a_story_keeps_all_promises(name):
-    assert of_single_moments(judge(name)) == []
+    assert judge(name) == []
 
 
 @pytest.mark.parametrize("name", SINGLE_FAULTS)
 def test_a_single_fault_is_one_message_and_one_recovery(name):
     (fault,) = catalogue()[name]
     stage = play(fault)
-    assert of_single_moments(broken_promises(stage)) == []
+    assert broken_promises(stage) == []
     first_type = "failure" if fault.where == "all" else "warning"
     assert [message.type for message in stage.messages] == ([] if fault.kind == "drain" else [first_type, "success"])
 
@@ -174,7 +171,7 @@ def test_a_name_that_returns_to_a_repaired_server_for_a_drain_has_no_outage():
     """After a relapse, the failure stays stored for two minutes."""
     relapse = Fault("shop-502", "mobile", 30, 70), Fault("shop-502", "mobile", 100, 140)
     stage = play(*relapse, Fault("drain", "telecom", 170, 230), Fault("drain", "unicom", 171, 231))
-    assert of_single_moments(broken_promises(stage)) == []
+    assert broken_promises(stage) == []
     assert all(incident.began.high < 140 + FIRST_DAY for incident in stage.looks[-1].incidents)
 
 

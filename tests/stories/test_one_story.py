@@ -103,8 +103,9 @@ async def test_it_is_one_incident_and_one_alert_that_gets_worse_gets_better_and_
             assert webhook.got.empty()
 
     alerts = [alert for message in messages for alert in message["alerts"]]
-    assert [alert["state"] for alert in alerts] == ["failing", "failing", "failing", "resolved"]
-    assert [alert["severity"] for alert in alerts[:3]] == ["warning", "critical", "warning"]
+    newest = [message["alerts"][-1] for message in messages]
+    assert [alert["state"] for alert in newest] == ["failing", "failing", "failing", "resolved"]
+    assert [alert["severity"] for alert in newest[:3]] == ["warning", "critical", "warning"]
     assert {(alert["id"], alert["incident"]) for alert in alerts} == {(alerts[0]["id"], incident.id)}
     assert (incident.names, incident.level) == ((SHOP,), "down")
     assert {cause.name for cause in incident.causes} == set(SERVERS)
