@@ -61,12 +61,13 @@ PUBLIC_NAMES = {
     "checked-alias-second": {"public_names": (name_of(0), ALIAS), "host": ALIAS},
     "checked-alias-first": {"public_names": (ALIAS, name_of(0)), "host": ALIAS},
 }
-VARIANTS = {**PUBLIC_NAMES, "www-without-unicom": {"unused": {0: "unicom"}}}
+VARIANTS = {**PUBLIC_NAMES, "www-without-unicom": {"unused": {0: "unicom"}}, "standbys": {"has_standbys": True}}
 
 FURTHER_STORIES = [
     *(f"www-503@all:30-165 {variant}" for variant in PUBLIC_NAMES),
     "silence@unicom:30-245 silence@telecom:55-305 silence@mobile:80-185",
     "shop-502@mobile:30-305 shop-502@telecom:70-185 shop-502@unicom:70-305",
+    "shop-502@mobile:30-305 shop-502@telecom:70-185 shop-502@unicom:70-305 standbys",
     "shop-502@all:30-90 shop-502@all:230-290",
     "shop-502@all:30-90 shop-502@all:130-280",
     "shop-502@mobile:30-90 shop-502@mobile:230-290",

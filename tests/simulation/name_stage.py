@@ -106,6 +106,8 @@ class NameStory:
     types: tuple[str, ...] = ("A",)
     nodes_have_ipv6: bool = True
     has_sites: bool = False
+    has_standbys: bool = False
+    """Whether all users get the first server that works, instead of their carrier's."""
     public_names: tuple[str, ...] = (name_of(0),)
     unused: dict = field(default_factory=dict)
     mistyped: tuple = ()
@@ -230,7 +232,7 @@ class NameStage(Stage):
             if record_type == "AAAA":
                 fields["all_down"] = "empty"
             for number in range(self.story.name_count):
-                own_pools = pools
+                own_pools = pools[-1:] if self.story.has_standbys else pools
                 if unused := self.story.unused.get(number):
                     others = [member for member in members if member != f"{unused} {record_type}"]
                     rest = given.pool(f"rest {number} {record_type}", others, policy="sequence", type=version)

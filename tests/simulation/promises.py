@@ -125,7 +125,7 @@ def _has_true_ranges(truth):
     certain = {users: lost | truth.visibly_hurt[users] for users, lost in truth.lost.items()}
     for (number, carrier), hurt in truth.hurt.items():
         lines = {line.line: line for line in stage.availabilities[number].lines}
-        line = lines.get(carrier) or lines["default"]
+        line = lines.get(carrier) or lines.get("default") or lines["any"]
         rounding = len(list(runs(hurt)))
         most = line.seconds.high + line.unknown_seconds
         if line.seconds.low > len(hurt) + rounding or most < len(certain[number, carrier]) - rounding:
