@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from typing import Protocol
 
 from trunkline.documents.config import Config
+from trunkline.documents.node_documents import LeftAddress
 from trunkline.documents.servers import Title
 from trunkline.health.web.name_faults import StoredFailure, StoredPage
 from trunkline.health.web.unexpected_status import MAX_NAMED, named_servers
@@ -66,11 +67,16 @@ def avoided_pages_of(state: EngineState) -> tuple[AvoidedPage, ...]:
         avoided = own_view(domain, config, state.availability).avoided
         for address, left in stored_failures(domain, config):
             if address in avoided.get(left.name, ()) and address not in answered:
-                cause = read_reason(left.cause, str(left.cause.get("code")))
-                began = Bounds(left.worked_at, left.failed_at)
-                (server,) = config.servers.titles([address])
-                pages.append(AvoidedPage(key, address, left.name, cause, began, server, left.failed_percent))
+                pages.append(stored_page(key, address, left, config))
     return tuple(pages)
+
+
+def stored_page(key: str, address: str, left: LeftAddress, config: Config) -> AvoidedPage:
+    """A stored failure on an address that no user of the access domain with this key gets."""
+    cause = read_reason(left.cause, str(left.cause.get("code")))
+    (server,) = config.servers.titles([address])
+    began = Bounds(left.worked_at, left.failed_at)
+    return AvoidedPage(key, address, left.name, cause, began, server, left.failed_percent)
 
 
 @once_per_state

@@ -18,11 +18,12 @@ from trunkline.health.web.name_faults import NameFault, NameFaults
 from trunkline.health.web.response import as_reason
 from trunkline.health.web.visits import Visit
 from trunkline.impact.analyses import dead_ends_of, domain_statuses_of
-from trunkline.impact.problems.avoided_pages import AvoidedPage, avoided_pages_of, stranded_on
+from trunkline.impact.problems.avoided_pages import AvoidedPage, avoided_pages_of, stored_page, stranded_on
 from trunkline.reasons.reason import Reason
 from trunkline.results.incidents import Bounds
 from trunkline.results.problem_types import SHARED_NAME_FAILS, ProblemType
 from trunkline.snapshot.state import EngineState
+from trunkline.steering.failing_pages import stored_failures
 
 
 @dataclass(frozen=True, slots=True)
@@ -90,10 +91,12 @@ class LostPages:
     """Those that were among `pages` or `left`, until it is known what the users of their name get now."""
     is_known: bool = True
     """False until a starting node has resumed its faults."""
+    unused: Sequence[AvoidedPage] = ()
+    """For the names in `pages`: the stored failures on servers that none of their users get, such as standbys."""
 
     @cached_property
     def all(self) -> Sequence[FailingPage]:
-        return [*self.pages, *self.left, *self.unconfirmed]
+        return [*self.pages, *self.left, *self.unused, *self.unconfirmed]
 
     @cached_property
     def by_name(self) -> Mapping[str, Sequence[FailingPage]]:
@@ -136,10 +139,11 @@ class LostPages:
         stranded = stranded_on(state)
         doubted = {key: doubt for key, doubt in self.doubted.items() if key in stranded}
         left = [replace(page, is_critical=True) if page.key in stranded else page for page in avoided_pages_of(state)]
-        present = {page.identity for page in LostPages(met.pages, left=left).all}
+        unused = list(_unused_pages(answered, met, left, state.config))
+        present = {page.identity for page in LostPages(met.pages, left=left, unused=unused).all}
         ended = {page.identity: page for page in self.all if page.identity not in present}
         unconfirmed = [page for page in ended.values() if page.key in state.compiled.choices]
-        return LostPages(met.pages, everywhere, left, doubted, unconfirmed, self.is_known)
+        return LostPages(met.pages, everywhere, left, doubted, unconfirmed, self.is_known, unused)
 
     def useless_addresses(self, key: str, config: Config) -> set[str]:
         """The addresses that serve none of the names of an access domain."""
@@ -212,6 +216,16 @@ def find_lost_pages(faults: NameFaults, state: EngineState, former: LostPages, n
     ending = {visit.name for (visit, _), fault in faults.ending.items() if fault.takes_page}
     is_unknown = cache(lambda key, name: name in ending or may_lack_page(key, name, faults, state, now))
     return replace(lost, unconfirmed=[page for page in lost.unconfirmed if is_unknown(page.key, page.name)])
+
+
+def _unused_pages(
+    answered: Mapping[str, Set[str]], met: LostPages, left: Sequence[AvoidedPage], config: Config
+) -> Iterator[AvoidedPage]:
+    avoided = {(page.key, page.address, page.name) for page in left}
+    for key in met.by_domain:
+        for address, stored in stored_failures(config.access_domains[key], config):
+            if address not in answered[key] and (key, address, stored.name) not in avoided:
+                yield stored_page(key, address, stored, config)
 
 
 def _scattered_pages(faults: NameFaults, state: EngineState, offset: float) -> Iterator[LostPage]:

@@ -113,5 +113,6 @@ class PageMessages:
         logged = described(self.incident, (), self.now, self.naming) if self.incident else None
         if not (self.incident and logged):
             return []
-        is_in_title = all(failure.is_of_page and not failure.failed_percent for failure in self.incident.failures)
+        is_plain = all(failure.is_of_page and not failure.failed_percent for failure in self.incident.failures)
+        is_in_title = is_plain and logged.failures == 1
         return [logged.summary_reason] if is_in_title else [logged.summary_reason, UserNews(logged).duration(self.now)]
