@@ -221,7 +221,7 @@ class Delivery:
             remaining = ()
         awaited = next(filter(outbox.gets_end_of, remaining), None)
         leading = awaited.title if awaited else None
-        unheard = [] if awaited else [problem.fault for problem in remaining]
+        unheard = [] if awaited else list(dict.fromkeys(problem.fault for problem in remaining))
 
         def write(limit: TextLimit) -> Message:
             message = message_of_all(alerts, limit, batch[-1].language, news, leading, unheard)

@@ -167,9 +167,9 @@ class Gate:
         delayed = self._delayed.get((cast(Subject, kind), name))
         return delayed is not None and is_failure(delayed.change)
 
-    def told_severity(self, address: str) -> Severity | None:
-        """The severity that the end of an address's alert will have; None if none is open. Any thread may ask."""
-        sent = self._sent.get(("address", address))
+    def told_severity(self, subject: SubjectKey) -> Severity | None:
+        """The severity that the end of a subject's alert will have; None if none is open. Any thread may ask."""
+        sent = self._sent.get(subject)
         return sent.severity if sent else None
 
     def ready(

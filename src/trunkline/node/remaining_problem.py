@@ -11,7 +11,7 @@ from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import Event, Severity
 from trunkline.documents.pool import Address, Pool
-from trunkline.health.events import node_message, users_of
+from trunkline.health.events import SubjectKey, node_message, users_of
 from trunkline.impact.name_counts import names_of
 from trunkline.node.problem_list import ProblemLister, ProblemSources
 from trunkline.results import problem_kinds as kinds
@@ -20,7 +20,7 @@ from trunkline.results.problems import ListedProblem
 KINDS_OF_FAILURES = {kind.name for kind in (kinds.OUTAGE, kinds.FAILING_SERVER, kinds.FAILOVER, kinds.SPARE)}
 
 
-SeverityOfEnd = Callable[[str, Severity], Severity | None]
+SeverityOfEnd = Callable[[SubjectKey, Severity], Severity | None]
 
 
 def remaining_problems(
@@ -36,11 +36,8 @@ def remaining_problems(
     remaining = []
     for row in lister.list(sources).problems if names else ():
         if _is_failure(row):
-            problem, concerned = next(_of_node(row, sources), None) or _of_servers(
-                row, recovered, config, severity_of_end
-            )
-            if not names.isdisjoint(concerned):
-                remaining.append(problem)
+            problems = list(_of_node(row, sources)) or _of_servers(row, recovered, config, severity_of_end)
+            remaining += [problem for problem, concerned in problems if not names.isdisjoint(concerned)]
     return remaining
 
 
@@ -64,18 +61,25 @@ def _of_node(row: ListedProblem, sources: ProblemSources) -> Iterator[tuple[Rema
 
 def _of_servers(
     row: ListedProblem, recovered: Set[str], config: Config, severity_of_end: SeverityOfEnd
-) -> tuple[Remaining, Set[str]]:
-    """A server that has just recovered may still have a row, because the last location has yet to find it up."""
+) -> Iterator[tuple[Remaining, Set[str]]]:
+    """The row's addresses and their pools have alerts of their own.
+
+    A server that has just recovered may still have a row, because the last location has yet to find it up.
+    """
     addresses = set(row.addresses) - recovered
-    users = users_of({pool for name in addresses for pool in config.pools_of_address.get(name, ())}, config)
-    severities = {name: severity_of_end(name, Severity(row.severity)) for name in addresses}
-    subjects = ((Address.kind, name) for name, severity in severities.items() if severity)
-    groups = frozenset(group for subject in subjects for group in recipients(Event.ADDR_RESUME, subject, users, config))
-    severity = Severity.CRITICAL if Severity.CRITICAL in severities.values() else Severity.WARNING
-    remaining = Remaining(
-        row.summary_reason, row.cause_reason or row.summary_reason, Event.ADDR_RESUME, severity, groups
-    )
-    return remaining, _names_on(addresses, config)
+    pools = {pool for name in addresses for pool in config.pools_of_address.get(name, ())}
+    users = users_of(pools, config)
+    names = _names_in(pools, config)
+    subjects: dict[Event, list[SubjectKey]] = {
+        Event.ADDR_RESUME: [("address", name) for name in addresses],
+        Event.ADDR_POOL_AVAILABLE: [("pool", name) for name in pools],
+    }
+    for end, of_end in subjects.items():
+        severities = {subject: severity_of_end(subject, Severity(row.severity)) for subject in of_end}
+        told = (subject for subject, severity in severities.items() if severity)
+        groups = frozenset(group for subject in told for group in recipients(end, subject, users, config))
+        severity = Severity.CRITICAL if Severity.CRITICAL in severities.values() else Severity.WARNING
+        yield Remaining(row.summary_reason, row.cause_reason or row.summary_reason, end, severity, groups), names
 
 
 def _names_on(addresses: Iterable[str], config: Config) -> set[str]:

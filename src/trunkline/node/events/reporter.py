@@ -23,7 +23,7 @@ from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import BAD, Event, Severity
 from trunkline.documents.pool import Address
-from trunkline.health.events import MAX_LISTED_NAMES, AlertReasons, StatusChange, Subject
+from trunkline.health.events import MAX_LISTED_NAMES, AlertReasons, StatusChange, Subject, SubjectKey
 from trunkline.impact.history.news import IncidentNews
 from trunkline.node.engine_update import EngineUpdate
 from trunkline.node.events.alert_sender import (
@@ -170,11 +170,11 @@ class Reporter:
         """Sends the alerts."""
         return self._alerts
 
-    def severity_of_end(self, address: str, present: Severity) -> Severity | None:
+    def severity_of_end(self, subject: SubjectKey, present: Severity) -> Severity | None:
         """How contacts will learn that a failure of this `present` severity is over; None if they will not."""
-        if self._gate.holds_failure(Address.kind, address):
+        if self._gate.holds_failure(*subject):
             return present
-        told = self._gate.told_severity(address)
+        told = self._gate.told_severity(subject)
         return present if told is Severity.CRITICAL else told
 
     def _as_of_now(self, end: Alert) -> Alert | None:

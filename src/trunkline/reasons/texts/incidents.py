@@ -94,7 +94,9 @@ TEXTS = {
     "in_failures": Text("{summary}, in {count} failures", "{summary}，共故障 {count} 次"),
     "users_first": Text("{headline} ({title})", "{headline}（{title}）"),
     "incident_lasted": Text("The incident lasted {length}", "该故障事件持续了 {length}"),
-    "incident_began": Text("The incident began {length} ago", "该故障事件始于 {length} 前"),
+    "incident_began": Text(
+        "Its incident had lasted {length}, and was not over", "当时该故障事件已持续 {length}，尚未结束"
+    ),
     "recovered_after": Text("{title} after {length}", "{title}，历时 {length}"),
     "no_such_incident": Text(
         "this node has no record of the incident {id} | ask a node that was running at that time, or list the "

@@ -63,7 +63,7 @@ TEXTS = {
     ),
     "page_causes": Text("{causes:‹; ›}[‹; ›and {more} more]", "{causes:‹；›}[‹；›另有 {more} 项]"),
     "back_but": Text("{back}, but users are kept away from {servers}", "{back}，但用户仍避开 {servers}"),
-    "page_fails_often": Text("many requests for {names} fail[: {cause}]", "对 {names} 的请求频繁失败[：{cause}]"),
+    "page_fails_often": Text("many requests for {names} fail[‹: ›{cause}]", "对 {names} 的请求频繁失败[‹：›{cause}]"),
     "page_works": Text("{names}: users get a page again", "{names}：用户已能打开页面"),
     "page_failed": Text("the alert about {names} ends", "{names} 的告警结束"),
     "no_repair_seen": Text(
