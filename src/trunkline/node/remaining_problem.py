@@ -35,14 +35,24 @@ def remaining_problems(
     names |= {name for end in ends if end.kind == NODE and end.users for name in end.users.names}
     remaining = []
     for row in lister.list(sources).problems if names else ():
-        if _is_failure(row):
-            problems = list(_of_node(row, sources)) or _of_servers(row, recovered, config, severity_of_end)
+        if _is_failure(row) or row.severity == kinds.DRAIN.severity:
+            addresses = _failing_addresses(row, recovered, severity_of_end)
+            problems = list(_of_node(row, sources)) or _of_servers(row, addresses, config, severity_of_end)
             remaining += [problem for problem, concerned in problems if not names.isdisjoint(concerned)]
     return remaining
 
 
 def _is_failure(row: ListedProblem) -> bool:
     return row.kind in KINDS_OF_FAILURES or (row.kind == kinds.FLAPPING.name and row.access_domains > 0)
+
+
+def _failing_addresses(row: ListedProblem, recovered: Set[str], severity_of_end: SeverityOfEnd) -> set[str]:
+    """An address whose alert is open still fails, even if it is drained, or has recovered in between.
+
+    A server that has just recovered may still have a row, because the last location has yet to find it up.
+    """
+    alerted = {name for name in row.addresses if severity_of_end(("address", name), Severity.WARNING)}
+    return alerted | (set(row.addresses) - recovered) if _is_failure(row) else alerted
 
 
 def _of_node(row: ListedProblem, sources: ProblemSources) -> Iterator[tuple[Remaining, Set[str]]]:
@@ -60,13 +70,10 @@ def _of_node(row: ListedProblem, sources: ProblemSources) -> Iterator[tuple[Rema
 
 
 def _of_servers(
-    row: ListedProblem, recovered: Set[str], config: Config, severity_of_end: SeverityOfEnd
+    row: ListedProblem, addresses: Set[str], config: Config, severity_of_end: SeverityOfEnd
 ) -> Iterator[tuple[Remaining, Set[str]]]:
-    """The row's addresses and their pools have alerts of their own.
-
-    A server that has just recovered may still have a row, because the last location has yet to find it up.
-    """
-    addresses = set(row.addresses) - recovered
+    """The failing addresses of a row and their pools have alerts of their own."""
+    present = Severity.CRITICAL if row.severity == Severity.CRITICAL else Severity.WARNING
     pools = {pool for name in addresses for pool in config.pools_of_address.get(name, ())}
     users = users_of(pools, config)
     names = _names_in(pools, config)
@@ -75,7 +82,7 @@ def _of_servers(
         Event.ADDR_POOL_AVAILABLE: [("pool", name) for name in pools],
     }
     for end, of_end in subjects.items():
-        severities = {subject: severity_of_end(subject, Severity(row.severity)) for subject in of_end}
+        severities = {subject: severity_of_end(subject, present) for subject in of_end}
         told = (subject for subject, severity in severities.items() if severity)
         groups = frozenset(group for subject in told for group in recipients(end, subject, users, config))
         severity = Severity.CRITICAL if Severity.CRITICAL in severities.values() else Severity.WARNING
