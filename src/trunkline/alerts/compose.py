@@ -162,7 +162,7 @@ def _users_first(message: AlertReasons, news: UserNews, change: StatusChange) ->
     if is_problem:
         return AlertReasons(title, message.body)
     is_of_one_server = len(news.incident.server_causes or news.incident.causes) == 1
-    duration = [] if news.lasted and is_of_one_server else [news.duration(change.status.at)]
+    duration = [] if title.code == "recovered_after" and is_of_one_server else [news.duration(change.status.at)]
     return AlertReasons(title, Reason("message", sentences=(news.incident.summary_reason, *duration, message.body)))
 
 
