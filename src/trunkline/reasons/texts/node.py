@@ -122,9 +122,9 @@ TEXTS = {
     ),
     "checks_often_fail": Text(
         "up to about {per_cent} % of the checks of {addresses:, }[ and {more} more] fail from {places:, }, so requests "
-        "of users may fail too‹. ›Users stay, because {cause}",
+        "of users may fail too | users stay, because {cause}",
         "从 {places:、} 对 {addresses:、}[ 及另外 {more} 个] 的检查有多达约 {per_cent}% 失败，"
-        "用户的请求也可能失败‹。›用户未被切换，因为{cause}",
+        "用户的请求也可能失败 | 用户未被切换，因为{cause}",
     ),
     "all_servers_alike": Text(
         "all servers fail alike from that location: examine its network, and what the servers share",
