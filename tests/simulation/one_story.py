@@ -47,9 +47,17 @@ def _closes_each_channel(truth):
         if keys := _open_pages(stage.paged[channel]):
             yield f"'{channel}' has {len(keys)} open at PagerDuty in the end"
     for run in runs(filter(truth.is_well, truth.seconds), END_SECONDS + truth.calm_seconds):
-        time = run.start + END_SECONDS + truth.calm_seconds
-        if _last_type(stage.told["critical"], time) != "success":
+        time = _last_repair(truth, run.start) + END_SECONDS + truth.calm_seconds
+        if time in run and _last_type(stage.told["critical"], time) != "success":
             yield f"{time} s: all users have had working servers since {run.start} s, and 'critical' has no success"
+
+
+def _last_repair(truth, time):
+    """A server that is repaired while recoveries wait for it must prove itself too."""
+    for end in sorted(end for _, end in truth.spans):
+        if time < end < time + END_SECONDS:
+            time = end
+    return time
 
 
 def _last_type(messages, time):
@@ -125,7 +133,7 @@ def _flaws(truth, incident, number, failures):
     """What keeps an incident from being the whole record of these failures."""
     causes = {name.split()[0] for cause in incident.causes for name in (cause.name, *cause.beside)}
     for failure in failures:
-        if failure.carrier not in causes and _is_sole_fault(truth, number, failure):
+        if failure.carrier not in causes and truth.is_sole_fault(number, failure):
             yield f"'{incident.summary}' lacks {failure.carrier} as a cause"
     for carrier in CARRIERS:
         hurt = _hurt_by(truth, (number, carrier), failures)
@@ -137,19 +145,8 @@ def _flaws(truth, incident, number, failures):
         if hurt and incident.began.low - FIRST_DAY > min(hurt) + truth.stopped_seconds + 1:
             yield f"'{incident.summary}' begins after {incident.began.low - FIRST_DAY:.0f} s, not at {min(hurt)} s"
     scattered = (failure for failure in failures if failure.share < 1)
-    if not incident.partial_reason and any(_is_sole_fault(truth, number, failure) for failure in scattered):
+    if not incident.partial_reason and any(truth.is_sole_fault(number, failure) for failure in scattered):
         yield f"'{incident.summary}' has an upper bound, although requests can miss such a failure"
-
-
-def _is_sole_fault(truth, number, failure):
-    """Whether the node has had time to see it on a server with which nothing else was wrong."""
-    server = failure.carrier
-
-    def is_sole(second):
-        seen = {truth.failure(second, page, server, False) for page in (number, CHECKED)} - {None}
-        return seen == {failure} and not (truth.is_drained(second, server) or truth.is_mistyped(second))
-
-    return any(runs(filter(is_sole, truth.seconds), NOTICE_SECONDS + truth.stopped_seconds))
 
 
 def _late_ends(truth):
@@ -185,7 +182,7 @@ def _flaws_of_recovery(truth, message):
             yield f"states {length.seconds} s, and nothing has lasted that long"
     ids = {alert["incident"] for alert in message.alerts}
     look = next((look for look in truth.stage.looks if look.at > message.at and look.listed), truth.stage.looks[-1])
-    recorded = [seconds for one in look.incidents if one.id in ids for seconds in _durations(one, message.at)]
+    recorded = [seconds for one in look.incidents if one.id in ids for seconds in _durations(truth, one, message.at)]
     if recorded and not any(_fits(truth, length, seconds) for length, seconds in product(lengths, recorded)):
         yield f"does not give the duration of its incident, {recorded[0]:.0f} s"
     for words, _ in commands_in(message.text, ()):
@@ -205,9 +202,12 @@ def _true_lengths(truth, now):
     return {length for length in lengths if length > 0}
 
 
-def _durations(incident, now):
-    """From its beginning to its end, and the time for which its names were down."""
-    yield (incident.ended.high if incident.ended else FIRST_DAY + now) - incident.began.high
+def _durations(truth, incident, now):
+    """From its beginning to its end, and the time for which its names were down. If it lasts, a recovery may count to
+    the repair that it reports."""
+    repairs = (end for _, end in truth.spans if now - END_SECONDS < end < now)
+    for end in [incident.ended.high - FIRST_DAY] if incident.ended else [now, *repairs]:
+        yield FIRST_DAY + end - incident.began.high
     if incident.level != "failover":
         yield max(timeline.seconds.high for timeline in incident.timelines)
         yield from filter(None, [incident.down_seconds])
@@ -222,12 +222,12 @@ def _useless_commands(truth, time, text, sentences):
     """A command may follow from what the node has seen a moment ago."""
     for words, names in commands_in(text, sentences):
         moments = product(last_seconds(time), names or truth.numbers)
-        if not any(_helps(truth, words, second, number) for second, number in moments):
+        if not any(_helps(truth, words, second, number, int(time)) for second, number in moments):
             yield f"advises `{' '.join(words)}`, which does not help {sorted(names)}"
 
 
-def _helps(truth, words, second, number):
-    """By what the node can see. Commands that change settings are not judged."""
+def _helps(truth, words, second, number, now):
+    """By what the node could see then, and the drains that it has `now`. Changes of settings are not judged."""
     named = {server for server in CARRIERS if {f"{server}-1", f"{server} A", f"{server} AAAA"} & set(words)}
     used = {server for server in CARRIERS if truth.story.unused.get(number) != server}
     in_service = {server for server in used if not truth.is_drained(second, server)}
@@ -236,7 +236,7 @@ def _helps(truth, words, second, number):
         case ["drain", *_]:
             return named.isdisjoint(working) and bool(working & in_service)
         case ["undrain", *_]:
-            return bool(named & working - in_service)
+            return any(truth.is_drained(at, server) for at, server in product((second, now), named & working))
         case ["doctor", "--accept", gap, *_]:
             return number_of(gap.split(":")[1]) == number and working.isdisjoint(in_service)
         case ["undo", *_]:
@@ -257,7 +257,7 @@ def _trusts_its_checks(truth):
     proven = set(filter(is_proven, truth.seconds))
     if not proven:
         return
-    is_ever_in_doubt = truth.story.mistyped or any(failure.only_for_nodes for failure in truth.failures)
+    is_ever_in_doubt = truth.story.mistyped or any(_may_concern_only_checks(truth, one) for one in truth.failures)
 
     def is_certain(time):
         return proven.issuperset(last_seconds(time)) or not is_ever_in_doubt
@@ -274,6 +274,11 @@ def _trusts_its_checks(truth):
     for line in truth.stage.availabilities[CHECKED].lines:
         if line.seconds.low < least:
             yield f"the checks prove {len(proven)} s, but the availability on {line.line} has {line.seconds.low:.0f} s"
+
+
+def _may_concern_only_checks(truth, failure):
+    """While some locations still accept a certificate, the clocks of the others may be wrong."""
+    return failure.only_for_nodes or (failure.response == "expired" and bool(truth.story.installation.agents))
 
 
 JUDGES = (

@@ -26,10 +26,7 @@ from tests.simulation.statements import (
     subject_of,
     timeline_of,
 )
-from tests.simulation.truth import CHECKED, NOTICE_SECONDS, Truth, last_seconds, runs
-
-SCATTERED_SECONDS = 120
-"""Users leave a server that fails a third of their requests within this time."""
+from tests.simulation.truth import CHECKED, NOTICE_SECONDS, SCATTERED_SECONDS, Truth, last_seconds, runs
 
 
 class Broken(NamedTuple):

@@ -11,6 +11,9 @@ from tests.simulation.story import World
 NOTICE_SECONDS = 30
 """A node needs up to this long to learn that a page has failed or works again: a round, and three requests."""
 
+SCATTERED_SECONDS = 120
+"""A node needs up to this long to learn that a page fails a third of its requests, and to move its users."""
+
 CALM_SECONDS = 300
 """What fails again within this time may be distrusted for as long after its repair."""
 
@@ -62,6 +65,7 @@ class Truth:
         self.failure = cache(self._failure)
         self.server = cache(self._server)
         self.is_drained = cache(self._is_drained)
+        self.is_sole_fault = cache(self._is_sole_fault)
 
     # Servers
 
@@ -93,6 +97,17 @@ class Truth:
             if one == key or (getattr(one, "kind", None), getattr(one, "key", None)) == key:
                 is_drained = one != key
         return is_drained
+
+    def _is_sole_fault(self, number, failure):
+        """Whether the node has had time to see it on a server with which nothing else was wrong."""
+        server = failure.carrier
+
+        def is_sole(second):
+            seen = {self.failure(second, page, server, False) for page in (number, CHECKED)} - {None}
+            return seen == {failure} and not (self.is_drained(second, server) or self.is_mistyped(second))
+
+        needed = NOTICE_SECONDS if failure.share == 1 else SCATTERED_SECONDS
+        return any(runs(filter(is_sole, self.seconds), needed + self.stopped_seconds))
 
     def has_seen_failure(self, time, number, server):
         """Whether the last two requests for this page have failed."""
@@ -129,15 +144,18 @@ class Truth:
 
     @cached_property
     def visibly_hurt(self):
-        """Like `hurt`, without what a firewall hides, and what no request has met yet."""
+        """Like `hurt`, without what a firewall hides, and scattered failures that requests cannot have shown yet."""
         return {
             (number, carrier): {at for at, failure in met.items() if self._is_visible(at, number, failure)}
             for (number, carrier), met in self.met.items()
         }
 
     def _is_visible(self, second, number, failure):
-        has_shown = failure.share == 1 or second >= self.first_failed_request(number, failure)
-        return has_shown and not self.is_hidden(second, number, failure.carrier)
+        if self.is_hidden(second, number, failure.carrier):
+            return False
+        if failure.share == 1:
+            return True
+        return self.is_sole_fault(number, failure) and second >= self.first_failed_request(number, failure)
 
     def first_failed_request(self, number, failure):
         """An error for HEAD proves nothing, because servers may ban that method."""
