@@ -7,7 +7,7 @@ MAX_PER_CAUSE = 3
 HANGING_PREFIX = "yard-"
 """Begins the names of the servers that hang from the start. They are found down at any time, and belong to no row."""
 
-LENGTH = re.compile(r"(back after|was down for|had no service for|again after|incident lasted)( up to)? \d+ (s|min)")
+LENGTH = re.compile(r"(back after|was down for|had no service for|again after|to the repair:)( up to)? \d+ (s|min)")
 UNKNOWN_EFFECT = "it is unknown whether users were affected"
 UNPROVEN_LENGTH = re.compile(rf"is up again after \d+ (s|min).*{UNKNOWN_EFFECT}", re.DOTALL)
 """After a failure that proves nothing about users, such as a 404, only the length of the failure itself is known."""

@@ -90,11 +90,14 @@ def message_of_all(
 
 
 def _partial_recovery(ends: Sequence[Alert], remaining: Reason) -> Alert:
-    """A warning about what is left, with one line for each thing that has ended."""
+    """A warning about what is left, with one line for each thing that has ended. The end of an outage leads."""
     joined = [_as_detail(end, has_body=False) for end in _by_server(_without_consequences(still_true(ends)))]
     lines = [end.reasons.title if end.reasons else text(end.title) for end in joined[:MAX_SERVER_LINES]]
     if more := len(joined[MAX_SERVER_LINES:]):
         lines.append(Reason("alerts_left_out", count=more))
+    critical = [end for end in ends if end.severity is Severity.CRITICAL]
+    if back := next((incident.headline for incident in _incidents_of(critical) if incident.headline), None):
+        remaining = Reason("back_and_left", back=back, title=remaining)
     reasons = AlertReasons(remaining, Reason("message", sentences=tuple(lines)))
     newest = max(ends, key=lambda end: end.at)
     return replace(

@@ -25,6 +25,7 @@ from trunkline.health.web.name_faults import CERTIFICATE_TYPES
 from trunkline.impact.history.incident import Incident
 from trunkline.impact.history.summary import described
 from trunkline.impact.name_counts import names_of
+from trunkline.impact.problems.effects import MAX_IN_SENTENCE
 from trunkline.impact.problems.lost_pages import FailingPage, LostPage, LostPages, common_cause, may_lack_page
 from trunkline.node.events.alert_sender import ALL_NODES
 from trunkline.node.events.incidents import IncidentRecord
@@ -37,6 +38,12 @@ from trunkline.results.problem_types import PAGE_TYPES, ProblemType
 
 PAGES = "pages"
 """Begins the `problem` of these alerts. The first name follows."""
+
+FURTHER_NAMES_WAIT = 30.0
+"""Seconds for which a message about further names without a page waits for more."""
+
+FURTHER_NAMES_FACTOR = 10
+"""Once a message could not list all names without a page, the next one waits until there are so many times as many."""
 
 INCIDENT_WAIT = 0.05
 """Seconds until the next step, while the record of incidents is behind."""
@@ -62,6 +69,8 @@ class _Story:
     open: dict[str, Alert] = field(default_factory=dict)
     """The last alerts that have not ended, by `problem`. Only an earlier process can have left several."""
     told_at: float = inf
+    told_names: set[str] = field(default_factory=set)
+    """The public names that contacts know to have had no page."""
     due: float | None = None
     """When its news is sent, on the monotonic clock."""
 
@@ -80,6 +89,15 @@ class _Story:
         is_other_type = isinstance(page, LostPage) and page.problem_type not in self.types
         is_told = page.began.low <= self.told_at and server in self.servers and not is_other_type
         return not (is_told or page.key in self.everywhere) and page.is_critical >= self.is_critical
+
+    def has_further_names(self, pages: Iterable[FailingPage]) -> bool:
+        """Whether the messages so far understate which names have no page."""
+        count = len(self.told_names.union(page.name for page in pages))
+        told = len(self.told_names)
+        return told > 0 and count > (told if told < MAX_IN_SENTENCE else FURTHER_NAMES_FACTOR * told)
+
+    def tell_by(self, time: float) -> None:
+        self.due = time if self.due is None else min(self.due, time)
 
     def add(self, page: FailingPage, server: str) -> None:
         self.pages[page.identity] = page
@@ -133,13 +151,15 @@ class PageAlerts(Loop):
             for page in (page for page in pages if page.identity not in story.lasting):
                 server = config.servers.of(page.address).name
                 if story.open and story.is_news(page, server):
-                    story.due = story.due or now.monotonic + PROBLEM_DELAY
+                    story.tell_by(now.monotonic + PROBLEM_DELAY)
                 story.add(page, server)
         for story in self._stories:
             pages = _pages_of(story, lost)
-            untold = (page for page in pages if not self._is_part_of_outage(page))
+            untold = [page for page in pages if not self._is_part_of_outage(page)]
             if any(page.is_critical > story.is_critical or not story.open for page in untold):
-                story.due = story.due or now.monotonic + PROBLEM_DELAY
+                story.tell_by(now.monotonic + PROBLEM_DELAY)
+            if story.is_critical and story.has_further_names(page for page in untold if page.is_critical):
+                story.tell_by(now.monotonic + FURTHER_NAMES_WAIT)
             if pages:  # otherwise a relapse is no news
                 story.lasting = {page.identity for page in pages}
                 critical = {page.key for page in pages if page.is_critical}
@@ -253,6 +273,7 @@ class PageAlerts(Loop):
         is_of_certificate = any(isinstance(page, LostPage) and page.problem_type in CERTIFICATE_TYPES for page in worst)
         story.open[story.problem] = replace(alert, result=None if is_of_certificate else common_cause(worst or pages))
         story.told_at = now.wall
+        story.told_names.update(page.name for page in pages if page.is_critical)
         story.due = None
         yield story.open[story.problem]
 

@@ -13,7 +13,7 @@ from trunkline.impact.history.incident import Incident
 from trunkline.impact.history.news import UserNews
 from trunkline.impact.history.summary import described
 from trunkline.impact.history.timelines import seconds_without_service
-from trunkline.impact.problems.avoided_pages import causes_in_words
+from trunkline.impact.problems.avoided_pages import AvoidedPage, causes_in_words
 from trunkline.impact.problems.lost_pages import FailingPage, LostPages, answered_servers
 from trunkline.impact.problems.server_problems import first_names
 from trunkline.impact.typed_names import Naming, typed_names, with_subject
@@ -57,12 +57,16 @@ class PageMessages:
         sentences = [*self._summary(), *causes]
         names = first_names(sorted({page.name for page in self.pages} or map(self.naming.typed, self.names)))
         is_avoided = any(self.names & self.lost.by_name.keys())
+        if not any(domain.enabled for name in self.names for domain in config.domains_named(name)):
+            title = Reason("fault_closed", title=Reason("name_is_gone", names=names))
+            return AlertReasons(title, Reason("message", sentences=tuple(sentences)))
         if not any(answered) or (not is_avoided and any(servers & unrepaired for servers in answered)):
             title = Reason("fault_closed", title=self._with_length(Reason("page_failed", names=names)))
             return AlertReasons(title, Reason("message", sentences=(Reason("no_repair_seen"), *sentences)))
         if unrepaired and not is_avoided:
             sentences.append(Reason("servers_unrepaired", servers=first_names(sorted(unrepaired))))
-        returned = Reason("name_has_returned", names=names, servers=self._servers_of(self.pages))
+        left = [page for page in self.pages if isinstance(page, AvoidedPage)]
+        returned = Reason("name_has_returned", names=names, servers=self._servers_of(left or self.pages))
         back = self._return() if alert.is_critical or unrepaired else None
         title = back or self._with_length(
             Reason("page_works", names=names) if unrepaired or not self.pages else returned

@@ -93,10 +93,11 @@ TEXTS = {
     ),
     "in_failures": Text("{summary}, in {count} failures", "{summary}，共故障 {count} 次"),
     "users_first": Text("{headline} ({title})", "{headline}（{title}）"),
-    "incident_lasted": Text("The incident lasted {length}", "该故障事件持续了 {length}"),
+    "incident_lasted": Text("From the first failed check to the repair: {length}", "从首次检查失败到修复：{length}"),
     "incident_began": Text(
         "Its incident had lasted {length}, and was not over", "当时该故障事件已持续 {length}，尚未结束"
     ),
+    "back_and_left": Text("{back}; still wrong: {title}", "{back}；仍未恢复：{title}"),
     "recovered_after": Text("{title} after {length}", "{title}，历时 {length}"),
     "no_such_incident": Text(
         "this node has no record of the incident {id} | ask a node that was running at that time, or list the "

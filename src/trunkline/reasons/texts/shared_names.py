@@ -64,12 +64,13 @@ TEXTS = {
     "page_causes": Text("{causes:‹; ›}[‹; ›and {more} more]", "{causes:‹；›}[‹；›另有 {more} 项]"),
     "back_but": Text("{back}, but users are kept away from {servers}", "{back}，但用户仍避开 {servers}"),
     "page_fails_often": Text("many requests for {names} fail[‹: ›{cause}]", "对 {names} 的请求频繁失败[‹：›{cause}]"),
+    "name_is_gone": Text("{names} is deleted or disabled", "{names} 已被删除或停用"),
     "page_works": Text("{names}: users get a page again", "{names}：用户已能打开页面"),
     "page_failed": Text("the alert about {names} ends", "{names} 的告警结束"),
     "no_repair_seen": Text(
-        "No response has shown that the web site works. The name is gone or cannot be asked for, or its fault was "
+        "No response has shown that the web site works. The name cannot be asked for, or its fault was "
         "accepted or has changed",
-        "没有响应表明站点已恢复正常。该域名已被移除或无法请求，或其故障已被接受或发生了变化",
+        "没有响应表明站点已恢复正常。该域名无法请求，或其故障已被接受或发生了变化",
     ),
     "servers_unrepaired": Text(
         "Users no longer get {servers}, where no response has shown a repair",
