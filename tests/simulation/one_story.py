@@ -206,7 +206,8 @@ def _durations(truth, incident, now):
     """From its beginning to its end, and the time for which its names were down. If it lasts, a recovery may count to
     the repair that it reports."""
     repairs = (end for _, end in truth.spans if now - END_SECONDS < end < now)
-    for end in [incident.ended.high - FIRST_DAY] if incident.ended else [now, *repairs]:
+    ended = incident.ended.high - FIRST_DAY if incident.ended else now
+    for end in [ended] if ended < now else [ended, *repairs]:
         yield FIRST_DAY + end - incident.began.high
     if incident.level != "failover":
         yield max(timeline.seconds.high for timeline in incident.timelines)
