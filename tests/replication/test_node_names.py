@@ -186,6 +186,12 @@ class OtherCluster:
     async def report(self, reports: object) -> None:
         raise Unauthorized("unknown token")
 
+    async def demand_news(self, known: object) -> None:
+        raise Unauthorized("unknown token")
+
+    async def send_demand(self, news: object) -> None:
+        raise Unauthorized("unknown token")
+
 
 class Namesake(OtherCluster):
     """A primary that has the name of its replica."""
