@@ -280,7 +280,7 @@ def common_cause(pages: Iterable[FailingPage]) -> Reason | None:
 
 
 def with_other_server(pages: Iterable[LostPage], faults: NameFaults, config: Config) -> list[LostPage]:
-    """The pages whose name has another server in service, that has been seen to give the page."""
+    """The pages whose name has another server in service, which has given the page or is not asked for it."""
     faulty = {(visit.name, visit.task.address) for (visit, _), fault in faults.faults.items() if fault.takes_page}
 
     @cache
@@ -290,7 +290,9 @@ def with_other_server(pages: Iterable[LostPage], faults: NameFaults, config: Con
         stored = {visit.task.address for visit in faults.visits_of_name[name] if faults.is_stored(visit)}
         failing = config.servers.names(stored.union(address for address in addresses if (name, address) in faulty))
         in_service = config.servers.names(list(filter(faults.is_in_service, addresses)))
-        return any(faults.serves(server, name) for server in set(in_service).difference(failing))
+        asked = {faults.server_of[visit] for visit in faults.visits_of_name[name]}
+        others = set(in_service).difference(failing)
+        return any(server not in asked or faults.serves(server, name) for server in others)
 
     return [page for page in pages if has_other_server(page.key, page.visit.name)]
 
