@@ -20,7 +20,6 @@ COMPLETED = {
     "show pool M": "Mobile",
     "enable pool Tel": "Telecom",
     "override server-m": "server-mobile",
-    "references address server-u": "server-unicom",
     "log an": "answers",
 }
 

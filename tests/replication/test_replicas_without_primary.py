@@ -35,6 +35,12 @@ class Direct:
         await asyncio.sleep(0.01)
         return ()
 
+    async def demand_news(self, known: object) -> None:
+        """No name spills over, so there is never any."""
+        await asyncio.Event().wait()
+
+    send_demand = demand_news
+
 
 @pytest.mark.slow
 async def test_one_of_two_replicas_sends_the_alerts_when_the_primary_is_gone(
