@@ -177,7 +177,7 @@ def _member_changes(field: str, old: Sequence[Part], new: Sequence[Part]) -> Ite
     before = _by_name(old)
     after = _by_name(new)
     same_order = [name for name in before if name in after] == [name for name in after if name in before]
-    ignores_serials = same_order and _serials_equal_positions(old) and _serials_equal_positions(new)
+    ignores_serials = same_order and serials_equal_positions(old) and serials_equal_positions(new)
     for name in {**before, **after}:
         old_member = before.get(name)
         new_member = after.get(name)
@@ -186,7 +186,7 @@ def _member_changes(field: str, old: Sequence[Part], new: Sequence[Part]) -> Ite
             new_fields = _shown_fields(new_member, list_length=len(new))
             yield FieldChange(f"{field}.{name}", old_fields, new_fields)
         elif ignores_serials:
-            yield from _part_changes(f"{field}.{name}.", _without_serial(old_member), _without_serial(new_member))
+            yield from _part_changes(f"{field}.{name}.", without_serial(old_member), without_serial(new_member))
         else:
             yield from _part_changes(f"{field}.{name}.", old_member, new_member)
 
@@ -195,27 +195,30 @@ def _by_name(members: Iterable[Part]) -> dict[str, Part]:
     """Members by name. A repeated name gets its position appended, as in "web 2"."""
     by_name: dict[str, Part] = {}
     for position, member in enumerate(members, start=1):
-        name = _name_of(member) or str(position)
+        name = member_name(member) or str(position)
         if name in by_name:
             name = f"{name} {position}"
         by_name[name] = member
     return by_name
 
 
-def _name_of(member: Part) -> str | None:
+def member_name(member: Part) -> str | None:
+    """The name that identifies a member in its list, if it has one."""
     for field in NAME_FIELDS:
         if name := getattr(member, field, None):
             return str(name)
     return None
 
 
-def _serials_equal_positions(members: Sequence[Part]) -> bool:
+def serials_equal_positions(members: Sequence[Part]) -> bool:
+    """Whether the serials say no more than the order of the list."""
     return all(
         member.serial == position for position, member in enumerate(members, start=1) if isinstance(member, Share)
     )
 
 
-def _without_serial(member: Part) -> Part:
+def without_serial(member: Part) -> Part:
+    """The member, for a comparison in which its place does not count."""
     return member.model_copy(update={"serial": 0}) if isinstance(member, Share) else member
 
 
@@ -253,15 +256,20 @@ def _record_sets(zone: Zone, records: Iterable[RecordSet]) -> dict[str, tuple[in
     a change of the default is shown in the field `ttl`."""
     sets: dict[str, tuple[int | None, list[str]]] = {}
     for record_set in records:
-        name = f"{_absolute(record_set, zone)} {record_set.type.upper()}"
+        name = record_set_name(record_set, zone.name)
         ttl = None if record_set.ttl == zone.ttl else record_set.ttl
         _, data = sets.get(name, (None, []))
         sets[name] = ttl, sorted([*data, *record_set.data])
     return sets
 
 
-def _absolute(record: RecordSet, zone: Zone) -> str:
+def record_set_name(record_set: RecordSet, zone: str) -> str:
+    """What identifies a record set in its zone, such as "www.example.com A"."""
+    return f"{_absolute(record_set, zone)} {record_set.type.upper()}"
+
+
+def _absolute(record: RecordSet, zone: str) -> str:
     name = record.name.lower()
     if name == "@":
-        return zone.name
-    return name.removesuffix(".") if name.endswith(".") else f"{name}.{zone.name}"
+        return zone
+    return name.removesuffix(".") if name.endswith(".") else f"{name}.{zone}"
