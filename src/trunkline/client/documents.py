@@ -307,13 +307,17 @@ def read_documents(text: str, source: str = "text") -> list[Document]:
     return [parsed.document for parsed in read_texts([(source, text)])]
 
 
-def sections_of(documents: Iterable[Document], *, is_part: bool = False) -> dict[str, list[Json]]:
-    """Documents by section, as in a file or a request. In the part of a team, a zone may have no records."""
+def sections_of(documents: Iterable[Document], *, is_part: bool = False, short: bool = False) -> dict[str, list[Json]]:
+    """Documents by section, as in a file or a request. In the part of a team, a zone may have no records.
+
+    `short` omits all defaults. That suits a file, but not a request: a node of another release has other defaults.
+    """
     from trunkline.documents.access_domain import AccessDomain  # slow to import
     from trunkline.documents.document import Part
 
     sections: dict[str, list[Json]] = {section: [] for section in SECTION_OF.values()}
-    body_of_settings = cache(Part.without_defaults)  # many access domains share their settings
+    fields_of = Part.without_defaults if short else Part.for_any_release
+    body_of_settings = cache(fields_of)  # many access domains share their settings
     for document in documents:
         if isinstance(document, AccessDomain):
             body: Json = {"name": document.name}
@@ -323,7 +327,7 @@ def sections_of(documents: Iterable[Document], *, is_part: bool = False) -> dict
                 body["public_names"] = list(document.public_names)
             body |= body_of_settings(document.settings)
         else:
-            body = document.without_defaults()
+            body = fields_of(document)
         if is_part and document.kind == "zone" and "records" in document.model_fields_set:
             body.setdefault("records", [])
         sections[SECTION_OF[document.kind]].append(body)

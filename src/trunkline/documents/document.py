@@ -9,6 +9,7 @@ from typing import Annotated, Any, ClassVar, Self, get_args
 from pydantic import BaseModel, BeforeValidator, ConfigDict, Field, StringConstraints
 
 from trunkline.documents.containers.compact import compact_copy, make_compact
+from trunkline.documents.former_defaults import former_defaults
 from trunkline.documents.line_names import code_of_line, line_named, similar_line
 from trunkline.documents.new_fields import omit_new_defaults
 from trunkline.documents.reading.text_length import REMARK
@@ -98,6 +99,13 @@ class Part(BaseModel):
         data: dict[str, Any] = self.__pydantic_serializer__.to_python(self, mode="json", exclude_defaults=True)
         return data
 
+    def for_any_release(self) -> dict[str, Any]:
+        """Like `without_defaults`, but with the fields whose default differs between releases."""
+        data = self.without_defaults()
+        if omitted := former_defaults(type(self)).keys() - data.keys():
+            data |= self.__pydantic_serializer__.to_python(self, mode="json", include=omitted)
+        return data
+
     def model_copy(self, *, update: Mapping[str, Any] | None = None, deep: bool = False) -> Self:
         """A copy with the values in `update`, which are not validated. The copy is compact (see `compact`), and does
         not inherit the values of cached properties."""
@@ -124,6 +132,12 @@ class Document(Part):
     def model_for(cls, data: Mapping[str, Any]) -> type[Document]:
         """The class to parse this data with; a kind can have several."""
         return cls
+
+    @classmethod
+    def with_former_defaults(cls, body: Mapping[str, Any]) -> Mapping[str, Any]:
+        """The data to parse for a body that is stored, or that a node has sent."""
+        absent = former_defaults(cls.model_for(body))
+        return {**absent, **body} if absent else body
 
     @classmethod
     def lacks_field(cls, field: str) -> Reason | None:

@@ -3,6 +3,7 @@ fields.
 
 A field is new unless `data/always_serialized.json` lists it under the name of its class. The fields in that file
 have a default too, but programs can rely on finding them in every response. The file never gets new entries.
+Fields whose default has changed are never left out either, because each release would fill in its own.
 """
 
 from __future__ import annotations
@@ -15,13 +16,15 @@ from importlib.resources import files
 
 from pydantic import BaseModel
 
+from trunkline.documents.former_defaults import former_defaults
+
 
 def omit_new_defaults(model: type[BaseModel]) -> None:
     """Makes a model leave out its new fields while they have their defaults. Its serializer must not be built yet."""
     fields_by_class = _always_serialized()
     old_fields = {name for base in model.__mro__ for name in fields_by_class.get(base.__name__, ())}
     for name, field in model.model_fields.items():
-        if name in old_fields:
+        if name in old_fields or name in former_defaults(model):
             field.exclude_if = None  # the field may be inherited from a class in which it is new
         elif not field.is_required():
             default = field.get_default(call_default_factory=True)

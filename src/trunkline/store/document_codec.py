@@ -5,12 +5,14 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from functools import lru_cache
 from types import MappingProxyType
+from typing import Any
 
 from pydantic import ValidationError
 
 from trunkline.documents.access_domain import AccessDomain, SharedSettings
 from trunkline.documents.config import Config, Key
-from trunkline.documents.document import Document
+from trunkline.documents.document import Document, Part
+from trunkline.documents.former_defaults import former_defaults
 from trunkline.documents.kinds import KINDS
 from trunkline.documents.reading.known_domains import domain_in_data
 from trunkline.documents.settings import Settings
@@ -39,7 +41,7 @@ release always stores these limits, so nodes of all releases read the same value
 
 
 def edit_of(document: Document, expected: int | None = None) -> Edit:
-    """The edit that writes a document, without fields that have their default."""
+    """The edit that writes a document."""
     return Edit(document.kind, document.key, JsonObject(_text_of(document)), expected)
 
 
@@ -53,7 +55,16 @@ def _text_of(document: Document) -> str:
 
 @lru_cache(4096)
 def _body_of_settings(settings: SharedSettings) -> Body:
-    return settings.without_defaults()
+    return _stored_fields(settings)
+
+
+def _stored_fields(part: Part) -> dict[str, Any]:
+    """The fields whose values differ from what their absence means."""
+    body = part.for_any_release()
+    for name, absent in former_defaults(type(part)).items():
+        if body[name] == absent:
+            del body[name]
+    return body
 
 
 def body_of(document: Document) -> Body:
@@ -63,7 +74,7 @@ def body_of(document: Document) -> Body:
 
 def stored_body_of(document: Document) -> Body:
     """A document as the JSON object to store. `document_of` is the inverse."""
-    body = document.without_defaults()
+    body = _stored_fields(document)
     if type(document) is Settings:
         body["limits"] = body.get("limits", {}) | {name: getattr(document.limits, name) for name in UNSTORED_LIMITS}
     return body
@@ -132,7 +143,7 @@ def document_of(kind: str, key: str, body: Body, before: Config | None = None) -
         earlier_zone = before.zones.get(key) if before and kind == Zone.kind else None
         if earlier_zone and earlier_zone.is_large:
             return zone_of(body, earlier_zone)
-        data = body.parse() if isinstance(body, JsonObject) else body
+        data = KINDS[kind].with_former_defaults(body.parse() if isinstance(body, JsonObject) else body)
         if kind == Settings.kind and isinstance(data.get("limits", {}), dict):
             data = {**data, "limits": UNSTORED_LIMITS | data.get("limits", {})}
         domain = domain_in_data(data) if kind == AccessDomain.kind else None

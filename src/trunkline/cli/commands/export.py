@@ -65,7 +65,7 @@ def _list_items(section: str, bodies: list[Json]) -> Iterator[str]:
 
     model = SECTIONS.get(section)
     documents = [read_if_known(model, body) if model else None for body in bodies]
-    short_bodies = iter(sections_of(filter(None, documents)).get(section, ()))
+    short_bodies = iter(sections_of(filter(None, documents), short=True).get(section, ()))
     for document, body in zip(documents, bodies, strict=True):
         yield _list_item(next(short_bodies)) if document else to_yaml([body])
 

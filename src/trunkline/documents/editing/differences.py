@@ -39,7 +39,8 @@ def body_changes(kind: str, before: Mapping[str, Any] | None, after: Mapping[str
     if before and after and kind in KINDS:
         try:
             model = KINDS[kind]
-            return list(field_changes(model.model_validate(before), model.model_validate(after)))
+            versions = [model.model_validate(model.with_former_defaults(body)) for body in (before, after)]
+            return list(field_changes(*versions))
         except ValidationError:
             pass
     old = before or {}

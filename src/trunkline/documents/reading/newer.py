@@ -18,6 +18,7 @@ D = TypeVar("D", bound=Document)
 
 def read_if_known(model: type[D], body: Mapping[str, Any]) -> D | None:
     """The object; None if this release does not understand all of it."""
+    body = model.with_former_defaults(body)
     if model is AccessDomain and (domain := domain_in_data(body)):
         return cast(D, domain)
     try:
@@ -32,7 +33,8 @@ def read_known_fields(model: type[D], body: Mapping[str, Any]) -> D:
     Raises DocumentError for an unknown value, because any other value in its place would be a guess.
     """
     try:
-        return read_if_known(model, body) or model.model_validate(body, extra="ignore")
+        known = read_if_known(model, body)
+        return known or cast(D, model.model_for(body).model_validate(model.with_former_defaults(body), extra="ignore"))
     except ValidationError as error:
         field = ".".join(map(str, error.errors()[0]["loc"]))
         raise DocumentError([Problem(f"{model.kind} {body['name']}", field, Reason("node_is_newer"))]) from None
