@@ -183,7 +183,7 @@ def test_a_refusal_is_shown_in_its_dialog_or_else_legibly(visit: Open, t: Transl
     expect(dialog).to_contain_text({"en": "Another user changed this", "zh": "已被他人修改"}[t.language])
     expect(dialog.get_by_role("textbox")).to_have_value("mine")
     button(dialog, t("Cancel")).click()
-    put_back = button(page, t("Put {name} back", name="server-unicom"))
+    put_back = button(page, t("Put back {name}", name="server-unicom"))
     put_back.click()
     dialog.get_by_label(t("Reason (saved in the history)")).fill("repaired")
     client.put(override("server-unicom", "drain"))

@@ -104,7 +104,7 @@ def test_any_object_is_found_by_the_keyboard(open_page: Open) -> None:
     assert serious(page) == []
     page.keyboard.press("Escape")
     expect(page.get_by_role("dialog")).to_have_count(0)
-    page.get_by_role("button", name="Search everything").click()
+    page.get_by_role("button", name="Search", exact=True).click()
     page.keyboard.type("unicom")
     options = page.get_by_role("option")
     expect(options.first).to_contain_text("Unicom")

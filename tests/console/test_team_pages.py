@@ -81,7 +81,7 @@ def expect_undo_of_own_changes(console: TutorialConsole, page: Page, t: Translat
         expect(page.get_by_role("button", name=t("Undo revision {n}", n=revision), exact=True)).to_be_visible()
     for revision in other_revisions:
         expect(page.get_by_role("button", name=t("Undo revision {n}", n=revision), exact=True)).to_be_hidden()
-    expect(page.get_by_text(t("Roll back to this"))).to_have_count(0)
+    expect(page.get_by_text(t("Roll back"))).to_have_count(0)
 
 
 @in_both_languages

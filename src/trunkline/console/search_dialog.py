@@ -22,7 +22,6 @@ from trunkline.console.page import Page
 from trunkline.console.parts.formatting import kind_name, object_path
 from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, icon, join_markup, span
 from trunkline.console.parts.search_words import search_filter
-from trunkline.console.parts.widgets import named
 from trunkline.console.readers import NodeReader
 from trunkline.documents.values.dns_name import unicode_name
 from trunkline.documents.values.words import has_words
@@ -100,9 +99,9 @@ SCRIPT = """<script>
 
 def draw_search_button(t: Translator) -> None:
     """The button in the header."""
-    keys = html_tag("kbd", {}, span("Ctrl K", "others-key"), span("⌘ K", "mac-key"))
+    keys = html_tag("kbd", {"aria-hidden": "true"}, span("Ctrl K", "others-key"), span("⌘ K", "mac-key"))
     button = MarkupElement("button", icon("search"), span(t("Search"), "search-label"), keys, classes="search-button")
-    named(button, t("Search everything")).props('type=button aria-keyshortcuts="Control+K Meta+K"')
+    button.props('type=button aria-keyshortcuts="Control+K Meta+K"')
 
 
 def add_search_dialog(t: Translator) -> None:

@@ -10,7 +10,7 @@ WORDS = {
     "Send alerts about it meanwhile": "在此期间仍发送相关告警",
     "Drain": "摘除",
     "Put back …": "恢复…",
-    "Put {name} back": "恢复 {name}",
+    "Put back {name}": "恢复 {name}",
     "Name, IP address, line or state": "名称、IP 地址、线路或状态",
     "Force up": "强制上线",
 }

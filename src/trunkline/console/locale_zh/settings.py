@@ -106,7 +106,7 @@ WORDS = {
     "Last report": "最近上报",
     "none yet": "从未上报",
     "Start an agent": "启动探针",
-    "Start an agent for {name}": "启动 {name} 的探针",
+    "Start an agent for {name}": "启动探针：{name}",
     "The results of its agent are no longer used.": "该探测点的检查结果将不再采用。",
     "Agents and monitors refer to the location by this name.": "探针和监控以此名称引用探测点。",
     "City": "城市",

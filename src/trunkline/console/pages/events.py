@@ -189,7 +189,7 @@ class _Timeline:
                             row_button(t("Undo revision {n}", n=revision), undo, t("Undo"))
                     if not self._ctx.user.teams:  # a rollback reverts the later changes of all teams
                         label = t("Roll back to revision {n}", n=revision)
-                        roll_back = row_button(label, partial(self._roll_back, revision), t("Roll back to this"))
+                        roll_back = row_button(label, partial(self._roll_back, revision), t("Roll back"))
 
         def fill(row: Row) -> None:
             _, markup = row

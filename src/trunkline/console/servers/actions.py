@@ -42,7 +42,7 @@ def _drain_actions(ctx: PageContext, server: ServerStatus) -> Iterator[tuple[str
     if server.state != "drained":
         yield t("Drain …"), t("Drain {name}", name=server.name), partial(drain_servers, ctx, [server])
     if drained := _with_order(server, OUT):
-        yield t("Put back …"), t("Put {name} back", name=server.name), partial(_on_own, ctx, put_back, drained)
+        yield t("Put back …"), t("Put back {name}", name=server.name), partial(_on_own, ctx, put_back, drained)
 
 
 def row_actions(ctx: PageContext, server: ServerStatus) -> Iterator[tuple[str, str, Action]]:

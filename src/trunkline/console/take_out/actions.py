@@ -105,7 +105,7 @@ async def put_back(ctx: PageContext, *addresses: str) -> None:
     if others or len(covered) > 1:
         names = [name, *others]
         servers = [server.name for server in machines if others]
-        subject = ctx.t("Put {name} back", name=shorten_list(servers) or address_list(ctx.t, names))
+        subject = ctx.t("Put back {name}", name=shorten_list(servers) or address_list(ctx.t, names))
         plan = await ctx.call(ctx.client.plan_undrain, names)
         await confirm_write(ctx, plan, ctx.client.undrain, names, subject=subject)
         return
@@ -123,7 +123,7 @@ async def put_site_back(ctx: PageContext, name: str, tag: str | None = None) -> 
     names, drain = await ctx.call(drain_of_site, ctx.client, site.addresses, [site], tag)
     tag = drain.tag
     plan = await ctx.call(ctx.client.plan_undrain, names, tag=tag, untagged=not tag)
-    subject = t("Put {name} back", name=site_name(t, name))
+    subject = t("Put back {name}", name=site_name(t, name))
     subject += t(": ") + t.reason(Reason("drain_author", by=drain.by, why=drain.reason))
     await confirm_write(ctx, plan, ctx.client.undrain, names, tag=tag, untagged=not tag, subject=subject)
 
@@ -137,7 +137,7 @@ def draw_drain_buttons(ctx: PageContext, name: str) -> Callable[[ObjectStatus], 
     title = t.name("address", name)
     with ui.element("td").classes("row-buttons"):
         drain_button = row_button(t("Drain {name}", name=title), partial(drain_address, ctx, name), t("Drain …"))
-        put_back_button = row_button(t("Put {name} back", name=title), partial(put_back, ctx, name), t("Put back …"))
+        put_back_button = row_button(t("Put back {name}", name=title), partial(put_back, ctx, name), t("Put back …"))
 
     def show(row: ObjectStatus) -> None:
         override = row.override if isinstance(row, AddressStatus) else None
