@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import asyncio
+from collections.abc import AsyncIterator
+from contextlib import AbstractAsyncContextManager, asynccontextmanager, nullcontext
 from typing import Literal
 
 from trunkline.errors import WriteTimeout
@@ -21,11 +23,25 @@ class WriteLock(asyncio.Lock):
         super().__init__()
         self._problems = problems
         self._timeout = timeout
+        self._queue_of_clients = asyncio.Lock()
+
+    @asynccontextmanager
+    async def for_client(self) -> AsyncIterator[None]:
+        """Holds the lock for a client of this node. All these clients share one place in the lock's queue, because a
+        write from another node keeps all clients of that node waiting."""
+        await self._acquire_after(self._queue_of_clients)
+        try:
+            yield
+        finally:
+            self.release()
 
     async def acquire(self) -> Literal[True]:
         """Raises WriteTimeout if earlier changes take too long."""
+        return await self._acquire_after(nullcontext())
+
+    async def _acquire_after(self, queue: AbstractAsyncContextManager[None]) -> Literal[True]:
         try:
-            async with asyncio.timeout(self._timeout):
+            async with asyncio.timeout(self._timeout), queue:
                 return await super().acquire()
         except TimeoutError:
             reason = Reason(WRITES_BLOCKED.code, seconds=round(self._timeout))

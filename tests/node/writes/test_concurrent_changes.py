@@ -11,10 +11,13 @@ import pytest
 from tests.support import given
 from tests.support.changes import create_token, put, request
 from tests.support.in_process_node import NodeHarness, healthy
+from tests.support.waiting import wait_until
 from trunkline.control.documents import plan as planning
 from trunkline.control.documents import submit
 from trunkline.control.documents.change import ConfigChange, Draft
 from trunkline.errors import Conflict, DocumentError
+from trunkline.replication.history import write_for_other
+from trunkline.replication.source import WriteRequest
 from trunkline.results.documents import ChangeKind, DocumentChange
 from trunkline.store.contract import Edit
 
@@ -96,6 +99,38 @@ async def test_change_is_derived_again_after_each_conflict_until_its_deadline(
             await request(harness.node, ConfigChange(derive))
             assert harness.node.stored.addresses["left"] == given.address("left", "192.0.2.100", remark="ours")
         else:
-            with pytest.raises(Conflict):
+            with pytest.raises(Conflict, match=r"others keep changing .*address left"):
                 await request(harness.node, ConfigChange(derive))
             assert len(competing_hosts) == 28
+
+
+async def test_contested_change_lets_other_changes_pass_between_its_attempts(tmp_path):
+    loop = asyncio.get_running_loop()
+    competing_hosts = list(range(100, 130))
+
+    def derive(present):
+        if competing_hosts and "unrelated" not in present.addresses:
+            competing = Edit("address", "left", {"name": "left", "endpoint": f"192.0.2.{competing_hosts.pop()}"})
+            write = harness.store.write([competing], by="another node", why="", at=0.0)
+            asyncio.run_coroutine_threadsafe(write, loop).result()
+        return Draft(put=[present.addresses["left"].model_copy(update={"remark": "ours"})])
+
+    async with healthy(NodeHarness(tmp_path)) as harness:
+        contested, unrelated = await asyncio.gather(
+            request(harness.node, ConfigChange(derive)), put(harness.node, given.address("unrelated"))
+        )
+    assert unrelated.revision < contested.revision
+    assert len(competing_hosts) == 28
+
+
+async def test_write_of_a_replica_does_not_wait_for_all_clients_of_the_primary(tmp_path):
+    async with healthy(NodeHarness(tmp_path)) as harness:
+        node = harness.node
+        first_revision = node.stored.revision
+        edit = Edit("address", "remote", {"name": "remote", "endpoint": "192.0.2.7"})
+        async with node.storage.writing:
+            own = [asyncio.create_task(put(node, given.address(f"own{number}"))) for number in range(5)]
+            await wait_until(lambda: node.storage.writing._waiters)
+            forwarded = asyncio.create_task(write_for_other(node, WriteRequest((edit,), "ann", "", 0.0, None, None)))
+        await asyncio.gather(*own)
+        assert await forwarded == first_revision + 2

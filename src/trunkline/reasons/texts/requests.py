@@ -214,6 +214,11 @@ TEXTS = {
         "{kind} {name} does not exist, as If-Match: * requires: leave out the header to create it",
         "{kind} {name} 不存在，不满足 If-Match: *：如需创建，请去掉该请求头",
     ),
+    "change_contested": Text(
+        "others keep changing the configuration[ of {names:, }], so this change was not made | repeat it when they "
+        "have finished, or send it to the node that they use",
+        "其他人一直在修改配置[（{names:、}）]，因此本次变更未能执行 | 请等他们完成后重试，或发往他们使用的节点",
+    ),
     "conflicts_with_newer_write": Text(
         "the change conflicts with a newer write at another node: {cause}",
         "该变更与另一节点上较新的写入冲突：{cause}",
