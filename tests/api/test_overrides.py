@@ -81,8 +81,10 @@ def test_nobody_can_set_an_override_in_the_name_of_another(node: NodeProcess, gt
     with node.client(gtm.create_token("eve", role="operator").secret) as eve:
         eve.put(override("a", "down", by="ann"))
         assert read(gtm)["by"] == "eve"
-        gtm.apply([override("a", "down", by="ann")])
+        gtm.apply([override("a", "down", by="ann", since=read(gtm)["since"])])
         assert read(gtm)["by"] == "eve"
+        gtm.apply([override("a", "down", by="ann")])
+        assert read(gtm)["by"] == "local"
         gtm.apply([override("a", "drain", by="ann")])
         assert read(gtm)["by"] == "local"
         eve.patch("override", "a", {"state": "up", "by": "ann"})

@@ -18,20 +18,24 @@ CLOCK_TOLERANCE = 60
 """Seconds by which a client's clock may be ahead. Clients compute the end of a silence with their own clock."""
 
 
-def with_author(document: Document, config: Config, *, by: str, at: float, keeps_author: bool = False) -> Document:
+def with_author(
+    document: Document, config: Config, *, by: str, at: float, is_order: bool = False, keeps_author: bool = False
+) -> Document:
     """The object as it is stored when the author `by` writes it at the time `at`, in seconds since the epoch.
 
-    An object that is written again unchanged keeps its author, so that applying a file twice changes nothing. Raises
-    DocumentError for an override, a maintenance or a silence that has already ended at that time.
+    An object that is written again unchanged keeps its author, so that applying a file twice changes nothing. But if a
+    drain or maintenance `is_order`, its author relies on it, even if somebody else has given the same order before.
+    Raises DocumentError for an override, a maintenance or a silence that has already ended at that time.
 
     `keeps_author` is for objects from the history: an order that returns is still its author's.
     """
     if keeps_author and isinstance(document, Override | Maintenance):
         by = document.by or by
+    replaces_author = is_order or keeps_author
     if type(document) is Override:
-        return _override_with_author(document, config.overrides.get(document.name), by, at)
+        return _override_with_author(document, config.overrides.get(document.name), by, at, replaces_author)
     if type(document) is Maintenance:
-        return _maintenance_with_author(document, config.maintenance.get(document.name), by, at)
+        return _maintenance_with_author(document, config.maintenance.get(document.name), by, at, replaces_author)
     if type(document) is Silence:
         return _silence_with_author(document, config.silences.get(document.name), by, at)
     return document
@@ -46,7 +50,16 @@ def without_author(document: Document | None) -> Document | None:
     return document
 
 
-def _override_with_author(override: Override, stored: Override | None, author: str, now: float) -> Override:
+def as_restorable(document: Document | None) -> Document | None:
+    """Like `without_author`, but with the authors that an undo restores."""
+    if isinstance(document, Override):
+        return document.model_copy(update={"since": 0})
+    return without_author(document) if isinstance(document, Silence) else document
+
+
+def _override_with_author(
+    override: Override, stored: Override | None, author: str, now: float, replaces_author: bool
+) -> Override:
     """Fills in `by` and `since`. An override keeps its start time as long as its state stays the same."""
     if override.expires is not None and override.expires <= now:
         raise DocumentError([Problem(f"override {override.name}", "expires", Reason("override_expired"))])
@@ -56,7 +69,8 @@ def _override_with_author(override: Override, stored: Override | None, author: s
         since = since or stored.since
         orders: list[Override | Drain] = [stored, *stored.others]
         authors = {(order.reason, order.expires, given_tag(order.tag)): order.by for order in orders}
-        author = authors.get((override.reason, override.expires, given_tag(override.tag))) or author
+        if not replaces_author:
+            author = authors.get((override.reason, override.expires, given_tag(override.tag))) or author
     elif stored and stored.since == since:  # the client has read the override, and writes it back with another state
         since = 0
     return override.model_copy(update={"by": author, "since": since or now})
@@ -74,7 +88,7 @@ def _silence_with_author(silence: Silence, stored: Silence | None, author: str, 
 
 
 def _maintenance_with_author(
-    maintenance: Maintenance, stored: Maintenance | None, author: str, now: float
+    maintenance: Maintenance, stored: Maintenance | None, author: str, now: float, replaces_author: bool
 ) -> Maintenance:
     """Fills in `by` and `next_start`.
 
@@ -89,6 +103,6 @@ def _maintenance_with_author(
     if occurrence is None:
         raise DocumentError([Problem(f"maintenance {maintenance.name}", "ends", Reason("maintenance_over"))])
     maintenance = maintenance.starting_with(occurrence)
-    if stored and without_author(stored) == without_author(maintenance):
+    if stored and not replaces_author and without_author(stored) == without_author(maintenance):
         return stored
     return maintenance.model_copy(update={"by": author})

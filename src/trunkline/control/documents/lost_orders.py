@@ -45,9 +45,8 @@ def lost_orders(before: Config, after: Config, keys: Iterable[Key], author: str,
 
 def _lost_drains(name: str, before: Config, after: Config, author: str, now: float) -> Iterator[_Loss]:
     lasting = drains_of(after.overrides.get(name), now)
-    kept = {(drain.by, id.tag, id.reason, id.expires) for id, drain in lasting.items()}
     for id, drain in drains_of(before.overrides[name], now).items():
-        if drain.by != author and (drain.by, id.tag, id.reason, id.expires) not in kept:
+        if drain.by != author and id._replace(repetition=0) not in lasting:
             yield _Loss("ends_other_drain", drain.by, drain.reason)
 
 

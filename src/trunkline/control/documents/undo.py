@@ -7,7 +7,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from functools import partial
 from typing import Any, NamedTuple
 
-from trunkline.control.documents.authors import without_author
+from trunkline.control.documents.authors import as_restorable
 from trunkline.control.documents.change import ConfigChange, Draft
 from trunkline.control.documents.prepare import key_of
 from trunkline.control.documents.rollback import config_at
@@ -89,11 +89,11 @@ def _require_addresses(put: Iterable[Document], restored: Restored, present: Con
 
 
 def _differing(documents: Iterable[Document | None], present: Config) -> list[Document]:
-    """The documents that differ from their stored versions, apart from the author. None is skipped."""
+    """The documents that differ from their stored versions, apart from the start time. None is skipped."""
     differing = []
     for document in with_stored_records(filter(None, documents), present):
         stored = present.documents.get(key_of(document))
-        if without_author(document) != without_author(stored):
+        if as_restorable(document) != as_restorable(stored):
             differing.append(document)
     return differing
 
@@ -161,7 +161,7 @@ def _restore(change: StoredChange, written_at: float, present: Config) -> Docume
     A restored override gets a new start time. Nodes measure the override's duration and the expiry of caches from then.
     """
     versions = _versions(change, present)
-    before, after, now = map(without_author, versions)
+    before, after, now = map(as_restorable, versions)
     # Maintenance that has already become a drain is not restored, because it would start again at once.
     has_started = isinstance(before, Maintenance) and before.upcoming.starts <= written_at
     # A deleted address is restored without its override or silence if the override or silence has expired meanwhile.

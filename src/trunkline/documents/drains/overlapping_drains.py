@@ -24,6 +24,7 @@ class DrainId(NamedTuple):
     tag: str | None
     reason: str
     expires: float | None
+    by: str
     repetition: int = 0
 
 
@@ -36,7 +37,7 @@ def drains_of(override: Document | None, now: float) -> dict[DrainId, Drain]:
     drains = [drain for drain in override.drains if drain.ends > now] if isinstance(override, Override) else []
     by_id: dict[DrainId, Drain] = {}
     for drain in sorted(drains, key=lambda drain: (not drain.tag, drain.tag or "")):
-        id = DrainId(given_tag(drain.tag), drain.reason, drain.expires)
+        id = DrainId(given_tag(drain.tag), drain.reason, drain.expires, drain.by)
         while id in by_id:
             id = id._replace(repetition=id.repetition + 1)
         by_id[id] = drain
@@ -72,7 +73,7 @@ def with_room_for(written: Collection[Override], config: Config, now: float) -> 
     orders: defaultdict[tuple[Server, DrainId], set[str]] = defaultdict(set)
     for new in written if stored else ():
         if new.drains and not new.tag:
-            orders[config.servers.of(new.name), DrainId(None, new.reason, new.expires)].add(new.name)
+            orders[config.servers.of(new.name), DrainId(None, new.reason, new.expires, new.by)].add(new.name)
     for (server, new_id), names in orders.items():
         coverage = coverage_of(server, config, now)
         replaced = [id for id, covered in coverage.items() if covered == names and not id.tag]
