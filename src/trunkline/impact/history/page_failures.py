@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Container, Iterable
 
+from trunkline.documents.config import Key
 from trunkline.impact.history.failures import FailureId
 
 
@@ -17,15 +18,22 @@ class PageFailures:
         self.newest: dict[str, FailureId] = {}
         """By name. It stays after the repair."""
 
-    def __bool__(self) -> bool:
-        return bool(self._of_name)
-
     def __contains__(self, id: FailureId) -> bool:
         return id in self._page_counts
 
     def of_name(self, name: str) -> dict[str, FailureId]:
         """The failures of a name's pages, by address."""
         return self._of_name.get(name, {})
+
+    def divide(self, names: frozenset[str], causes: Iterable[Key]) -> dict[FailureId | None, frozenset[str]]:
+        """Divides names by the failure of their page at one of these causes. The others are under None."""
+        if not self._of_name:
+            return {None: names}
+        addresses = sorted((name for _, name in causes), reverse=True)
+        groups: defaultdict[FailureId | None, set[str]] = defaultdict(set)
+        for name in sorted(names):
+            groups[next(filter(None, map(self.of_name(name).get, addresses)), None)].add(name)
+        return {id: frozenset(group) for id, group in groups.items()}
 
     def add(self, name: str, address: str, id: FailureId) -> None:
         """Notes a page that is not known to fail yet."""
