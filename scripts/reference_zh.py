@@ -168,8 +168,8 @@ TEXTS = {
     # access_domains
     "The pools that answer for one name and record type, and the policy that chooses among them.": "为一个名称和记录类型提供应答的地址池，以及从中选择的负载均衡策略。",
     "a name in a hosted zone; *.example.com for all names that have no access domain of their own": "某个区域内的名称；*.example.com 表示所有没有单独设置接入域名的名称",
-    "the names that users type, such as www.example.com with a CNAME record for this name. Commands accept them, and messages show them. Nodes ask each server for their home pages": "业务域名，即用户实际访问的域名，例如通过 CNAME 记录指向本域名的 www.example.com。命令中可以直接使用，消息中也会显示。节点会向每台服务器请求其首页",
-    "true: it leaves a server that passes its checks, but fails one of its public_names": "true：服务器的检查通过，但 public_names 中的某个域名在其上访问失败时，切离该服务器",
+    "the names that users type, such as www.example.com with a CNAME record for this name. Commands accept them, and messages show them. Nodes ask each server for their home pages. Default: its own name": "业务域名，即用户实际访问的域名，例如通过 CNAME 记录指向本域名的 www.example.com。命令中可以直接使用，消息中也会显示。节点会向每台服务器请求其首页。默认为本域名",
+    "it leaves a server that passes its checks, but fails its home page": "服务器的检查通过，但域名的首页在其上访问失败时，切离该服务器",
     "record type of the answers; one name can have an access domain for A and one for AAAA": "应答的记录类型；同一名称可以有 A 和 AAAA 两个接入域名",
     "true: it answers in place of the zone's records of the same name and type": "true：取代区域中同名、同类型的记录进行应答",
     "how answers are chosen from its pools: fastest, proximity, round_robin, sequence, source_nearest, weight": "从各地址池中选择应答的负载均衡策略：fastest、proximity、round_robin、sequence、source_nearest、weight",

@@ -44,5 +44,4 @@ access_domains:
   enabled: true
   policy: proximity
   all_down: responding
-  fail_over_alone: true
   pools: [gtm Frankfurt, gtm Virginia, gtm Singapore]

@@ -40,6 +40,7 @@ SHOP = range(1, 2)
 RESPONSES = {
     "502": {"response": 502, "names": ALL_NAMES},
     "shop-502": {"response": 502, "names": SHOP},
+    "shop-404": {"response": 404, "names": SHOP},
     "www-502": {"response": 502, "names": CHECKED},
     "www-503": {"response": 503, "names": CHECKED},
     "403": {"response": 403, "names": ALL_NAMES, "only_for_nodes": True},
@@ -62,6 +63,7 @@ PUBLIC_NAMES = {
     "checked-alias-first": {"public_names": (ALIAS, name_of(0)), "host": ALIAS},
 }
 VARIANTS = {**PUBLIC_NAMES, "www-without-unicom": {"unused": {0: "unicom"}}, "standbys": {"has_standbys": True}}
+VARIANTS["no-public-names"] = {"fields": {"public_names": ()}}
 
 FURTHER_STORIES = [
     *(f"www-503@all:30-165 {variant}" for variant in PUBLIC_NAMES),
@@ -78,6 +80,23 @@ FURTHER_STORIES = [
     "expired@all:30-165",
     "drain@unicom:30-245 expired@mobile:70-165 expired@telecom:70-165 www-without-unicom",
     "shop-third@mobile:30-330",
+    *(
+        f"{faults} {variant}".strip()
+        for variant in ("", "no-public-names")
+        for faults in (
+            "shop-404@mobile:30-165",
+            "shop-404@all:30-165",
+            "shop-404@mobile:30-245 shop-502@telecom:70-165",
+            "shop-404@mobile:30-165 silence@telecom:70-245",
+            "shop-404@mobile:30-245 403@mobile:70-165",
+        )
+    ),
+    "shop-502@mobile:30-245 shop-502@all:70-165 no-public-names",
+    "shop-502@mobile:30-165 shop-accepted@all:70-165 no-public-names",
+    "shop-502@mobile:30-245 www-503@all:70-165 no-public-names",
+    "drain@telecom:30-245 shop-502@mobile:70-165 no-public-names",
+    "expired@all:30-165 no-public-names",
+    "shop-third@mobile:30-330 no-public-names",
 ]
 """Other public names, partial repairs, relapses, acceptances, expired certificates, and scattered failures."""
 

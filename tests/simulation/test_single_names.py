@@ -38,7 +38,7 @@ def edited_server(**fields):
     return lambda config: config.addresses["mobile A"].model_copy(update=fields)
 
 
-@pytest.mark.parametrize(("response", "by"), [(502, 60), ("untrusted", 60), ("silence", 80)])
+@pytest.mark.parametrize(("response", "by"), [(502, 60), (404, 60), ("untrusted", 60), ("silence", 80)])
 def test_only_the_failing_name_leaves(response, by):
     stage = play(CRASH._replace(response=response))
     assert (stage.servers_at(by), stage.moved_names) == (MOVED, {0})
@@ -51,7 +51,7 @@ def test_only_the_failing_name_leaves(response, by):
         pytest.param(NameStory((Failure("mobile", 30, 39.9),)), id="one server restarts"),
         *(
             pytest.param(NameStory((CRASH._replace(response=response),)), id=str(response))
-            for response in (403, 404, 429, "challenge")
+            for response in (400, 403, 429, "challenge")
         ),
         pytest.param(NameStory((CRASH,), fields={"fail_over_alone": False}), id="without the field"),
         pytest.param(

@@ -77,7 +77,8 @@ def pool(name: str, addresses: Iterable[Any] = (), **fields: Any) -> Pool:
 
 
 def domain(name: str = "gtm.example.com", pools: Iterable[Any] = (), **fields: Any) -> AccessDomain:
-    """An access domain that is enabled by default."""
+    """An access domain that is enabled by default, and for whose page no server is asked."""
+    fields.setdefault("fail_over_alone", False)
     return AccessDomain.model_validate({"name": name, "enabled": True, "pools": tuple(pools), **fields})
 
 

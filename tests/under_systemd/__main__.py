@@ -114,15 +114,7 @@ def restore(backup: Path, site: Site) -> None:
     for command in commands:
         join_invited(site["ns1"].run(command.text), site)
     site["ns1"].run("systemctl enable --now trunkline-backup.timer")
-    let_names_fail_over_alone(site["ns1"])
     site["ns1"].wait_for(doctor.text)
-
-
-def let_names_fail_over_alone(node: Container) -> None:
-    """The step of an upgrade for which `doctor` has the command. An older build's backup needs it too."""
-    gaps = node.try_to_run("trunkline doctor").stdout
-    for command in re.findall(r"trunkline set domain \S+ fail_over_alone=true.*", gaps):
-        node.run(command)
 
 
 @contextmanager

@@ -73,7 +73,7 @@ class SteeringSettings(Part):
         (), description="with all_down records: IP addresses of its type, or one domain name"
     )
     fail_over_alone: bool = Field(
-        False, description="true: it leaves a server that passes its checks, but fails one of its public_names"
+        True, description="it leaves a server that passes its checks, but fails its home page"
     )
     pools: PoolReferences = Field((), description="names, or references with serial, weight and lines")
     alert_mode: Literal["global", "instance_config"] = Field(
@@ -143,7 +143,7 @@ class AccessDomain(SteeringSettings, Document):
     public_names: Annotated[tuple[DomainName, ...], Field(max_length=MAX_PUBLIC_NAMES)] = Field(
         (),
         description="the names that users type, such as www.example.com with a CNAME record for this name. Commands "
-        "accept them, and messages show them. Nodes ask each server for their home pages",
+        "accept them, and messages show them. Nodes ask each server for their home pages. Default: its own name",
     )
 
     @property

@@ -73,8 +73,8 @@ class Scenario(Part):
     check: CheckUrl | None = Field(
         None,
         description="the page that checks fetch from each server, such as https://www.example.com/health. Advised for "
-        "web sites: it sets protocol, host, port and path, status_threshold 400, all_down responding, "
-        "fail_over_alone and, for https, verify",
+        "web sites: it sets protocol, host, port and path, status_threshold 400, all_down responding "
+        "and, for https, verify",
     )
     verify: bool | None = Field(
         None,
@@ -281,8 +281,6 @@ class Scenario(Part):
     def _access_domain(self, record_type: RecordType) -> Document:
         fields = {"name": self.name, "type": record_type, "ttl": self.answer_ttl, "enabled": self.enable}
         fields["public_names"] = self._fit.public_names
-        if self.check:
-            fields["fail_over_alone"] = True
         return build_document("access_domains", **fields, **self.access_domain_fields(record_type))
 
 

@@ -40,11 +40,6 @@ def may_move_alone(domain: AccessDomain, config: Config) -> bool:
     return domain.fail_over_alone and not has_non_preemptive_list(domain, config)
 
 
-def could_move_alone(domain: AccessDomain, config: Config) -> bool:
-    """Whether only the field is missing."""
-    return not (domain.fail_over_alone or has_non_preemptive_list(domain, config))
-
-
 def stored_failures(domain: AccessDomain, config: Config) -> Sequence[tuple[str, LeftAddress]]:
     """The stored failures of an access domain, each with the name of its address. An operator who forces an address up,
     or manages it by hand, overrules them."""

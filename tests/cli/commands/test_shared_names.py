@@ -325,16 +325,3 @@ def test_the_advised_check_lets_further_names_fail_over_alone(do, gtm):
     do(f"scenario multi-isp www.example.com {ZONE} {BOTH} --check https://www.example.com/ --enable")
     assert "about every 15 s" in do("scenario custom pay.example.com --pools-of www.example.com --enable")
     assert moving_alone(gtm) == ["pay", "pay", "www", "www"]
-
-
-@pytest.mark.slow
-@pytest.mark.usefixtures("www")
-def test_doctor_has_one_command_that_lets_existing_names_fail_over_alone(do, gtm):
-    def commands():
-        return [command for gap in gtm.doctor().gaps if gap.code == "names_move_together" for command in gap.commands]
-
-    do("scenario custom pay.example.com --pools-of www.example.com --enable")
-    assert moving_alone(gtm) == []
-    (command,) = commands()
-    do(command.removeprefix("trunkline "))
-    assert (moving_alone(gtm), commands()) == (["pay", "pay", "www", "www"], [])

@@ -57,10 +57,10 @@ class Sites:
     ("statuses", "wanted", "unwanted"),
     [
         ({"a": 404, "b": 200}, FAILS, "status_codes"),
-        ({"a": 404, "b": 200, "api": 401}, "`trunkline set monitor web status_threshold=400`", DOUBT),
+        ({"a": 404, "b": 200, "api": 401}, "(repair the web site)", DOUBT),
         ({"a": 403, "b": 200}, "a firewall responds, and the check no longer reaches", "get no page"),
-        ({"a": 404, "b": 404}, DOUBT, "status_threshold"),
-        ({"a": 200, "api": 404}, DOUBT, "status_threshold"),
+        ({"a": 404, "b": 404}, DOUBT, "repair"),
+        ({"a": 200, "api": 404}, DOUBT, "repair"),
         ({"a": 401, "b": 401}, "(give the monitor credentials", "if that is expected"),
         ({"a": 403, "b": 403}, "it may check only the proxy", "if that is expected"),
     ],

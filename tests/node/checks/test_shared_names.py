@@ -234,7 +234,6 @@ async def test_a_failure_counts_only_beside_a_better_response(
     assert len(company.alerts) == bool(message)
     for alert in company.alerts:
         assert alert.startswith(f"users of {PAY} get no page: {PAY} {message}")
-        assert (f"`trunkline set domain {PAY} fail_over_alone=true`" in alert) == ("404" not in message)
 
 
 @pytest.mark.slow_cases
@@ -549,7 +548,7 @@ async def test_a_wildcard_is_found_also_with_a_damaged_file_and_a_server_that_re
     company.configure(["*.example.com"])
     company.head_status = 405
     company.statuses["standby", "any.example.com"] = 500
-    assert "`trunkline set domain '*.example.com' fail_over_alone=true`" in (await company.after(3))[FAILS]
+    assert "*.example.com answers 500 on standby" in (await company.after(3))[FAILS]
 
 
 async def test_requests_have_nothing_that_the_monitor_sends(company: Company) -> None:

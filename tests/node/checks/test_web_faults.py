@@ -99,9 +99,9 @@ async def test_a_second_check_does_not_take_over_the_status_of_the_first(tmp_pat
 @pytest.mark.parametrize(
     ("name", "symptom", "servers", "commands"),
     [
-        (CHECKED, "untrusted", "a", ["drain --reason 'no page' a", "set monitor web verify=true"]),
-        (CHECKED, 404, "a", ["set monitor web status_threshold=400", "drain --reason 'no page' a"]),
-        (SHARED, 502, "b", [f"set domain {SHARED} fail_over_alone=true", "drain --reason 'no page' b"]),
+        (CHECKED, "untrusted", "a", ["drain --reason 'no page' a"]),
+        (CHECKED, 404, "a", ["drain --reason 'no page' a"]),
+        (SHARED, 502, "b", ["drain --reason 'no page' b"]),
         (SHARED, 502, "ab", [f"doctor --accept fails_everywhere:{SHARED}:5xx --reason TEXT"]),
     ],
 )

@@ -10,7 +10,7 @@ from nicegui import ui
 
 from trunkline.client.harm import without_trial
 from trunkline.console.console_state import ConsoleState, DocumentId
-from trunkline.console.drafts.draft import DocumentEdit, Draft, members
+from trunkline.console.drafts.draft import Draft, members
 from trunkline.console.drafts.session import apply_draft
 from trunkline.console.forms.dialog import PREVIEW_DELAY
 from trunkline.console.i18n import Translator
@@ -150,8 +150,7 @@ class NewDomainForm:
         ttl = {"ttl": self._check.timing.ttl} if self._check.has_choice else {}
         if "status_threshold" in check:
             domain["all_down"] = "responding"
-        draft = await self._scenario_inputs.draft(ttl | domain, check) | new_zone
-        return _failing_over_alone(draft) if "status_threshold" in check else draft
+        return await self._scenario_inputs.draft(ttl | domain, check) | new_zone
 
     def _set_keeps_check(self, keeps_check: bool) -> None:
         self._keeps_check = keeps_check
@@ -256,11 +255,3 @@ SHOW_FIRST_ERROR = """setTimeout(() => {
 
 def _domains_of(draft: Draft) -> list[AccessDomain]:
     return [document for document in draft.documents() if isinstance(document, AccessDomain)]
-
-
-def _failing_over_alone(draft: Draft) -> Draft:
-    """Gives the new access domains of a web site the field that `--check` gives them."""
-    for document in draft.documents():
-        if isinstance(document, AccessDomain):
-            draft = draft.with_change(DocumentEdit(None, document.model_copy(update={"fail_over_alone": True})))
-    return draft

@@ -22,7 +22,7 @@ from trunkline.scenarios.within import TIMINGS, USUAL_CHOICE
 
 KIND = "access_domain"
 
-ADVISED: Mapping[str, Json] = {"all_down": "responding", "fail_over_alone": True}
+ADVISED: Mapping[str, Json] = {"all_down": "responding"}
 
 
 class OwnPools:

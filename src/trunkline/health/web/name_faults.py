@@ -154,8 +154,9 @@ class NameFaults:
         self.obstacles = {visit: cause for visit, cause in self.obstacles.items() if visit in server_of}
         for visit, problem_type in [key for key in self.faults if key[0] not in server_of]:
             self.end(visit, problem_type, now)
-            self._left_with_fault |= {visit.site, visit.checked_page}  # an undo may bring it back, still broken
+            self._left_with_fault |= {visit.site, visit.site_at_endpoint, visit.checked_page}  # for an undo
         sites = {site for visit in server_of for site in (visit.site, visit.checked_page)} | self._left_with_fault
+        sites.update(visit.site_at_endpoint for visit in server_of if visit.domain)
         for site in self.baselines.seen_without.keys() - sites:
             del self.baselines.seen_without[site]
 
@@ -564,5 +565,7 @@ def _absent_symptoms(visit: Visit, result: Response) -> Iterator[Symptom]:
 
 def _identity(visit: Visit, fault: NameFault) -> tuple[object, ...]:
     """Equal for one flaw of one certificate, also while the days until its expiry count down."""
+    if fault.symptom is Symptom.WRONG_NAME:
+        return visit.endpoint, visit.task.port, fault.symptom, visit.name
     date = dict(fault.cause.parameters).get("date") if isinstance(fault.cause, Reason) else None
     return visit.endpoint, visit.task.port, fault.symptom, date or fault.cause

@@ -16,7 +16,7 @@ from trunkline.health.observation import Observation
 from trunkline.health.steadiness import CALM_TIME, as_percent, failed_share, missed_checks
 from trunkline.health.tally import NOT_CHECKED, Rules, Tally
 from trunkline.health.web.response import Response, as_reason
-from trunkline.health.web.shared_names import QUICK_ROUND_SECONDS
+from trunkline.health.web.shared_names import MISSING_PAGE, QUICK_ROUND_SECONDS
 from trunkline.health.web.symptoms import Baselines, Symptom
 from trunkline.health.web.visits import Visit
 from trunkline.reasons.reason import Reason
@@ -151,15 +151,16 @@ class PageCount:
 
 
 def observation_of(visit: Visit, response: Response, baselines: Baselines) -> Observation | None:
-    """How a response counts; None if it says nothing. A new 4xx may be meant only for this node, and what a web site
+    """How a response counts; None if it says nothing. Most 4xx may be meant only for this node, and what a web site
     has always had is no failure. A failure that an operator has accepted is a good response."""
     costly = {symptom: cause for symptom, cause in response.symptoms.items() if symptom.costs_page}
     new = [symptom for symptom in costly if not baselines.was_always_so(visit, symptom)]
     faults = [symptom for symptom in new if baselines.is_fault(visit, symptom)]
     for symptom in faults:
-        if symptom is not Symptom.CLIENT_ERROR:
+        if symptom is not Symptom.CLIENT_ERROR or response.status in MISSING_PAGE:
             return Observation(False, as_reason(costly[symptom]))
-    if faults or (response.fails and Symptom.FAILS not in new):
+    may_lack_site = any(baselines.may_be_unknown_name(visit, symptom) for symptom in new)
+    if faults or may_lack_site or (response.fails and Symptom.FAILS not in new):
         return None
     return Observation(True, as_reason(response.status or 0))
 

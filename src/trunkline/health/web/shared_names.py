@@ -1,9 +1,12 @@
-"""Finds the names that users type and whose home page no monitor asks for, and how often nodes ask for them."""
+"""Finds the names whose home pages nodes ask for besides the health checks, and says how often they do."""
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Iterable, Iterator
 from functools import cache
+from heapq import nsmallest
+from http import HTTPStatus
 from typing import NamedTuple
 
 from trunkline.documents.accepted_gap import AcceptedGap, name_for
@@ -25,6 +28,13 @@ REQUEST_GAP = 1.5
 
 MAX_BYTES_PER_SECOND = 8000
 """What a server sends to one node for these requests, on average."""
+
+MAX_OWN_NAMES = 1000
+"""How many access domains with the same pools can stand for themselves. A round for so many takes 25 minutes, so more
+would only cost time and memory."""
+
+MISSING_PAGE = (HTTPStatus.NOT_FOUND, HTTPStatus.GONE)
+"""The 4xx statuses for which a name leaves a server. Any other may be meant only for the node."""
 
 NO_WEB_SITE = "no_web_site"
 """The rule of `trunkline doctor` with whose gaps operators stop the requests for a name."""
@@ -52,23 +62,47 @@ class WebTask(NamedTuple):
     task: Task
     hosts: set[str]
     home_pages: set[str]
+    guarded_pages: set[str]
+    """The home pages whose loss fails a check, even if it is only a 404 or a refused certificate."""
+
+    def asks_for(self, host: str, domain: AccessDomain) -> bool:
+        """Whether nodes ask this address for the home page of a host, on behalf of an access domain."""
+        if domain.fail_over_alone:
+            return host not in self.guarded_pages
+        return host not in self.home_pages and (bool(domain.public_names) or host in self.hosts)
 
 
 def name_checks(config: Config) -> dict[str, list[NameCheck]]:
-    """The checks of all enabled access domains, by the name of the server. One without `public_names` stands for
-    itself if a check asks for it."""
+    """The checks of all enabled access domains, by the name of the server. One without `public_names` is asked for if
+    it stands for itself, or if a check has its name."""
     tasks_of = cache(lambda pools: list(web_tasks(pools, config)))
     checks: dict[str, list[NameCheck]] = {}
-    all_hosts = _hosts_of(monitor for monitor in config.monitors.values() if isinstance(monitor, WebMonitor))
-    for domain in config.access_domains.values():
-        is_known = domain.public_names or domain.name in all_hosts
-        for name in permitted_names(domain, config) if domain.enabled and is_known else ():
+    checked_hosts = _checked_hosts(config)
+    own_names = standing_for_themselves(config)
+    for key, domain in config.access_domains.items():
+        is_watched = key in own_names or domain.public_names or domain.name in checked_hosts
+        tasks = tasks_of(domain.settings.pool_names) if domain.enabled and is_watched else ()
+        for name in permitted_names(domain, config) if tasks else ():
             host = host_for(name)
-            for task, hosts, home_pages in tasks_of(domain.settings.pool_names):
-                if host and host not in home_pages and (domain.public_names or host in hosts):
-                    server = config.servers.of(task.address)
-                    checks.setdefault(server.name, []).append(NameCheck(name, domain.key, task))
+            for web_task in tasks:
+                if host and web_task.asks_for(host, domain):
+                    server = config.servers.of(web_task.task.address)
+                    checks.setdefault(server.name, []).append(NameCheck(name, key, web_task.task))
     return {server: sorted(of_server) for server, of_server in checks.items()}
+
+
+def standing_for_themselves(config: Config) -> set[str]:
+    """The keys of the access domains without `public_names` whose own names are asked for."""
+    by_pools: defaultdict[tuple[str, ...], list[str]] = defaultdict(list)
+    for key, domain in config.access_domains.items():
+        if domain.fail_over_alone and domain.enabled and not domain.public_names:
+            by_pools[domain.settings.pool_names].append(key)
+    return {key for keys in by_pools.values() for key in nsmallest(MAX_OWN_NAMES, keys)}
+
+
+def guessed_names(names: Iterable[str], config: Config) -> set[str]:
+    """The names that perhaps nobody types, because neither `public_names` nor a check has them."""
+    return {name for name in names if name not in config.domains_of_public_name} - _checked_hosts(config)
 
 
 def acceptance_times(config: Config) -> dict[str, float]:
@@ -94,8 +128,18 @@ def web_tasks(pool_names: tuple[str, ...], config: Config) -> Iterator[WebTask]:
         address = config.addresses[name]
         if address.enabled and not address.flatten and (monitors := dict(_web_monitors(address, config))):
             task, _ = max(monitors.items(), key=_likeness_to_users)
-            of_home_pages = (monitor for monitor in monitors.values() if monitor.path == "/")
-            yield WebTask(task, _hosts_of(monitors.values()), _hosts_of(of_home_pages))
+            of_home_pages = [monitor for monitor in monitors.values() if monitor.path == "/"]
+            strict = filter(_is_strict, of_home_pages)
+            yield WebTask(task, _hosts_of(monitors.values()), _hosts_of(of_home_pages), _hosts_of(strict))
+
+
+def _is_strict(monitor: WebMonitor) -> bool:
+    accepts_any_certificate = isinstance(monitor, HttpsMonitor) and not monitor.verify
+    return not (accepts_any_certificate or any(map(monitor.accepts, MISSING_PAGE)))
+
+
+def _checked_hosts(config: Config) -> set[str]:
+    return _hosts_of(monitor for monitor in config.monitors.values() if isinstance(monitor, WebMonitor))
 
 
 def _hosts_of(monitors: Iterable[WebMonitor]) -> set[str]:

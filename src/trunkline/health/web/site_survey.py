@@ -43,7 +43,7 @@ def survey(faults: NameFaults) -> SiteSurvey:
     never_served: list[SiteFault] = []
     for name, visits in faults.visits_of_name.items():
         if shared := [visit for visit in visits if visit.domain]:
-            never_served += _never_served(shared, faults)
+            never_served += () if faults.baselines.is_guessed(shared[0]) else _never_served(shared, faults)
             if {faults.results[visit].grade for visit in shared if visit in faults.results} == {Grade.WORKS}:
                 working.add(name)
             seen_servers = {faults.server_of[visit] for visit in shared if visit not in faults.obstacles}

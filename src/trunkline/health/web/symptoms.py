@@ -2,12 +2,16 @@
 
 An API may have no home page, and users may trust a private authority. So most symptoms are faults only at a site that
 has been seen without them, on any server and at any time. A fault therefore does not end by reaching all servers.
+
+If nobody types a name, each server answers it with a default site of its own. So for a name that is only guessed, the
+same server must have been seen without the symptom.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Set
 from enum import StrEnum
+from http import HTTPStatus
 
 from trunkline.health.web.visits import Site, Visit
 from trunkline.reasons.check_results import OF_OTHER_NAME
@@ -80,6 +84,9 @@ _PROBLEM_TYPES = {
     Symptom.EXPIRED_COPY: UNEXPECTED_STATUS,
 }
 
+APPLICATION_ERRORS = (HTTPStatus.INTERNAL_SERVER_ERROR, HTTPStatus.BAD_GATEWAY, HTTPStatus.GATEWAY_TIMEOUT)
+"""No server turns away an unknown name with these, unlike with 503."""
+
 SeenWithout = dict[Site, Mapping[Symptom, float]]
 
 
@@ -94,6 +101,7 @@ class Baselines:
         self.seen_without: SeenWithout = {}
         self.accepted_at: Mapping[str, float] = {}
         """By the id of the gap."""
+        self.guessed_names: Set[str] = frozenset()
 
     def learn(self, visit: Visit, absent: Iterable[Symptom]) -> bool:
         """Notes that a response lacks these symptoms. Returns whether that is news."""
@@ -105,7 +113,28 @@ class Baselines:
             if before.get(symptom) != acceptance:
                 self.seen_without[site] = {**before, symptom: acceptance}
                 is_news = True
+            self._learn_of_endpoint(visit, symptom)
         return is_news
+
+    def note_status(self, visit: Visit, status: int | None) -> None:
+        """An error of an application shows that the server has the site, so that it can be compared with others."""
+        if status in APPLICATION_ERRORS:
+            self._learn_of_endpoint(visit, Symptom.FAILS)
+
+    def _learn_of_endpoint(self, visit: Visit, symptom: Symptom) -> None:
+        if self.may_be_unknown_name(visit, symptom):
+            site = visit.site_at_endpoint
+            self.seen_without[site] = {**self.seen_without.get(site, {}), symptom: 0.0}
+
+    def is_guessed(self, visit: Visit) -> bool:
+        """Whether the visit asks for a name that perhaps nobody types."""
+        return bool(visit.domain) and visit.name in self.guessed_names
+
+    def may_be_unknown_name(self, visit: Visit, symptom: Symptom) -> bool:
+        """Whether the symptom may just be how this server treats a name that nobody types."""
+        if not (symptom.costs_page and self.is_guessed(visit)):
+            return False
+        return symptom not in self.seen_without.get(visit.site_at_endpoint, ())
 
     def pass_on(self, former: Site, present: Site) -> None:
         """Lets a site continue under another access domain or monitor."""
@@ -117,6 +146,8 @@ class Baselines:
 
     def is_fault(self, visit: Visit, symptom: Symptom) -> bool:
         """No browser accepts a wrong name. But the host that stands for a wildcard is invented, and may not exist."""
+        if self.may_be_unknown_name(visit, symptom):
+            return False
         if not symptom.may_be_meant:
             return True
         is_never_meant = symptom is Symptom.WRONG_NAME and not visit.name.startswith("*")

@@ -86,7 +86,7 @@ def warning_of(statuses_by_task: StatusesByTask, config: Config) -> Reason | Non
     first = statuses[0]
     more = len(statuses[MAX_NAMED:]) or None
     if first.is_failure:
-        return Reason("failed_site_passes", causes=causes, more=more, name=first.monitor)
+        return Reason("failed_site_passes", causes=causes, more=more)
     warning = Reason("unexpected_status", causes=causes, more=more, status=first.status)
     if first.is_expired_copy:
         return warning.with_remedy(Reason("bypass_cache"))

@@ -53,6 +53,11 @@ class Visit(NamedTuple):
         return self.name, self.domain.rpartition("/")[0] or self.task.monitor, self.location
 
     @property
+    def site_at_endpoint(self) -> Site:
+        """Like `site`, for a name that each server may treat in its own way."""
+        return self.name, f"at {self.endpoint}", self.location
+
+    @property
     def checked_page(self) -> Site:
         """Equal for the checks that should get the same status. A mistyped path is not compared with the former."""
         return self.name, f"{self.page}:{self.task.port}", self.location

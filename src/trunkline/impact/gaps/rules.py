@@ -27,7 +27,6 @@ RULES: Mapping[str, Callable[[Installation], Findings]] = {
     "fails_everywhere": sites.fails_everywhere,
     "check_of_other_name": sites.check_of_other_name,
     "unwatched_names": sites.unwatched_names,
-    "names_move_together": sites.names_move_together,
     "no_web_site": sites.no_web_site,
     "check_passes_3xx": failover.check_passes_3xx,
     "check_passes_4xx": failover.check_passes_4xx,

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Iterable, Set
 from itertools import islice
 
@@ -12,16 +11,14 @@ from trunkline.documents.editing.sharing import MAX_NAMES
 from trunkline.documents.monitors.host import host_for
 from trunkline.documents.monitors.http import HttpsMonitor, WebMonitor
 from trunkline.documents.values.ip_text import is_address
-from trunkline.health.web.shared_names import NO_WEB_SITE, name_checks
+from trunkline.health.web.shared_names import NO_WEB_SITE
 from trunkline.health.web.symptoms import Symptom
 from trunkline.health.web.unexpected_status import named_servers
 from trunkline.impact.gaps.installation import Finding, Findings, Installation, Unknown, set_command
 from trunkline.impact.problems.unwatched_names import likely_names, unwatched_domains
-from trunkline.impact.typed_names import typed_name
 from trunkline.reasons.reason import Reason
 from trunkline.reasons.shell import shell_arguments
 from trunkline.results.doctor import FieldChange
-from trunkline.steering.failing_pages import could_move_alone
 
 
 def fails_everywhere(installation: Installation) -> Findings:
@@ -47,30 +44,16 @@ def no_web_site(installation: Installation) -> Findings:
 
 
 def unwatched_names(installation: Installation) -> Findings:
-    """Names on shared pools that lack `public_names`. Those on the same pools are one gap."""
+    """Names on shared pools for which no server is asked. Those on the same pools are one gap."""
     config = installation.config
     domains = unwatched_domains(config)
     for names in _by_pools(islice(domains, MAX_NAMES), config):
-        summary = Reason("gap_unwatched_names", names=named_servers(names))
+        summary = Reason("gap_unwatched_names", names=named_servers(likely_names(name, config)[0] for name in names))
         remedy = Reason("close_unwatched_names", name=likely_names(names[0], config)[0])
         command = f"trunkline share --pools-of {shell_arguments(names[0])} {shell_arguments(*names)}"
         yield Finding(names[0], summary, remedy, [command])
     if next(domains, None):
         yield Unknown(Reason("unchecked_unwatched_names", count=MAX_NAMES))
-
-
-def names_move_together(installation: Installation) -> Findings:
-    """Watched names with several servers that lack `fail_over_alone`. Those on the same pools are one gap."""
-    config = installation.config
-    server_counts = Counter(
-        key for checks in name_checks(config).values() for key in {check.domain for check in checks}
-    )
-    domains = (config.access_domains[key] for key, count in server_counts.items() if count > 1)
-    for names in _by_pools((domain for domain in domains if could_move_alone(domain, config)), config):
-        typed = [typed_name(name, config) for name in names]
-        summary = Reason("gap_names_move_together", names=named_servers(typed))
-        command = set_command("domain", names[0], fail_over_alone=True)
-        yield Finding(names[0], summary, Reason("close_names_move_together"), [f"{command} --with-shared"])
 
 
 def _by_pools(domains: Iterable[AccessDomain], config: Config) -> Iterable[list[str]]:

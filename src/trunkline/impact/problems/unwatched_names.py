@@ -10,7 +10,7 @@ from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.documents.monitors.host import host_for
 from trunkline.documents.monitors.http import HttpsMonitor, WebMonitor
-from trunkline.health.web.shared_names import web_tasks
+from trunkline.health.web.shared_names import standing_for_themselves, web_tasks
 from trunkline.impact.typed_names import typed_names
 from trunkline.reasons.reason import Reason
 from trunkline.scenarios.way_in import alias_of
@@ -31,16 +31,21 @@ def likely_names(name: str, config: Config) -> tuple[str, ...]:
 
 
 def unwatched_domains(config: Config) -> Iterator[AccessDomain]:
-    """The enabled access domains without `public_names` that share addresses whose checks ask for another name."""
+    """The enabled access domains without `public_names` that share addresses whose checks ask for another name.
+
+    One that stands for itself counts only if users probably type another name.
+    """
     enabled = [domain for domain in config.access_domains.values() if domain.enabled]
     tasks_of = cache(lambda pool_names: list(web_tasks(pool_names, config)))
+    own_names = standing_for_themselves(config)
     users: Counter[str] = Counter()
     for pool_names, count in Counter(domain.settings.pool_names for domain in enabled).items():
         users.update({task.address: count for task, *_ in tasks_of(pool_names)})
     for domain in (domain for domain in enabled if not domain.public_names):
-        checked = [hosts for task, hosts, _ in tasks_of(domain.settings.pool_names) if users[task.address] > 1]
-        if checked:
-            own_hosts = set(map(host_for, (domain.name, *likely_names(domain.name, config))))
+        checked = [hosts for task, hosts, *_ in tasks_of(domain.settings.pool_names) if users[task.address] > 1]
+        likely = likely_names(domain.name, config) if checked else ()
+        if checked and not (domain.key in own_names and domain.name in likely):
+            own_hosts = set(map(host_for, (domain.name, *likely)))
             if any(own_hosts.isdisjoint(hosts) for hosts in checked):
                 yield domain
 

@@ -196,6 +196,7 @@ class PageRequests(Loop):
         if result.failure and check.place != self._record.location:
             faults.obstacles[visit] = result.failure  # the cause may be this node's route to the server
             return
+        faults.baselines.note_status(visit, result.status)
         for repeat in self.counts.add(visit, result, asked_at, check):
             if repeat.visit not in self.running:
                 self._queues[faults.server_of[repeat.visit]].repeat(repeat.visit, repeat.at, is_urgent=repeat.is_urgent)

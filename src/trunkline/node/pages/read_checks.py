@@ -1,6 +1,6 @@
 """Reads statuses and certificates from the checks that pass.
 
-Such a server stays in answers, because the others may have the same fault.
+They move no users, because the other servers may have the same fault.
 """
 
 from __future__ import annotations

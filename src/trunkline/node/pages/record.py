@@ -10,7 +10,7 @@ from pathlib import Path
 from trunkline.documents.config import Config
 from trunkline.health.resolution import NOTHING_RESOLVED
 from trunkline.health.web.name_faults import NameFault, NameFaults
-from trunkline.health.web.shared_names import acceptance_times
+from trunkline.health.web.shared_names import acceptance_times, guessed_names
 from trunkline.health.web.visits import find_visits
 from trunkline.node.disk.name_faults_file import SavedFault, SavedFaults, read_name_faults, write_name_faults
 from trunkline.node.loops.loop import Now
@@ -58,6 +58,7 @@ class PageRecord:
             self._resolutions = resolutions
             if is_first or visits != self.faults.server_of:
                 self.faults.expect(visits, now.monotonic)
+            self.faults.baselines.guessed_names = guessed_names(self.faults.visits_of_name, config)
             self.faults.accept(acceptance_times(config), now.monotonic)
 
     def _resume(self, saved: SavedFaults, now: float) -> None:

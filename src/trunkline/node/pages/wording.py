@@ -7,14 +7,12 @@ from collections.abc import Container, Iterable, Iterator, Mapping, Sequence, Se
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.documents.monitors.http import GATE_STATUSES
-from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.monitors.tls import TlsMonitor
 from trunkline.documents.pool import Address
 from trunkline.health.web.name_faults import FAULT_TYPES, NameFault, NameFaults
 from trunkline.health.web.response import Cause
 from trunkline.health.web.shared_names import NO_WEB_SITE
 from trunkline.health.web.site_survey import failing_everywhere
-from trunkline.health.web.symptoms import Symptom
 from trunkline.health.web.unexpected_status import MAX_NAMED, find_unexpected, named_servers, warning_of
 from trunkline.health.web.visits import Visit
 from trunkline.impact.problems.avoided_pages import AvoidedPage, causes_in_words, stranded_on
@@ -36,7 +34,6 @@ from trunkline.results.problem_types import (
     ProblemType,
 )
 from trunkline.snapshot.state import EngineState
-from trunkline.steering.failing_pages import could_move_alone
 
 MAX_DRAINED = 10
 """The most servers in the command that a message advises."""
@@ -125,7 +122,7 @@ def _without_page(warning: Finding | None, pages: Sequence[LostPage], faults: Na
         reason = Reason("page_fails_often", names=_names_of(pages), cause=causes_in_words(pages, config))
         return _about(problem_type, reason, pages)
     avoidable = with_other_server(pages, faults, config)
-    way_out = _way_out(avoidable, faults, config) if avoidable else None
+    way_out = _way_out(avoidable, config) if avoidable else None
     cause = warning.reason if warning else causes_in_words(pages, config)
     reason = Reason("users_without_page", names=_names_of(pages), cause=cause, way_out=way_out)
     return _about(problem_type, reason, pages, warning.objects if warning else None)
@@ -158,20 +155,11 @@ def _names_of(pages: Iterable[FailingPage]) -> Reason | None:
     return first_names(sorted({page.name for page in pages}))
 
 
-def _way_out(pages: Sequence[LostPage], faults: NameFaults, config: Config) -> Reason:
-    """With a private CA, `verify` would take all servers down."""
+def _way_out(pages: Sequence[LostPage], config: Config) -> Reason:
     servers = {page.address: config.servers.of(page.address) for page in pages}
     names = sorted({server.name if server.is_named else address for address, server in servers.items()})
     command = f"drain --reason 'no page' {shell_arguments(*names[:MAX_DRAINED])}"
-    checks = (page.visit for page in pages if page.problem_type is not UNEXPECTED_STATUS and not page.visit.domain)
-    trusted = (visit for visit in checks if not faults.baselines.was_always_so(visit, Symptom.UNTRUSTED))
-    monitors = (config.monitors[visit.task.monitor] for visit in trusted)
-    lenient = min((monitor.name for monitor in monitors if _could_verify(monitor)), default=None)
-    return Reason("move_users", command=command, more=len(names[MAX_DRAINED:]) or None, name=lenient)
-
-
-def _could_verify(monitor: Monitor) -> bool:
-    return isinstance(monitor, TlsMonitor) and not monitor.verify
+    return Reason("move_users", command=command, more=len(names[MAX_DRAINED:]) or None)
 
 
 def address_warning(address: str, domain: str, faults: NameFaults, config: Config) -> Reason | None:
@@ -211,7 +199,7 @@ def _reason(problem_type: ProblemType, shown: Shown, faults: NameFaults, config:
     if problem_type is SHARED_NAME_FAILS and remedy:
         return Reason("shared_name_fails_everywhere", causes=named, more=more, remedy=remedy)
     if problem_type is SHARED_NAME_FAILS:
-        return Reason("shared_name_fails", causes=named, more=more, name=_name_that_could_leave(serving, config))
+        return Reason("shared_name_fails", causes=named, more=more)
     if problem_type is not SERVER_CERTIFICATE_REFUSED:
         will_move = problem_type is SERVER_CERTIFICATE_EXPIRES and all(_moves_at_expiry(one, config) for one in serving)
         remedy = Reason("renew_before_failover") if will_move else None
@@ -226,13 +214,6 @@ def _moves_at_expiry(visit: Visit, config: Config) -> bool:
     address = config.addresses.get(visit.task.address)
     is_decisive = address is not None and address.mode == "auto" and len(address.monitors) == 1
     return is_decisive and not visit.domain and isinstance(monitor, TlsMonitor) and monitor.verify
-
-
-def _name_that_could_leave(shown: Shown, config: Config) -> str | None:
-    """The first name whose users `fail_over_alone` would have moved."""
-    failures = (visit for visit, fault in shown.items() if fault.symptom is Symptom.FAILS)
-    names = (visit.name for visit in failures if could_move_alone(config.access_domains[visit.domain], config))
-    return min(names, default=None)
 
 
 def _remedy_for_all_servers(shown: Shown, faults: NameFaults) -> Reason | None:

@@ -76,16 +76,11 @@ TEXTS = {
         "如果 {status} 符合预期，请将其列入 status_codes",
     ),
     "failed_site_passes": Text(
-        "{causes:‹; ›}[‹; ›and {more} more] | "
-        "repair the web site; `trunkline set monitor {name} status_threshold=400` moves users to servers that work",
-        "{causes:‹；›}[‹；›另有 {more} 项] | "
-        "请修复网站；运行 `trunkline set monitor {name} status_threshold=400` 可将用户切换到正常的服务器",
+        "{causes:‹; ›}[‹; ›and {more} more] | repair the web site", "{causes:‹；›}[‹；›另有 {more} 项] | 请修复网站"
     ),
     "site_fails_with_status": Text(
-        "the web site fails on {servers} with HTTP {status}[ (from {places:, })], but monitor {monitor} accepts that "
-        "and moves no users",
-        "{servers} 上的网站故障，返回 HTTP {status}[（探测点：{places:、}）]，但监控 {monitor} 仍判为正常，"
-        "不会切换用户",
+        "the web site fails on {servers} with HTTP {status}[ (from {places:, })], but monitor {monitor} accepts that",
+        "{servers} 上的网站故障，返回 HTTP {status}[（探测点：{places:、}）]，但监控 {monitor} 仍判为正常",
     ),
     "last_known_status": Text("when last seen up‹: ›{cause}", "最后一次判为正常时‹：›{cause}"),
     "unless_users_refused": Text(
@@ -202,9 +197,9 @@ TEXTS = {
     "browsers_refuse": Text("browsers refuse its certificate: {cause}", "浏览器会拒绝其证书：{cause}"),
     "refused_certificates": Text(
         "{causes:‹; ›}[‹; ›and {more} more] | install a certificate for that name, with its intermediate certificates. "
-        "If users type another name, make that the monitor's `host`. The server stays in answers",
+        "If users type another name, make that the monitor's `host`",
         "{causes:‹；›}[‹；›另有 {more} 项] | 请安装适用于该域名的证书及其中间证书。"
-        "如果用户输入的是另一个域名，请将其设为监控的 `host`。该服务器仍留在解析结果中",
+        "如果用户输入的是另一个域名，请将其设为监控的 `host`",
     ),
     "certificate_of_servers": Text("{servers}‹: ›{cause}", "{servers}‹：›{cause}"),
     "server_certificates": Text(

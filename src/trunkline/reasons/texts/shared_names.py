@@ -22,10 +22,8 @@ TEXTS = {
         "users of {names} get no page‹: ›{cause}[. {way_out}]", "用户无法打开 {names} 的页面‹：›{cause}[。{way_out}]"
     ),
     "move_users": Text(
-        "To move the users now, run `trunkline {command}`[, and drain {more} more]"
-        "[. With `trunkline set monitor {name} verify=true`, they leave such a server by themselves]",
-        "如需立即切走用户，请运行 `trunkline {command}`[，并将其余 {more} 台摘流]"
-        "[。运行 `trunkline set monitor {name} verify=true` 后，用户会自动避开此类服务器]",
+        "To move the users now, run `trunkline {command}`[, and drain {more} more]",
+        "如需立即切走用户，请运行 `trunkline {command}`[，并将其余 {more} 台摘流]",
     ),
     "page_being_confirmed": Text(
         "users of {names} got no page‹; ›{cause}", "用户此前无法打开 {names} 的页面‹；›{cause}"
@@ -36,11 +34,9 @@ TEXTS = {
     ),
     "shared_name_fails": Text(
         "{causes:‹; ›}[‹; ›and {more} more]‹. ›Other addresses do not have this fault, but no users move, because "
-        "the shared check passes | repair the web site on that server"
-        "[. To let the name leave such a server by itself, run `trunkline set domain {name} fail_over_alone=true`]",
+        "the shared check passes | repair the web site on that server",
         "{causes:‹；›}[‹；›另有 {more} 项]‹。›其他地址没有此故障，但共用的健康检查仍然通过，因此用户不会被切走 | "
-        "请修复该服务器上的站点"
-        "[。如需让域名自动切离此类服务器，请运行 `trunkline set domain {name} fail_over_alone=true`]",
+        "请修复该服务器上的站点",
     ),
     "fault_name_failed_over": Text(
         "[{names}: ]users are kept away[ from {servers}]", "[{names}：]用户已避开故障服务器[ {servers}]"
@@ -86,15 +82,6 @@ TEXTS = {
         "moving {name}[ and {more:more name|more names}] from a server on which the page fails would exceed the limit "
         "of {per_cent} %",
         "将 {name}[ 及另外 {more} 个域名]从页面故障的服务器切走，会超出 {per_cent}% 的阈值",
-    ),
-    "gap_names_move_together": Text("`fail_over_alone` is off for {names}", "{names} 未开启 `fail_over_alone`"),
-    "because_of_names_move_together": Text(
-        "if the page of one name fails on a server that passes its checks, its users stay on that server",
-        "如果某个域名的页面在健康检查仍通过的服务器上故障，其用户不会被切走",
-    ),
-    "close_names_move_together": Text(
-        "switch it on. One node then sends each server up to 40 requests a minute for these names",
-        "请开启该设置。之后会有一个节点为这些域名向每台服务器发送请求，每分钟最多 40 个",
     ),
     "shared_name_answers": Text(
         "{names} answers {status} on {servers}[‹; ›{gate} may come from a sign-in gateway or a firewall]",

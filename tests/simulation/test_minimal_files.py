@@ -1,0 +1,115 @@
+"""A file or a request without any option protects users, and moves nobody without need."""
+
+import httpx
+import pytest
+import yaml
+
+from tests.simulation.minimal_stage import BEGINS, NAME, PRIMARY, STANDBY, Reply, Site, play_site
+from tests.support import given
+from tests.support.node_process import running_node
+from tests.support.waiting import TIMEOUT
+from trunkline.client.documents import read_documents
+
+pytestmark = pytest.mark.slow
+
+BY_NAME = {"protocol": "https", "host": NAME}
+HEALTH = BY_NAME | {"path": "/health"}
+OTHER_CERTIFICATE = Reply(is_for_other_name=True)
+
+
+def always(reply):
+    return lambda asked: reply
+
+
+def home_page(reply, others=200):
+    """The default site and the health page have the status `others`."""
+    return lambda asked: reply if (asked.host, asked.path) == (NAME, "/") else Reply(others)
+
+
+def every_second_request(asked):
+    return home_page(Reply(502 if asked.count % 2 else 200))(asked)
+
+
+FAULTS = {
+    "502 behind a default host": (Site(later=home_page(Reply(502))), 60),
+    "502 from the start": (Site(usual=home_page(Reply(502)), standby=always(Reply())), 60),
+    "502 beside a good /health": (Site(HEALTH, later=home_page(Reply(502))), 60),
+    "502 of an API": (Site(usual=always(Reply(404)), later=home_page(Reply(502), others=404)), 60),
+    "404": (Site(later=home_page(Reply(404))), 60),
+    "410": (Site(later=home_page(Reply(410))), 60),
+    "404 of the checked page": (Site(BY_NAME, later=always(Reply(404))), 60),
+    "404 of the default host too": (Site(later=always(Reply(404))), 60),
+    "wrong certificate": (Site(later=always(OTHER_CERTIFICATE)), 60),
+    "wrong certificate of the checked page": (Site(BY_NAME, later=always(OTHER_CERTIFICATE)), 60),
+    "every second request": (Site(HEALTH, later=every_second_request), 120),
+}
+"""Each with the seconds after `BEGINS` within which users must get the standby."""
+
+CALM = {
+    "an API that always answers 404": Site(usual=always(Reply(404))),
+    "an API that is checked by name": Site(BY_NAME, usual=always(Reply(404))),
+    "origins with a certificate for another name": Site(usual=always(OTHER_CERTIFICATE)),
+    "such origins that are checked by name": Site(BY_NAME, usual=always(OTHER_CERTIFICATE)),
+    "a page that takes 3 s": Site(later=always(Reply(seconds=3))),
+    "no web site on web servers": Site(usual=home_page(Reply(None))),
+    "no web site, with TCP": Site({"protocol": "tcp", "port": 1883}),
+    "no web site, with ICMP": Site({"protocol": "ping"}),
+    "no web site, without a monitor": Site({}),
+}
+
+UNKNOWN_NAME = {"404": Reply(404), "503": Reply(503), "closed": Reply(None), "certificate": OTHER_CERTIFICATE}
+"""How servers turn away a name that nobody types."""
+
+
+@pytest.fixture(scope="module")
+def documents_of(tmp_path_factory):
+    """Returns what a node stores for the request of a site, which must be what its file gives."""
+
+    def documents_of(site):
+        in_file = read_documents(yaml.safe_dump(site.sections))
+        body = site.sections | {"zones": [given.zone("example.com").without_defaults()]}
+        written = http.post("/v1/apply", json=body, headers={"Prefer": "no-trial"})
+        assert written.is_success, written.text
+        stored = read_documents(http.get("/v1/documents").text)
+        assert [document for document in in_file if document not in stored] == []
+        return [document for document in stored if document in in_file]
+
+    with running_node(tmp_path_factory.mktemp("node")) as node:
+        headers = {"Authorization": f"Bearer {node.token}"}
+        with httpx.Client(base_url=node.url, headers=headers, timeout=TIMEOUT) as http:
+            yield documents_of
+
+
+def severities(stage):
+    return {alert["severity"] for message in stage.messages for alert in message.alerts}
+
+
+@pytest.mark.parametrize(("site", "within"), FAULTS.values(), ids=FAULTS)
+def test_users_leave_a_fault(documents_of, site, within):
+    stage = play_site(site, documents_of(site), BEGINS + within + 30)
+    (_, first), (moved_at, second) = stage.moves
+    assert (first, second) == (PRIMARY, STANDBY)
+    assert moved_at <= BEGINS + within
+    assert severities(stage) == {"warning"}
+
+
+@pytest.mark.parametrize("site", CALM.values(), ids=CALM)
+def test_nobody_moves_or_is_paged_for_a_harmless_site(documents_of, site):
+    stage = play_site(site, documents_of(site), 300)
+    assert [server for _, server in stage.moves] == [PRIMARY]
+    assert "critical" not in severities(stage)
+
+
+@pytest.mark.parametrize("reply", UNKNOWN_NAME.values(), ids=UNKNOWN_NAME)
+def test_servers_may_differ_in_how_they_treat_a_name_that_nobody_types(reply):
+    site = Site(usual=home_page(reply), standby=always(Reply()))
+    stage = play_site(site, read_documents(yaml.safe_dump(site.sections)), 300)
+    assert stage.requests[PRIMARY] > 10
+    assert ([server for _, server in stage.moves], stage.messages, stage.problems) == ([PRIMARY], [], ())
+
+
+def test_a_server_that_has_never_had_the_page_is_no_replacement():
+    site = Site(later=home_page(Reply(502)), standby=home_page(Reply(404)))
+    stage = play_site(site, read_documents(yaml.safe_dump(site.sections)), 300)
+    assert [server for _, server in stage.moves] == [PRIMARY]
+    assert "critical" in severities(stage)
