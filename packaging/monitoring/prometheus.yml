@@ -7,4 +7,4 @@ scrape_configs:
   - job_name: trunkline
     scrape_interval: 15s
     static_configs:
-      - targets: ["127.0.0.1:8300"]  # the API of each node
+      - targets: ["127.0.0.1:8300"]  # the node on this machine; for each other node, the address of its --metrics

@@ -15,7 +15,7 @@ import pytest
 
 from tests.support.given import TUTORIAL, address, domain, monitor, override, pool, zone
 from tests.support.node_process import NodeProcess, running_node
-from tests.support.waiting import TIMEOUT
+from tests.support.waiting import TIMEOUT, eventually
 from trunkline.client import Client
 from trunkline.documents.reading.read import read_texts
 from trunkline.documents.zones.zone import Zone
@@ -104,6 +104,17 @@ def test_a_node_that_waits_for_its_first_checks_is_not_ready(tmp_path: Path, sil
         assert (answer.status_code, answer.json()["ready"]) == (503, False)
         with pytest.raises((NotReady, StoreUnreadable)):
             client.plan([])
+
+
+def test_readiness_names_problems_only_to_this_machine_or_a_token(gtm: Client, http: httpx.Client) -> None:
+    gtm.apply({"contact_groups": [{"name": "dead", "channels": [{"url": "json://127.0.0.1:1/"}]}]})
+    gtm.test_contact_group("dead")
+    url = http.base_url.join("/readyz")
+    eventually(lambda: "channel_fails" in httpx.get(url, verify=False, timeout=TIMEOUT).text)
+    stranger = {"X-Forwarded-For": "192.0.2.7"}
+    response = httpx.get(url, headers=stranger, verify=False, timeout=TIMEOUT)
+    assert (response.status_code, response.json()["problems"]) == (200, [])
+    assert "channel_fails" in http.get(url, headers=stranger).text
 
 
 def test_the_tutorial_can_be_applied_over_http(gtm: Client) -> None:

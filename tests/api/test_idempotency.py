@@ -81,7 +81,9 @@ def test_a_refused_request_does_not_use_up_its_key(gtm: Client, http: httpx.Clie
 
 
 def test_repeated_token_requests_never_reveal_the_secret_again(gtm: Client, http: httpx.Client) -> None:
-    responses = [http.post("/v1/tokens", json={"name": "eve"}, headers={ONCE: "make eve"}) for _ in range(2)]
+    responses = [
+        http.post("/v1/tokens", json={"name": "eve", "role": "admin"}, headers={ONCE: "make eve"}) for _ in range(2)
+    ]
     assert [response.status_code for response in responses] == [201, 201]
     assert responses[0].json()["secret"]
     assert responses[1].json() == {

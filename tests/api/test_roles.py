@@ -181,7 +181,7 @@ def test_channel_urls_are_only_visible_to_admins(gtm: Client, clients: Mapping[R
         assert responses["/history"].json()[0]["changes"] == [
             {"kind": "contact_group", "key": "on-call", "before": {}, "after": {}, "title": ""}
         ]
-    assert SECRET in str(gtm.documents().body)
+    assert SECRET in str(gtm.documents(secrets=True).body)
     assert SECRET in str(gtm.history(limit=2))
 
 
@@ -227,7 +227,7 @@ def test_credentials_of_monitors_are_hidden_from_viewers(
 ) -> None:
     gtm.apply([MONITOR, address("a")])
     gtm.put(MONITOR.model_copy(update={"remark": "of the shop"}))
-    reading = ("/documents", "/monitors", "/monitors/web", "/history", "/rollback?revision=1")
+    reading = ("/documents?secrets=true", "/monitors", "/monitors/web", "/history", "/rollback?revision=1")
     found = {role: [clients[role].get(f"/v1{path}").text for path in reading] for role in (Role.VIEWER, Role.OPERATOR)}
     assert [SECRET in text for text in found[Role.VIEWER]] == [False] * 5
     assert [SECRET in text for text in found[Role.OPERATOR]] == [True] * 4 + [False]
@@ -238,10 +238,10 @@ def test_credentials_of_monitors_are_hidden_from_viewers(
     assert operator.put(unchanged).documents == ()
 
 
-def test_an_export_without_secrets_can_be_applied(gtm: Client, node: NodeProcess) -> None:
+def test_an_export_hides_secrets_and_can_be_applied(gtm: Client, http: httpx.Client) -> None:
     gtm.apply([GROUP, MONITOR, address("a")])
-    exported = gtm.documents(secrets=False).body
-    assert SECRET not in str(exported)
+    exported = gtm.documents().body
+    assert SECRET not in str(exported) + http.get("/v1/documents").text
     documents = documents_of(read_data(exported))
     assert gtm.plan(documents).documents == ()
     changed = [document.model_copy(update={"remark": "new"}) for document in documents]
@@ -288,16 +288,15 @@ def test_a_token_shows_what_it_may_do(gtm: Client, viewer: Client) -> None:
     assert {"POST /apply", "DELETE /tokens/{name}"} <= set(of_admin.routes) - set(of_viewer.routes)
 
 
-def test_tokens_without_a_role_are_admins(gtm: Client) -> None:
+def test_stored_tokens_without_a_role_are_admins() -> None:
     stored = {"name": "old", "hash": "0" * 64, "created": 1.0}
     assert Token.model_validate(stored).role is Role.ADMIN
     assert Token.model_validate(stored).model_dump(exclude_defaults=True) == stored
-    assert gtm.create_token("script").role == "admin"
-    gtm.revoke_token("script")
 
 
-def test_an_unknown_role_is_refused(http: httpx.Client) -> None:
-    refused = http.post("/v1/tokens", json={"name": "x", "role": "root"})
+@pytest.mark.parametrize("fields", [{}, {"role": "root"}])
+def test_a_missing_or_unknown_role_is_refused(http: httpx.Client, fields: dict[str, str]) -> None:
+    refused = http.post("/v1/tokens", json={"name": "x", **fields})
     assert refused.status_code == 422
     assert refused.json()["problems"][0]["field"] == "role"
 

@@ -52,11 +52,11 @@ def test_an_empty_parameter_is_refused(http: httpx.Client, parameter: str) -> No
 
 def test_an_unknown_token_field_suggests_the_known_one(http: httpx.Client) -> None:
     refused = http.post("/v1/tokens", json={"name": "a", "rol": "viewer"}).json()
-    assert refused["problems"][0]["remedy"] == "did you mean role?"
+    assert refused["problems"][-1]["remedy"] == "did you mean role?"
 
 
 def test_a_token_name_needs_visible_characters(http: httpx.Client) -> None:
-    refused = http.post("/v1/tokens", json={"name": "a\u200bb"})
+    refused = http.post("/v1/tokens", json={"name": "a\u200bb", "role": "viewer"})
     assert (refused.status_code, refused.json()["problems"][0]["remedy"]) == (422, "write ab")
 
 

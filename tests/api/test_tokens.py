@@ -7,9 +7,11 @@ import time
 
 import httpx
 import pytest
+from fastapi import Request
 
 from tests.support.expiry import until_expired
 from tests.support.node_process import NodeProcess
+from trunkline.api.access import is_from_this_machine
 from trunkline.client import Client
 from trunkline.documents.monitors.monitor import Location
 from trunkline.errors import Conflict, DocumentError, Forbidden, NotFound, StillReferenced, Unauthorized
@@ -35,8 +37,35 @@ def test_health_routes_need_no_token(node: NodeProcess, path: str) -> None:
     assert httpx.get(node.url + path, timeout=60, verify=False).status_code == 200
 
 
+@pytest.mark.parametrize(
+    "headers",
+    [{"X-Forwarded-For": "192.0.2.7"}, {"X-Forwarded-For": "127.0.0.1"}, {"Via": "1.1 a"}, {"Host": "gtm.example.com"}],
+)
+def test_metrics_need_a_token_through_a_proxy(node: NodeProcess, http: httpx.Client, headers: dict[str, str]) -> None:
+    assert httpx.get(f"{node.url}/metrics", headers=headers, timeout=60, verify=False).status_code == 401
+    assert "trunkline_ready" in http.get("/metrics", headers=headers).text
+
+
+@pytest.mark.parametrize(
+    ("peer", "host", "version", "is_local"),
+    [
+        ("127.0.0.1", "localhost:8300", "1.1", True),
+        ("::1", "[::1]:8300", "1.1", True),
+        ("::ffff:127.0.0.1", "127.0.0.1:8300", "1.1", True),
+        (None, "localhost", "1.1", True),
+        ("192.0.2.7", "127.0.0.1:8300", "1.1", False),
+        ("::ffff:192.0.2.7", "localhost", "1.1", False),
+        ("127.0.0.1", "127.0.0.1:8300", "1.0", False),
+        ("127.0.0.1", "[", "1.1", False),
+    ],
+)
+def test_which_requests_are_from_this_machine(peer: str | None, host: str, version: str, is_local: bool) -> None:
+    scope = {"type": "http", "path": "/metrics", "http_version": version, "headers": [(b"host", host.encode())]}
+    assert is_from_this_machine(Request(scope | {"client": (peer, 1) if peer else None})) is is_local
+
+
 def test_a_token_is_valid_until_it_is_revoked(node: NodeProcess, gtm: Client) -> None:
-    token = gtm.create_token("alice")
+    token = gtm.create_token("alice", role="admin")
     with node.client(token.secret) as alice:
         assert alice.status().ready
         gtm.revoke_token("alice")
@@ -45,7 +74,7 @@ def test_a_token_is_valid_until_it_is_revoked(node: NodeProcess, gtm: Client) ->
 
 
 def test_an_expired_token_is_refused(node: NodeProcess, gtm: Client) -> None:
-    token = until_expired(lambda end: gtm.create_token("brief", expires=end))
+    token = until_expired(lambda end: gtm.create_token("brief", role="admin", expires=end))
     with node.client(token.secret) as brief, pytest.raises(Unauthorized, match="the token brief expired on"):
         brief.status()
     assert [token.expired for token in gtm.tokens() if token.name == "brief"] == [True]
@@ -105,7 +134,7 @@ def test_refused_requests_are_counted_by_reason(node: NodeProcess, gtm: Client) 
 
 
 def test_tokens_are_listed_without_their_secrets(gtm: Client) -> None:
-    secret = gtm.create_token("bob").secret
+    secret = gtm.create_token("bob", role="admin").secret
     listed = gtm.tokens()
     gtm.revoke_token("bob")
     assert [token.name for token in listed] == ["bob", "local"]
@@ -114,17 +143,17 @@ def test_tokens_are_listed_without_their_secrets(gtm: Client) -> None:
 
 def test_a_token_name_can_be_used_only_once(gtm: Client) -> None:
     with pytest.raises(Conflict, match="local"):
-        gtm.create_token("local")
+        gtm.create_token("local", role="admin")
 
 
 @pytest.mark.parametrize(("name", "expires"), [("", None), ("a/b", None), ("late", 1.0), ("in milliseconds", 1.8e12)])
 def test_an_invalid_token_request_is_refused(gtm: Client, name: str, expires: float | None) -> None:
     with pytest.raises(DocumentError):
-        gtm.create_token(name, expires=expires)
+        gtm.create_token(name, role="admin", expires=expires)
 
 
 def test_an_expiry_must_be_finite(http: httpx.Client) -> None:
-    assert http.post("/v1/tokens", content='{"name": "endless", "expires": 1e999}').status_code == 422
+    assert http.post("/v1/tokens", content='{"name": "endless", "role": "viewer", "expires": 1e999}').status_code == 422
 
 
 def test_the_token_of_the_state_folder_cannot_be_revoked(gtm: Client) -> None:

@@ -23,7 +23,8 @@ CASES: list[tuple[int, str | list[str], str]] = [
     (2, ["override", "server-mobile", "down", "--reason", " "], "--reason"),
     (2, "override server-mobile sideways --reason x", "sideways"),
     (2, "explain gtm.example.com", "--from"),
-    (2, "token create bob --expires soon", "90d"),
+    (2, "token create bob", "--role"),
+    (2, "token create bob --role viewer --expires soon", "90d"),
     (2, "override server-mobile sideways", "'up|down|clear': 'sideways' is not one of"),
     (2, "rollback x", "'revision': should be a whole number"),
     (2, "log history --limit 0", "should be 1 or more"),
@@ -35,7 +36,7 @@ CASES: list[tuple[int, str | list[str], str]] = [
     (2, "show --url http://[::1", "is not a URL"),
     (3, "explain gtm.example.com --from nobody", "query: from: "),
     (3, "override a/b down --reason x", "override a/b: name: 'a/b' is not a valid name"),
-    (3, "token create bob --expires 999999999d", "token: expires: "),
+    (3, "token create bob --role viewer --expires 999999999d", "token: expires: "),
     (3, ["probe", "bad name"], "query: name: 'bad name' is not a domain name: there is a space in it"),
     (3, ["explain", "bad name", "--from", "192.0.2.1"], "query: name: "),
     (4, "probe gtm.example.com --line nowhere", "there is no line nowhere; `trunkline lines tree` lists them"),
@@ -57,7 +58,11 @@ CASES: list[tuple[int, str | list[str], str]] = [
     (4, "log history zone exmple.com", "and never was: did you mean example.com?"),
     (4, "log answers --key gtn.example.com", "did you mean gtm.example.com?"),
     (5, "delete pool Mobile", "gtm.example.com/A"),
-    (5, "token create local", "the token local already exists, and a token cannot be changed: choose another name, or"),
+    (
+        5,
+        "token create local --role viewer",
+        "the token local already exists, and a token cannot be changed: choose another name, or",
+    ),
     (6, "show --token wrong", "token"),
     (6, "show --state .", "no token in token: give --state or --token, or set TRUNKLINE_STATE or TRUNKLINE_TOKEN"),
     (6, "apply broken.yaml --state .", "no token in token: give --state or --token"),  # before files are read
@@ -141,7 +146,7 @@ def test_the_exit_code_of_a_plan_can_show_that_there_are_changes(run: Run, text:
 
 
 def test_an_expired_token_is_reported(run: Run, gtm: Client) -> None:
-    secret = until_expired(lambda end: gtm.create_token("brief", expires=end)).secret
+    secret = until_expired(lambda end: gtm.create_token("brief", role="admin", expires=end)).secret
     ended = run("show", TRUNKLINE_TOKEN=secret)
     gtm.revoke_token("brief")
     assert (ended.exit_code, ended.stderr.partition(" on ")[0]) == (6, "the token brief expired")

@@ -91,7 +91,7 @@ TYPED = [
     "lines rollback",
     "lines remove list --dry-run",
     "export",
-    "token create carol",
+    "token create carol --role viewer",
     "token list",
     "token revoke carol",
     "token whoami",

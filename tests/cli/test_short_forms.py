@@ -104,7 +104,7 @@ def test_undo_alone_suggests_the_last_change_and_changes_nothing(
     run: Run, gtm: Client, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     revision = gtm.patch("pool", "Mobile", {"enabled": False}, why="new racks").revision
-    gtm.create_token("cannot-be-undone")
+    gtm.create_token("cannot-be-undone", role="admin")
     gtm.revoke_token("cannot-be-undone")
     monkeypatch.setattr(user_writes, "PAGE", 2)
     result = run("undo")

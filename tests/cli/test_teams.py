@@ -14,7 +14,7 @@ def test_a_team_is_shown_and_survives_an_export(run: Run) -> None:
         "addresses: [{name: web, endpoint: 192.0.2.1}]\nmonitors: [{name: ping, protocol: ping}]"
     )
     assert run("apply", "teams.yaml").exit_code == 0
-    secret = run("token", "create", "ann", "--team", "shop").stdout.strip()
+    secret = run("token", "create", "ann", "--role", "operator", "--team", "shop").stdout.strip()
     assert "operator in team shop" in run("token", "whoami", TRUNKLINE_TOKEN=secret).stdout
     assert run("apply", "shop.yaml", TRUNKLINE_TOKEN=secret).exit_code == 0
     assert run("delete", "team", "shop", "--yes", TRUNKLINE_TOKEN=secret).exit_code == 12
@@ -48,7 +48,10 @@ def test_two_teams_work_side_by_side(run: Run, gtm: Client) -> None:
     Path("shop.yaml").write_text(file_of("shop", "192.0.2.1"))
     Path("video.yaml").write_text(file_of("video", "192.0.2.1", "192.0.2.2"))
     assert run("apply", "platform.yaml").exit_code == 0
-    secrets = {team: run("token", "create", team, "--team", team).stdout.strip() for team in ("shop", "video")}
+    secrets = {
+        team: run("token", "create", team, "--role", "operator", "--team", team).stdout.strip()
+        for team in ("shop", "video")
+    }
 
     def run_as(team: str, *arguments: str) -> str:
         result = run(*arguments, TRUNKLINE_TOKEN=secrets[team], TZ="UTC", COLUMNS="200")

@@ -40,6 +40,7 @@ def test_an_internal_error_of_a_button_is_shown(
         page = person.new_page()
         Console(url).open_page_as(page, "/settings?part=tokens", console.token)
         page.get_by_role("button", name=new).press("Enter")
+        page.get_by_role("radio").first.click()
         page.get_by_label(label).fill("watcher")
         page.keyboard.press("Enter")
         expect(page.get_by_role("alert").filter(has_text=message)).to_contain_text("KeyError('planted')")

@@ -83,8 +83,8 @@ def test_an_invitation_is_refused_with_its_cause(changes: list[ConfigChange], co
         ([invited(NODE, "ns1")], "name_of_node"),
         ([invited(AGENT, "ns2")], "name_of_node"),
         ([*BEIJING, invited(NODE, "beijing")], "name_of_agent"),
-        ([create_token("joined-ns3", "other"), invited(NODE, "ns3")], "token_taken"),
-        ([invited(NODE, "ns3"), create_token("joined-ns3", "other"), used(NODE)], "token_taken"),
+        ([create_token("joined-ns3", "other", role=Role.ADMIN), invited(NODE, "ns3")], "token_taken"),
+        ([invited(NODE, "ns3"), create_token("joined-ns3", "other", role=Role.ADMIN), used(NODE)], "token_taken"),
     ],
 )
 def test_a_name_that_is_taken_is_refused(changes: list[ConfigChange], code: str) -> None:
@@ -99,7 +99,7 @@ def test_an_unknown_line_is_refused_when_the_invitation_is_made() -> None:
 
 
 def test_a_node_that_is_replaced_loses_its_tokens_when_its_successor_joins() -> None:
-    first = invited(NODE, "ns2"), used(NODE), create_token("local-ns2", "of its folder")
+    first = invited(NODE, "ns2"), used(NODE), create_token("local-ns2", "of its folder", role=Role.ADMIN)
     waiting = after(*first, invited(NODE, "ns2", secret="newer"))
     assert waiting.tokens.keys() == {"joined-ns2", "local-ns2"}
     replaced = after(used(NODE, secret="newer", token="new"), config=waiting)
@@ -126,7 +126,10 @@ def test_a_renamed_location_warns_of_its_agent_and_a_new_agent_revokes_the_old_t
 
 
 def test_the_token_of_a_nodes_state_folder_is_revocable_only_once_the_node_is_not_listed() -> None:
-    config = after(create_token("local-ns2", "of its folder"), create_token("local-ns9", "of a removed node"))
+    config = after(
+        create_token("local-ns2", "of its folder", role=Role.ADMIN),
+        create_token("local-ns9", "of a removed node", role=Role.ADMIN),
+    )
     with pytest.raises(StillReferenced, match=r"node ns2.*remove that file.*trunkline nodes remove ns2"):
         after(revoke_token("local-ns2"), config=config)
     assert after(revoke_token("local-ns9"), config=config).tokens.keys() == {"local-ns2"}

@@ -36,7 +36,7 @@ def node(folder: Path) -> Iterator[Program]:
 def test_node_as_nobody_answers_on_port_53_writes_its_state_and_can_be_replaced(node: Program) -> None:
     threads_run_as_nobody(node.pid)
     assert node.response("192.0.2.53", "no.such.zone").rcode().name == "REFUSED"
-    assert node.run("token", "create", "alice").returncode == 0
+    assert node.run("token", "create", "alice", "--role", "viewer").returncode == 0
     assert {path.stat().st_uid for path in (node.state, *node.state.iterdir())} == {NOBODY}
     node.replace()
     threads_run_as_nobody(node.pid)

@@ -13,6 +13,7 @@ from trunkline.control.documents import rollback as restoring
 from trunkline.control.documents import undo as undoing
 from trunkline.control.documents.change import NO_PRECONDITION, Precondition
 from trunkline.control.documents.submit import submit
+from trunkline.documents.role import Role
 
 
 async def request(node, change, precondition=NO_PRECONDITION, *, by=ANN, why="", idempotency_key=None):
@@ -66,7 +67,7 @@ async def plan_rename(node, key, new):
 async def create_token(node, name, **fields):
     """Returns the secret."""
     secret = tokens.new_secret()
-    await request(node, tokens.create_token(name, secret, **fields))
+    await request(node, tokens.create_token(name, secret, role=Role.ADMIN, **fields))
     return secret
 
 

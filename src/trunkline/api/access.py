@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+from ipaddress import ip_address
 from typing import Annotated
 
 from fastapi import Depends, Query, Request
@@ -16,6 +18,8 @@ from trunkline.reasons.reason import Reason
 from trunkline.replication.same_name import OWN_URL, PROCESS_HEADER
 
 _bearer = HTTPBearer(auto_error=False, description="a token from `trunkline token create`")
+
+PROXY_HEADERS = ("forwarded", "via", "x-forwarded-for", "x-forwarded-host", "x-forwarded-proto", "x-real-ip")
 
 
 async def _this_node(request: Request) -> Node:
@@ -46,10 +50,30 @@ async def authenticated_caller(
 
 async def require_reader(request: Request, node: Node) -> None:
     """Raises Unauthorized or Forbidden unless the request has a token that may read. This is for routes such as
-    /metrics, which need a token only if the node was started with certain options."""
+    /metrics, which some clients may read without one."""
     caller = await authenticated_caller(request, node, await _bearer(request))
     if caller.role not in VIEWERS:
         raise refusal(caller, VIEWERS)
+
+
+def is_from_this_machine(request: Request) -> bool:
+    """Whether a program on this machine sent the request itself.
+
+    A reverse proxy on this machine connects from loopback too. It shows by a header that it adds, by the `Host` of its
+    client, or by HTTP/1.0, which nginx speaks if it is told nothing.
+    """
+    if request.scope["http_version"] == "1.0" or any(header in request.headers for header in PROXY_HEADERS):
+        return False
+    is_unix_socket = request.client is None
+    host = re.sub(r":\d+$", "", request.headers.get("host", "")).strip("[]")
+    return (is_unix_socket or _is_loopback(client_address(request))) and _is_loopback(host)
+
+
+def _is_loopback(host: str) -> bool:
+    try:
+        return ip_address(host).is_loopback
+    except ValueError:
+        return host == "localhost"
 
 
 Caller = Annotated[Principal, Depends(authenticated_caller)]

@@ -104,7 +104,8 @@ def create_app(parts: Parts) -> FastAPI:
     app.state.provider_watch = parts.provider_watch
     app.state.stopping = parts.stopping
     app.state.access_log = AccessLog()
-    app.state.metrics_need_token = False
+    app.state.is_metrics_address = False
+    app.state.has_metrics_address = False
     app.state.metrics = Metrics(parts.node, parts.members, app.state.access_log)
     app.state.sign_in_limits = SignInLimits()
     app.state.process_id = token_hex(4)
@@ -135,14 +136,14 @@ def create_metrics_app(app: FastAPI) -> FastAPI:
     """Creates the application for the separate metrics address. It serves the metrics and health of the same node,
     without a token.
 
-    As a side effect, the main application `app` requires a token for its metrics from now on.
+    As a side effect, the main application `app` requires a token for its metrics from now on, also from loopback.
     """
     metrics_app = FastAPI(title="trunkline", version=__version__, openapi_url=None, routes=health.router.routes)
     metrics_app.add_route(OPENAPI_PATH, read_description, include_in_schema=False)
     for name in ("node", "metrics", "access_log"):
         setattr(metrics_app.state, name, getattr(app.state, name))
-    metrics_app.state.metrics_need_token = False
-    app.state.metrics_need_token = True
+    metrics_app.state.is_metrics_address = True
+    app.state.has_metrics_address = True
     translate_errors(metrics_app)
     return metrics_app
 

@@ -46,8 +46,8 @@ class NewToken(Part):
     """A token to create."""
 
     name: Name
+    role: Role = Field(description="its permissions")
     expires: float | None = Field(None, le=MAX_EXPIRES, description="seconds since the epoch; default: never")
-    role: Role = Field(Role.ADMIN, description="its permissions")
     place: str | None = Field(None, description="the only location that an agent's token may report for; default: any")
     teams: tuple[Name, ...] = Field(
         (), max_length=100, description="limits an operator to what these teams own; default: no limit"

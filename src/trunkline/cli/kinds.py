@@ -13,9 +13,9 @@ import typer
 from trunkline.cli.completion import offered
 from trunkline.cli.node_address import DEFAULT_STATE, DEFAULT_URL, find_node, given_token, token_for
 from trunkline.cli.saved_logins import saved_login
-from trunkline.client import Client
+from trunkline.client import Client, Json
 from trunkline.client.http import PAGE
-from trunkline.documents.kind_names import ACCESS_DOMAIN_TYPES, OPERATIONS, SECTION_OF
+from trunkline.documents.kind_names import ACCESS_DOMAIN_TYPES, KINDS_WITH_SECRETS, OPERATIONS, SECTION_OF
 from trunkline.errors import NotFound, TrunklineError
 from trunkline.reasons.reason import Reason, reason_of
 from trunkline.reasons.shell import shell_word
@@ -276,3 +276,12 @@ def _just_before(text: str) -> str:
     previous_letter = chr(ord(text[-1]) - 1)
     highest_character = "\U0010ffff"
     return f"{text[:-1]}{previous_letter}{highest_character}"
+
+
+def hide_secrets(kind: str, body: Json) -> Json:
+    """An object with placeholders for its secrets. The output of commands ends up in tickets and logs."""
+    if kind not in KINDS_WITH_SECRETS or not body:
+        return body
+    from trunkline.documents.secrets import body_without_secrets  # slow to import
+
+    return body_without_secrets(kind, body)

@@ -99,11 +99,10 @@ class DocumentClient(HttpConnection):
         path = path_of(kind, key)
         return self.write(results.documents.ApplyResult, "DELETE", path, query, headers=_condition(expected))
 
-    def documents(self, *, secrets: bool = True, teams: Sequence[str] = ()) -> Fetched[Json]:
+    def documents(self, *, secrets: bool = False, teams: Sequence[str] = ()) -> Fetched[Json]:
         """All documents by section, at one revision of the store. Without `secrets`, placeholders replace secrets.
         With `teams`, only the part of these teams; "" is what no team owns."""
-        query: dict[str, Any] = {} if secrets else {"secrets": False}
-        return _fetched(self.request("GET", "/v1/documents", params={**query, "team": list(teams)}))
+        return _fetched(self.request("GET", "/v1/documents", params={"secrets": secrets, "team": list(teams)}))
 
     def rollback(self, revision: int, *, why: str = "", expected: int | None = None) -> results.documents.ApplyResult:
         """Atomically restores all documents as they were at that revision; `expected` is the revision of the store."""

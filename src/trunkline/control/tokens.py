@@ -77,8 +77,8 @@ def create_token(
     name: str,
     secret: str,
     *,
+    role: Role,
     expires: float | None = None,
-    role: Role = Role.ADMIN,
     location: str | None = None,
     teams: Sequence[str] = (),
 ) -> ConfigChange:

@@ -38,3 +38,6 @@ _PLURALS = {"place": "locations", "contact_group": "contacts"}
 def plural_of(kind: str) -> str:
     """What several objects of a kind are called in a sentence: `access domains`."""
     return _PLURALS.get(kind) or SECTION_OF.get(kind, kind).replace("_", " ")
+
+
+KINDS_WITH_SECRETS = ("monitor", "zone", "settings", "contact_group")

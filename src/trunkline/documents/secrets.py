@@ -17,6 +17,7 @@ from typing import Any, TypeVar, cast
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import Channel, ContactGroup
 from trunkline.documents.document import Document
+from trunkline.documents.kind_names import KINDS_WITH_SECRETS
 from trunkline.documents.monitors.monitor import GUARDED_FIELDS, Monitor
 from trunkline.documents.monitors.tls import TlsMonitor
 from trunkline.documents.reading.secrecy import (
@@ -35,9 +36,6 @@ from trunkline.reasons.reason import Reason
 
 D = TypeVar("D", bound=Document)
 
-_KINDS_TO_REDACT = (Monitor.kind, Zone.kind, Settings.kind)
-"""The kinds whose secrets `body_without_secrets` replaces."""
-_KINDS_WITH_PLACEHOLDERS = (*_KINDS_TO_REDACT, ContactGroup.kind)
 _RECORD_FIELDS = ("records", "dynamic_records")
 """Fields of zones that are not searched for secrets: they have none, and can be very long."""
 
@@ -109,9 +107,8 @@ def _replace_tsig_secrets(zone: Zone, secret_of: Callable[[TsigKey], str]) -> Zo
 
 
 def body_without_secrets(kind: str, body: Mapping[str, Any]) -> Mapping[str, Any]:
-    """The stored body of an object, with placeholders for its secrets. The body may be from another release.
-    Contact groups are not redacted, because only roles that may see their URLs can read their stored bodies."""
-    if kind not in _KINDS_TO_REDACT:
+    """The stored body of an object, with placeholders for its secrets. The body may be from another release."""
+    if kind not in KINDS_WITH_SECRETS:
         return body
     return {name: redact_field(name, value) for name, value in body.items()}
 
@@ -122,7 +119,7 @@ def with_stored_secrets(documents: Iterable[Document], stored: Config) -> list[D
     restored_documents = []
     problems = []
     for document in documents:
-        if document.kind not in _KINDS_WITH_PLACEHOLDERS:
+        if document.kind not in KINDS_WITH_SECRETS:
             restored_documents.append(document)
             continue
         stored_document = stored.documents.get((document.kind, document.key))

@@ -192,7 +192,7 @@ def test_a_line_is_found_by_its_alias_and_suggested_if_misspelt(run: Run) -> Non
 
 
 def test_only_the_secret_is_on_standard_output(run: Run, gtm: Client, node: object) -> None:
-    result = run("token", "create", "dave", "--expires", "90d")
+    result = run("token", "create", "dave", "--role", "viewer", "--expires", "90d")
     assert run("show", TRUNKLINE_TOKEN=result.stdout.strip()).exit_code == 0
     assert "dave" in result.stderr
     assert run("token", "revoke", "dave").exit_code == 0
@@ -275,3 +275,37 @@ def test_the_history_shows_whether_something_was_enabled_or_disabled(run: Run) -
     run("enable", "pool", "Mobile")
     enabled, disabled = re.findall(r"\b(?:en|dis)abled\b", run("log", "history", "-n", "2").stdout)
     assert (enabled, disabled) == ("enabled", "disabled")
+
+
+WITH_SECRETS = """
+monitors: [{name: web, protocol: http, headers: {Authorization: Bearer hunter2}}]
+contact_groups: [{name: ops, channels: [{url: "json://a:hunter2@127.0.0.1:1/"}, {url: "json://127.0.0.1:1/hunter2"}]}]
+zones:
+- name: keyed.example
+  records: [{name: "@", type: NS, data: [ns.example.net.]}]
+  secondaries: ["127.0.0.1:1"]
+  tsig: {name: transfer, secret: hunter2hunter2hunter2hunter2hunt}
+"""
+
+
+def test_secrets_are_printed_only_on_request_and_survive_an_export(run: Run) -> None:
+    Path("secrets.yaml").write_text(WITH_SECRETS)
+    applied = run("apply", "secrets.yaml")
+    assert (applied.exit_code, "hunter2" in applied.output) == (0, False), applied.output
+    shown = "monitor web", "monitors", "contact_group ops", "contact_groups", "zone keyed.example", "zones"
+    for command in ("export", "log history", "log history monitor web", *(f"show {what}" for what in shown)):
+        for options in ((), ("--json",)):
+            result = run(*command.split(), *options)
+            assert (result.exit_code, "hunter2" in result.output) == (0, False), (command, options)
+    whole = run("export", "--with-secrets").stdout
+    assert all(secret in whole for secret in ("Bearer hunter2", "a:hunter2@", "/hunter2", "hunter2hunt"))
+
+    hidden = run("export")
+    assert "--with-secrets" in hidden.stderr
+    assert run("export", "--without-secrets").output == hidden.stdout
+    Path("hidden.yaml").write_text(hidden.stdout)
+    assert run("apply", "--prune", "hidden.yaml").exit_code == 0
+    assert run("export", "--with-secrets").stdout == whole
+    run("delete", "monitor", "web")
+    refused = run("apply", "hidden.yaml")
+    assert (refused.exit_code, "--with-secrets" in refused.stderr) == (3, True)

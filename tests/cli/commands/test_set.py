@@ -155,7 +155,7 @@ def test_a_pattern_changes_monitors_in_one_write_and_keeps_their_secrets(run: Ru
     assert run("set", "monitor", "x*", "interval=77").exit_code == 0
     assert slowed() == {"xa", "Xb", "x?"}
     assert gtm.list("monitor").revision == before.revision + 2
-    assert run("export").stdout.count("hunter2") == 4
+    assert run("export", "--with-secrets").stdout.count("hunter2") == 4
 
     assert run("set", "monitor", "zz*", "interval=9").exit_code == 4
     for assignment, code in {"name=a": 2, "protocol=tcp": 2, "place=null": 2, "places=[nowhere]": 3}.items():

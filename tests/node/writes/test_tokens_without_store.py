@@ -145,12 +145,12 @@ async def sign_in(node: Node, secret: str = "secret") -> Token:
 async def test_a_revocation_outlasts_a_restart_and_is_written_with_its_author(tmp_path: Path) -> None:
     harness = NodeHarness(tmp_path)
     async with running(harness) as node:
-        await request(node, create_token("leaked", "secret"))
+        await request(node, create_token("leaked", "secret", role=Role.ADMIN))
         harness.store.full = True
         await request(node, revoke_token("leaked"))
         assert not node.stored.tokens
         with pytest.raises(StoreUnreadable):
-            await request(node, create_token("program", "other secret"))
+            await request(node, create_token("program", "other secret", role=Role.ADMIN))
     async with running(harness.restarted()) as node:
         assert not node.stored.tokens
         harness.store.full = False

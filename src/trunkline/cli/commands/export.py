@@ -16,11 +16,16 @@ from trunkline.cli.kinds import names_of
 from trunkline.cli.output_encoding import print_data
 from trunkline.cli.session import Session, print_json
 from trunkline.client import Json, sections_of
-from trunkline.documents.kind_names import SECTION_OF
+from trunkline.documents.kind_names import KINDS_WITH_SECRETS, SECTION_OF
+from trunkline.documents.reading.secrecy import HIDDEN
 from trunkline.runtime.memory import gc_paused
 
-WithoutSecrets = Annotated[
-    bool, typer.Option("--without-secrets", help="Print placeholders for secrets; apply keeps the stored ones.")
+WithSecrets = Annotated[
+    bool | None,
+    typer.Option(
+        "--with-secrets/--without-secrets",
+        help="Print secrets, as another installation needs them. Default: placeholders; apply keeps the stored ones.",
+    ),
 ]
 Teams = Annotated[
     list[str] | None,
@@ -33,14 +38,16 @@ Teams = Annotated[
 
 
 @gc_paused()
-def export(session: Session, without_secrets: WithoutSecrets = False, teams: Teams = None) -> None:
+def export(session: Session, with_secrets: WithSecrets = None, teams: Teams = None) -> None:
     """Print the configuration as YAML, for `trunkline apply`.
 
     For example: trunkline export > gtm.yaml
     """
-    sections = session.client.documents(secrets=not without_secrets, teams=teams or ()).body
+    sections = session.client.documents(secrets=bool(with_secrets), teams=teams or ()).body
     if "contact_groups" not in sections:  # every role that can export may read all other sections
         print_error("left out, because this token may not read them: contact_groups (apply --prune would delete them)")
+    if with_secrets is None and any(HIDDEN in str(sections.get(SECTION_OF[kind])) for kind in KINDS_WITH_SECRETS):
+        print_error(f"secrets are {HIDDEN}, so only this installation accepts the file; --with-secrets prints them")
     if session.as_json:
         print_json(sections)
         return

@@ -22,6 +22,7 @@ WORDS = {
     "Only for health check agents: they receive checks and report results.": "仅供探针使用：领取检查任务并上报结果。",
     "Only for another node, which copies the whole configuration with its secrets.": "仅供另一个节点使用，该节点会复制全部配置（含敏感信息）。",
     "Tokens": "令牌",
+    "Choose a role.": "请选择角色。",
     "New token": "新建令牌",
     "Tokens give access to the API, the command line and this console.": "令牌用于访问 API、命令行和本控制台。",
     "Created": "创建时间",

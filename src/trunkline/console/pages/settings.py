@@ -14,7 +14,7 @@ from trunkline.console.i18n import LANGUAGES, Translator
 from trunkline.console.page import Group, Page, PageContext, browser_storage, save_choice
 from trunkline.console.parts import widgets
 from trunkline.console.parts.data_table import Cell, DataTable
-from trunkline.console.parts.fields import Fields, fill_in
+from trunkline.console.parts.fields import Fields, field_error, fill_in
 from trunkline.console.parts.markup import MarkupElement, facts, span, with_note
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.relative_time import DAY, ago, format_time, time_zone_name
@@ -199,7 +199,7 @@ async def ask_new_token(ctx: PageContext) -> MadeToken | None:
         name = fields.text("name", t("Name"), hint=t("Who or what uses it. The history shows this name."))
         name.props("autofocus").on("keydown.enter", fields.submit)
         widgets.Text("h3", t("Role"))
-        role = ui.radio({code: f"{t(code)}: {t(text)}" for code, text in ROLE_DESCRIPTIONS.items()}, value="viewer")
+        role = ui.radio({code: f"{t(code)}: {t(text)}" for code, text in ROLE_DESCRIPTIONS.items()})
         widgets.named(role, t("Role")).classes("choices")
         names = {location.name: location.name for location in ctx.state.locations if not location.here}
         location = ui.select({"": t("All locations"), **names}, label=t("Location"), value="").classes("wide")
@@ -213,6 +213,8 @@ async def ask_new_token(ctx: PageContext) -> MadeToken | None:
         days = fields.add("expires", ui.select(periods, label=t("Expires"), value=90).classes("wide"))
 
         async def create() -> MadeToken:
+            if role.value is None:
+                raise field_error("", t("Choose a role."))
             expires_at = time.time() + days.value * DAY if days.value else None
             only_location = location.value if role.value == "agent" else None
             try:
