@@ -184,7 +184,7 @@ def _sites() -> Iterator[tuple[str, str]]:
     """The console's URL and a token, for a node whose only name has SITES."""
     with (
         _tutorial() as (url, token, setup),
-        Client(f"http://127.0.0.1:{setup.http_port}", token) as client,
+        Client(f"http://127.0.0.1:{setup.http_port}", token, accepts_harm=True) as client,
         servers_at_sites(setup, client),
     ):
         yield url, token
@@ -195,7 +195,7 @@ def _company() -> Iterator[tuple[str, str, Site]]:
     """The console's URL, a token, and the site, whose names get queries."""
     with (
         _tutorial() as (url, token, setup),
-        Client(f"http://127.0.0.1:{setup.http_port}", token) as client,
+        Client(f"http://127.0.0.1:{setup.http_port}", token, accepts_harm=True) as client,
         site_with_agents(setup, client) as site,
     ):
         for code in WAY_IN:  # Home would show the steps before going live

@@ -176,7 +176,7 @@ def move(names: int, folder: Path, options: Sequence[str] = ()) -> tuple[Mapping
     node.options = ("--resolver", "127.0.0.1:9")
     try:
         node.start()
-        node.run("apply", str(folder / "gtm.yaml"))
+        node.run("apply", str(folder / "gtm.yaml"), "--yes")  # the hosts of an export may not resolve
         url = f"http://127.0.0.1:{node.http}"
         with Client(url, (node.state / "token").read_text().strip()) as client:
             rows = client.probe(ZONE, "SOA", LINES)

@@ -17,6 +17,7 @@ from time import monotonic
 
 from support.node import WAIT_TIMEOUT, Node, wait_for
 
+from trunkline.client import read_documents
 from trunkline.client.harm import refusing_harm, without_trial
 from trunkline.control.documents.trial import MAX_REQUESTS, MAX_SECONDS
 from trunkline.documents.document import Document
@@ -25,6 +26,13 @@ from trunkline.documents.pool import Address, Override
 
 MAX_RATIO = 1.25
 FIRST_IP = IPv4Address("127.64.0.1")
+SITE = """
+zones: [{name: example.com, records: [{name: "@", type: NS, data: [ns.example.net.]}]}]
+addresses: [{name: old, endpoint: 127.0.0.1}]
+pools: [{name: web, addresses: [old]}]
+access_domains: [{name: www.example.com, enabled: true, pools: [web]}]
+"""
+"""A write waits for its trial only if it concerns a name that has answers."""
 
 
 def main() -> None:
@@ -43,7 +51,7 @@ def main() -> None:
         wait_for(node.is_ready, "the node")
         monitor = Monitor.model_validate({"name": "web", "protocol": "http", "port": port, "timeout": 30})
         with node.client() as client:
-            client.apply([monitor, Address(name="old", endpoint="127.0.0.1")])
+            client.apply([monitor, *read_documents(SITE)])
         ratio = _measure_plan(node, [_address(number) for number in range(1, options.addresses + 1)])
         _measure_drain(node, first_server)
     if ratio > MAX_RATIO:
@@ -66,11 +74,12 @@ def _measure_plan(node: Node, addresses: Sequence[Document]) -> float:
 
 def _measure_drain(node: Node, silent_server: socket.socket) -> None:
     def write_with_trial() -> None:
-        with node.client() as client, refusing_harm():
-            client.apply([_address(0)])
+        with node.client() as client, refusing_harm(accept_loss=["www.example.com"]):
+            client.apply([_address(0), *read_documents('pools: [{name: web, addresses: [old, "000000"]}]')])
 
     with node.client() as client, ThreadPoolExecutor() as threads:
         alone = _seconds_of(lambda: client.apply([Override(name="old", state="drain", reason="alone")]))
+        client.undrain(["old"])
         writing = threads.submit(write_with_trial)
         silent_server.settimeout(WAIT_TIMEOUT)
         connection, _ = silent_server.accept()

@@ -91,7 +91,7 @@ class Node:
     def client(self) -> Client:
         """A client of the node's API."""
         token = (self.state / "token").read_text().strip()
-        return Client(f"http://127.0.0.1:{self.http}", token, timeout=WAIT_TIMEOUT)
+        return Client(f"http://127.0.0.1:{self.http}", token, timeout=WAIT_TIMEOUT, accepts_harm=True)
 
     def is_ready(self) -> bool:
         """Whether the node answers from its documents."""

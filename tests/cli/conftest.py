@@ -9,14 +9,14 @@ import pytest
 from typer import Typer
 from typer.testing import CliRunner, Result
 
-from tests.api.conftest import first_documents, gtm, node, shared_node, tutorial, tutorial_documents
+from tests.api.conftest import first_documents, gtm, http, node, shared_node, tutorial, tutorial_documents
 from tests.support.name_server import name_server, response
 from tests.support.node_process import NodeProcess
 from trunkline.cli import node_client
 from trunkline.cli.app import create_cli
 from trunkline.client import Client
 
-__all__ = ["first_documents", "gtm", "node", "shared_node", "tutorial", "tutorial_documents"]
+__all__ = ["first_documents", "gtm", "http", "node", "shared_node", "tutorial", "tutorial_documents"]
 
 Run = Callable[..., Result]
 

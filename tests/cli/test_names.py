@@ -8,7 +8,8 @@ import pytest
 
 from tests.support import given
 from tests.support.waiting import eventually
-from trunkline.cli.commands import edit
+from trunkline.cli import harm
+from trunkline.cli.consent import Consent
 from trunkline.documents.team import Team
 from trunkline.errors import DocumentError
 from trunkline.impact.gaps.aliases import find_aliases
@@ -121,7 +122,8 @@ def test_a_deletion_takes_only_what_is_its_own(run, gtm, keeper):
 @pytest.mark.parametrize(("answer", "remaining"), [("y\n", 0), ("\n", 2)])
 def test_a_terminal_offers_to_delete_what_only_the_name_uses(run, gtm, monkeypatch, answer, remaining):
     gtm.apply(list(site()))
-    monkeypatch.setattr(edit, "is_interactive", lambda: True)
+    monkeypatch.setattr(Consent, "asks", True)
+    monkeypatch.setattr(harm, "_ask", lambda harm: None)
     output = succeed(run, f"delete domain {NAME}", typed=answer)
     assert "uses 2 pools, 2 addresses. Delete them too?" in output
     assert len(gtm.list("address").body) == remaining

@@ -64,7 +64,7 @@ def test_two_teams_work_side_by_side(run: Run, gtm: Client) -> None:
     assert run("plan", "platform.yaml", "--team", "", "--detailed-exitcode").exit_code == 0
     assert "video" not in run("export", "--team", "shop").stdout
 
-    run_as("shop", "drain", "shop-1", "--reason", "patches", "--at", "2090-01-01T02:00Z", "--for", "2h")
+    run_as("shop", "drain", "shop-1", "--reason", "patches", "--at", "2090-01-01T02:00Z", "--for", "2h", "--yes")
     overlapping = "--at", "2090-01-01T03:00Z", "--for", "2h", "--refuse-harm"
     assert "shop-1" in run_as("video", "drain", "video-2", "--reason", "disks", *overlapping)
 
@@ -73,5 +73,5 @@ def test_two_teams_work_side_by_side(run: Run, gtm: Client) -> None:
 
     run_as("shop", "undrain", "shop-1", "--planned")
     Path("none.yaml").write_text("zones: [{name: example.com, records: []}]")
-    run_as("shop", "apply", "none.yaml", "--team", "shop")
+    run_as("shop", "apply", "none.yaml", "--team", "shop", "--accept-loss", "shop.example.com")
     assert {body["name"] for body in gtm.get("zone", "example.com").body["records"]} == {"@", "video"}

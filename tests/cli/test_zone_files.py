@@ -95,7 +95,7 @@ def test_a_document_without_records_sets_the_other_fields_of_a_zone_file(run: Ru
     assert (body["min_ttl"], body["secondaries"], len(body["records"])) == (30, ["192.0.2.53"], 3)
     assert json.loads(run("plan", "settings.yaml", "--json").stdout)["documents"] == []
     Path("settings.yaml").write_text("zones: [{name: example.org, min_ttl: 1}]")  # the default
-    assert run("apply", "settings.yaml").exit_code == 0
+    assert run("apply", "settings.yaml", "--yes").exit_code == 0
     body = gtm.get("zone", "example.org").body
     assert (body["min_ttl"], body["secondaries"], len(body["records"])) == (1, [], 3)
 

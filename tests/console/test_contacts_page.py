@@ -105,7 +105,7 @@ def test_an_alert_is_set_up_with_three_clicks_and_delivered(open_page: Open, con
         page.get_by_label("Type Webhook to confirm").fill("Webhook")
         page.get_by_role("alertdialog").get_by_role("button", name="Delete").click()
         expect(contact).to_have_count(0)
-    with Client(f"http://127.0.0.1:{console.tutorial.node.http}", console.token) as admin:
+    with Client(f"http://127.0.0.1:{console.tutorial.node.http}", console.token, accepts_harm=True) as admin:
         assert admin.list("contact_group").body == []
 
 

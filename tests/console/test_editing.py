@@ -18,7 +18,7 @@ from trunkline.documents.reference import AddressReference
 
 @pytest.fixture
 def client(console: TutorialConsole) -> Client:
-    return Client(f"http://127.0.0.1:{console.tutorial.node.http}", console.token)
+    return Client(f"http://127.0.0.1:{console.tutorial.node.http}", console.token, accepts_harm=True)
 
 
 def begin_drain(page: Page, name: str) -> Locator:

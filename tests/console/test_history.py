@@ -53,7 +53,7 @@ def test_kinds_and_changes_are_translated() -> None:
 
 
 def test_a_revision_is_restored_unless_someone_wrote_meanwhile(open_page: Open, console: TutorialConsole) -> None:
-    with Client(f"http://127.0.0.1:{console.tutorial.node.http}", console.token) as admin:
+    with Client(f"http://127.0.0.1:{console.tutorial.node.http}", console.token, accepts_harm=True) as admin:
         admin.put(Location(name="one"), why="the first location")
         wanted = admin.documents().revision
         admin.patch("place", "one", {"city": "北京"}, why="where it is")
@@ -80,7 +80,7 @@ def test_a_revision_is_restored_unless_someone_wrote_meanwhile(open_page: Open, 
 
 
 def test_a_viewer_can_filter_the_history_but_not_roll_back(open_page: Open, console: TutorialConsole) -> None:
-    with Client(f"http://127.0.0.1:{console.tutorial.node.http}", console.token) as admin:
+    with Client(f"http://127.0.0.1:{console.tutorial.node.http}", console.token, accepts_harm=True) as admin:
         admin.put(Location(name="somewhere"), why="a location to search for")
         page = open_page("/events?log=writes", role="viewer")
         expect(page.get_by_role("listitem").filter(has_text="a location to search for")).to_be_visible()

@@ -34,7 +34,7 @@ from trunkline.results.security import TokenInfo
 
 
 def api(console: TutorialConsole, token: str | None = None) -> Client:
-    return Client(f"http://127.0.0.1:{console.tutorial.node.http}", token or console.token)
+    return Client(f"http://127.0.0.1:{console.tutorial.node.http}", token or console.token, accepts_harm=True)
 
 
 def test_every_role_has_a_description() -> None:

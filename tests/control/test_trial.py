@@ -15,6 +15,7 @@ from tests.support.waiting import TIMEOUT, wait_until
 from trunkline.control.documents import apply as applying
 from trunkline.control.documents import plan as planning
 from trunkline.control.documents import trial
+from trunkline.control.documents.change import Consent
 from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.pool import Override
 from trunkline.documents.role import Role
@@ -88,7 +89,7 @@ def domain(name):
 
 
 def guarded(documents, confirmed=""):
-    return replace(applying.apply(documents), refuses_harm=True, confirmed_harm=confirmed)
+    return replace(applying.apply(documents), consent=Consent(digests=confirmed))
 
 
 @pytest.fixture
@@ -291,6 +292,26 @@ async def test_a_write_that_passes_a_trial_does_not_let_a_faulty_server_in(compa
             await waiting
 
 
+@pytest.mark.parametrize(
+    ("change", "waits"),
+    [
+        ([address("new", NEW)], False),
+        ([address("new", NEW), given.pool("New", ["new"]), given.domain("new.example.com", ["New"])], False),
+        ([address("new", NEW), pool("first", "second", "new")], True),
+        ([address("new", NEW), pool("new", "first")], True),
+    ],
+    ids=["an unused address", "a new name", "a standby", "a server that gets users"],
+)
+async def test_only_a_write_that_may_be_harm_waits_for_its_trial(company, change, waits):
+    response = asyncio.Event()
+    async with company({NEW: response}) as (node, servers):
+        writing = asyncio.create_task(request(node, guarded(change)))
+        await wait_until(lambda: servers.asked)
+        assert ("new" not in node.stored.addresses) == waits
+        response.set()
+        assert (await writing).harm is None
+
+
 async def test_a_confirmed_harm_is_written_after_one_trial(company):
     async with company({NEW: 404}) as (node, servers):
         harm = (await plan(node, MOVED)).harm
@@ -421,7 +442,7 @@ async def test_the_real_limits_let_a_trial_hear_slow_servers(
         assert outcome(await planning.plan(node, change, given.ANN)) == expected
         if "worse" in expected:
             with pytest.raises(HarmRefused):
-                await request(node, replace(change, refuses_harm=True))
+                await request(node, replace(change, consent=Consent()))
         assert max(durations) <= seconds
 
 

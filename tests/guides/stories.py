@@ -140,7 +140,8 @@ def troubleshooting(reader: Reader) -> None:
     write_revisions(reader, 40)
     reader.paste("trunkline healthcheck")
     only_mobile = {"all_down": "servfail", "pools": [{"pool": "Mobile", "lines": ["default"]}]}
-    reader.run(f"{CURL} -X PATCH 127.0.0.1:8300/v1/access_domains/gtm.example.com/A -d '{json.dumps(only_mobile)}'")
+    path = "/v1/access_domains/gtm.example.com/A?refuse_harm=false"
+    reader.run(f"{CURL} -X PATCH 127.0.0.1:8300{path} -d '{json.dumps(only_mobile)}'")
     reader.accept_harm("2 names will stop resolving")  # for the SERVFAIL that the page explains
 
 
@@ -168,7 +169,7 @@ def host_names(reader: Reader) -> None:
     reader.paste("trunkline serve")
     with_alias, with_failover = reader.page.files()[:2]
     reader.write("gtm.yaml", with_alias + with_failover + "monitors: [{name: web, protocol: http}]\n")
-    reader.run("trunkline apply gtm.yaml")
+    reader.run("trunkline apply gtm.yaml --yes")
     reader.run("trunkline explain example.com --from 120.196.165.24")
     reader.run("trunkline show address cdn")
     reader.accept_harm(WITHOUT_RESOLVER)
@@ -198,7 +199,12 @@ def run_pipeline(reader: Reader) -> None:
     assert ": 1 created;" in (reader.folder / "plan.txt").read_text()
     reader.run("rm dns/example.org.zone")
     [deploy] = [command.text for command in reader.page.commands if command.text.startswith("trunkline apply dns/")]
-    assert "code 14" in reader.run(f"{deploy} || echo code $?").output
+    [review] = [command.text for command in reader.page.commands if command.text.startswith("trunkline plan dns/")]
+    assert "code 14" in reader.run(f"{review} || echo code $?").output
+    refusal = reader.run(f"{deploy} || echo code $?").output
+    assert "code 14" in refusal
+    reader.write("retired.txt", refusal.partition("--accept-loss ")[2].split()[0].replace(",", "\n"))
+    reader.run(f"{review} && {deploy}")
     reader.accept_harm("2 names will stop resolving")
     [guard] = [command.text for command in reader.page.commands if "git ls-remote" in command.text]
     reader.run(commit)
@@ -462,7 +468,7 @@ def move_from_octodns(reader: Reader) -> None:
     reader.write("zones/example.com.yaml", (ROOT / "tests/importers/exports/example.com.yaml").read_text())
     reader.paste("trunkline import")
     start_node(reader, options="--resolver 127.0.0.1:9")
-    reader.run("trunkline apply gtm.yaml")
+    reader.run("trunkline apply gtm.yaml --yes")
     reader.accept_harm(WITHOUT_RESOLVER)
 
 
@@ -483,7 +489,7 @@ def move_from_route53(reader: Reader) -> None:
         reader.write(name, (ROOT / f"tests/importers/exports/route53-{name}").read_text())
     reader.paste("trunkline import")
     start_node(reader, options="--resolver 127.0.0.1:9")
-    reader.run("trunkline apply gtm.yaml")
+    reader.run("trunkline apply gtm.yaml --yes")
     reader.accept_harm(WITHOUT_RESOLVER)
 
 
@@ -493,7 +499,7 @@ def convert_samples(reader: Reader, samples: dict[str, str], imports: tuple[str,
         reader.write(name, "".join(path.read_text() for path in (ROOT / "tests/importers/exports").glob(pattern)))
     for arguments in imports:
         reader.paste(f"trunkline import {arguments}")
-        reader.run("trunkline apply gtm.yaml")
+        reader.run("trunkline apply gtm.yaml --yes")
 
 
 @story

@@ -38,7 +38,7 @@ class Story:
     async def _play(self, folder: Path, changes: int) -> None:
         random = Random(self.seed)
         async with running_stage(folder, table=line_table) as stage:
-            while (await stage.send("POST /apply", first_documents(random))).status_code in INVALID:
+            while (await stage.send("POST /apply", first_documents(random), refuse_harm=False)).status_code in INVALID:
                 pass
             scene = await stage.settled_scene()
             regrets = False
@@ -64,7 +64,7 @@ class Story:
         plan = preview.json()
         is_refused = written.status_code == 409
         if is_refused:
-            written = await stage.send(change.write, change.body)
+            written = await stage.send(change.write, change.body, refuse_harm=False)
         assert written.is_success, (self.seed, change, written.text)
         after = await stage.settled_scene()
         self.judged.append((plan, before, after))

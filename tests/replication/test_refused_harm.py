@@ -15,6 +15,7 @@ from tests.support.changes import apply, request
 from tests.support.etcd_process import running_etcd
 from tests.support.in_process_node import NodeHarness, healthy
 from trunkline.control.documents import apply as applying
+from trunkline.control.documents.change import Consent
 from trunkline.control.documents.undrain import undrain
 from trunkline.documents.document import Document
 from trunkline.documents.drains.undrain import Undrain
@@ -42,7 +43,7 @@ async def writers(request: pytest.FixtureRequest, tmp_path: Path) -> AsyncIterat
 
 
 async def is_written(node: Node, document: Document, confirmed: str = "", **caller: object) -> bool:
-    change = replace(applying.apply([document]), refuses_harm=True, confirmed_harm=confirmed)
+    change = replace(applying.apply([document]), consent=Consent(digests=confirmed))
     try:
         await request(node, change, **caller)
     except HarmRefused:

@@ -128,7 +128,12 @@ def test_what_python_answers_is_logged_once_as_it_is_sent(folder: Path) -> None:
     with running_node(folder / "state", "--dnstap", f"file:{folder}/log", *NO_RESOLVER) as node:
         apply(node, tsig=key, secondaries=["127.0.0.1:9"], updates=[{"key": key}])
         with node.client() as api:
-            api.json("POST", "/v1/apply", {}, json={"zones": [{"name": "example.net", "primaries": ["127.0.0.1:9"]}]})
+            api.json(
+                "POST",
+                "/v1/apply",
+                {"refuse_harm": "false"},
+                json={"zones": [{"name": "example.net", "primaries": ["127.0.0.1:9"]}]},
+            )
         address = (node.host, node.dns)
         with socket.socket(type=socket.SOCK_DGRAM) as udp, socket.create_connection(address) as tcp:
             udp.connect(address)

@@ -36,7 +36,8 @@ class NodeProcess:
         return (self.state / "token").read_text().strip()
 
     def client(self, token: str | None = None) -> Client:
-        return Client(self.url, token or self.token)
+        """It accepts harm, because most tests take names off the air in passing."""
+        return Client(self.url, token or self.token, accepts_harm=True)
 
     def reset(self, client: Client, documents: Sequence[Document]) -> None:
         """Leaves these documents and no others. Does nothing if nothing was written since the last reset."""

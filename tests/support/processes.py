@@ -23,6 +23,7 @@ import dns.message
 import dns.query
 
 from tests.support.forked import ForkedProcess, run
+from tests.support.harm import with_yes
 from tests.support.waiting import TIMEOUT, eventually
 from trunkline.__main__ import main
 from trunkline.client import Client
@@ -107,10 +108,12 @@ class Node:
         return {line: self.ask(client) for line, client in CLIENTS.items()}
 
     def client(self) -> Client:
-        return Client(f"http://127.0.0.1:{self.http}", (self.state / "token").read_text().strip())
+        return Client(f"http://127.0.0.1:{self.http}", (self.state / "token").read_text().strip(), accepts_harm=True)
 
     def run(self, *arguments: str) -> subprocess.CompletedProcess[str]:
-        """Runs the command against this node."""
+        """Runs the command against this node. It confirms all harm, except that of drains."""
+        if arguments[0] not in ("drain", "undrain"):
+            arguments = tuple(with_yes(arguments))
         options = ["--url", f"http://127.0.0.1:{self.http}", "--state", str(self.state)]
         return run([*arguments, *options], environment(), TIMEOUT)
 

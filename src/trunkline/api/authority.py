@@ -27,5 +27,5 @@ async def read_authority(node: ThisNode) -> AuthorityStatus:
 @router.add("POST /authority/replace", ADMINS, "Replace the installation's CA")
 async def replace_certificate_authority(request: Writing) -> Rolled:
     """Nodes and agents change to the new CA by themselves. Open invitations no longer work."""
-    result = await request.submit(replace_authority())
+    result = await request.submit(replace_authority(), is_confirmed=True)
     return Rolled(result.revision)

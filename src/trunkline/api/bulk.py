@@ -61,8 +61,10 @@ async def patch_many(
     """Sets the TTL of access domains, enables or disables them, or replaces one of their pools and optionally deletes
     that pool. It changes the access domains that match the filters and are among the `keys`."""
     with operation():
-        change = await _read_change(request.http, request.node, document_filter, status_filter, tuple(mentions))
-        result = await request.submit(change, Precondition(store_revision=expected))
+        edit = await _read_edit(request.http)
+        change = await _change_of(edit, request.http, request.node, document_filter, status_filter, tuple(mentions))
+        disables_names = edit.keys is not None and edit.enabled is False and edit.pool is None
+        result = await request.submit(change, Precondition(store_revision=expected), is_confirmed=disables_names)
         return await respond_in_parts(result, etag=result.revision)
 
 
@@ -79,20 +81,29 @@ async def plan_many(
 ) -> Response:
     """Nothing is written. The ETag is the revision that the plan was compared with."""
     with operation():
-        change = await _read_change(request, node, document_filter, status_filter, tuple(mentions))
+        edit = await _read_edit(request)
+        change = await _change_of(edit, request, node, document_filter, status_filter, tuple(mentions))
         result = await plan(node, change, caller)
         return await respond_in_parts(result, etag=result.revision)
 
 
-async def _read_change(
-    request: Request, node: Node, document_filter: AccessDomainFilter, status_filter: StatusFilter, mentions: Mentions
+async def _read_edit(request: Request) -> BulkEdit:
+    return await asyncio.to_thread(read_document, BulkEdit, await read_json(request), lambda path: "")
+
+
+async def _change_of(
+    edit: BulkEdit,
+    request: Request,
+    node: Node,
+    document_filter: AccessDomainFilter,
+    status_filter: StatusFilter,
+    mentions: Mentions,
 ) -> ConfigChange:
-    """Reads the request, and returns the change that edits the selected access domains.
+    """The change that edits the selected access domains.
 
     Unknown keys are refused, also in `without`. A typing error there would otherwise change an access domain that was
     meant to be excluded.
     """
-    edit = await asyncio.to_thread(read_document, BulkEdit, await read_json(request), lambda path: "")
     matching_keys = await selected_keys(
         request, node, AccessDomain.kind, document_filter, status_filter, mentions=mentions
     )

@@ -42,7 +42,7 @@ async def read_brake(node: ThisNode) -> BrakeStatus:
 )
 async def release(request: Writing) -> Released:
     """Releases the changes on every node. The status is 404 if nothing is held on the node that gets the request."""
-    result = await request.submit(release_brake(request.node.answers.publisher))
+    result = await request.submit(release_brake(request.node.answers.publisher), is_confirmed=True)
     return Released(result.revision)
 
 
@@ -55,7 +55,7 @@ async def read_cookies(node: ThisNode) -> CookieStatus:
 @router.add("POST /cookies/roll", ADMINS, "Rotate the secret for DNS cookies")
 async def roll(request: Writing) -> Rolled:
     """Takes effect on every node. Cookies that were made with the previous secret stay valid."""
-    result = await request.submit(rotate_cookie_secret())
+    result = await request.submit(rotate_cookie_secret(), is_confirmed=True)
     return Rolled(result.revision)
 
 

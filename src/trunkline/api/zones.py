@@ -94,7 +94,7 @@ async def post_move_check(request: Writing, name: str, dns_client: Dns, servers:
     zone = _owned_zone(config, request.caller, name)
     checked = await check_move(config, zone, dns_client.for_zone(zone, servers), stores=True)
     if checked.change:
-        await request.submit(checked.change)
+        await request.submit(checked.change, is_confirmed=True)
     return checked.result
 
 
@@ -103,7 +103,7 @@ async def post_move_check(request: Writing, name: str, dns_client: Dns, servers:
 )
 async def roll(request: Writing, name: str) -> KeyAdded:
     """The zone is signed with the old and the new key until the old one is retired."""
-    result = await request.submit(roll_key(name_in_path(name)))
+    result = await request.submit(roll_key(name_in_path(name)), is_confirmed=True)
     return KeyAdded(result.revision)
 
 
@@ -122,7 +122,7 @@ async def retire(request: Writing, name: str, dns_client: Dns, servers: Servers)
     retirement = await retire_old_key(config, zone, dns_client.for_zone(zone, servers))
     if retirement.change is None:
         return Retired(config.revisions[ZoneKeys.kind, zone.name], retirement.ends)
-    result = await request.submit(retirement.change)
+    result = await request.submit(retirement.change, is_confirmed=True)
     return Retired(result.revision, retirement.ends)
 
 
@@ -154,7 +154,7 @@ async def plan_record_deletion(
 async def delete(request: Writing, name: RecordName, record_type: RecordType = None) -> ApplyResult:
     """Use this for records that a tool has left behind, because neither an apply nor a rollback changes dynamic
     records."""
-    return await request.submit(delete_dynamic_records(name, record_type))
+    return await request.submit(delete_dynamic_records(name, record_type), is_confirmed=True)
 
 
 def _owned_zone(config: Config, caller: Principal, name: str) -> Zone:

@@ -38,7 +38,7 @@ TEST_FAILED = 11
 """The exit code of a command that worked, but found something wrong."""
 
 NOT_CONFIRMED = 14
-"""The exit code if the user did not confirm a harmful change on a terminal, or --refuse-harm refused it."""
+"""The exit code of a harmful change that was not confirmed."""
 
 DRAIN_UNCERTAIN = 15
 """The exit code of `drain --wait` if the TTL has passed, but users may get the server in another way."""
@@ -93,7 +93,7 @@ EXIT_CODES: Mapping[int, str] = {
     11: "a test, a drill, --check or --when-up found something wrong; compare, import --strict: answers differ",
     12: "the token's role does not permit this",
     13: "compare: the other name server left queries unanswered",
-    14: "a harmful change was not confirmed on a terminal, or was refused by --refuse-harm",
+    14: "a change does harm that was not confirmed, so nothing was changed",
     15: "drain --wait: the TTL has passed, but a silent node, a secondary server or another address may lead to it",
 }
 """Every exit code, with its meaning."""

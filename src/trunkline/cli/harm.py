@@ -1,4 +1,4 @@
-"""Warns when a command does harm, asks first on a terminal, and says how to undo a write.
+"""Warns when a command does harm, asks first on a terminal, refuses it elsewhere, and says how to undo a write.
 
 All of it goes to standard error, so that scripts read the same output whatever a change does.
 """
@@ -7,16 +7,20 @@ from __future__ import annotations
 
 import os
 import sys
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
-from typing import TYPE_CHECKING, Annotated
+from dataclasses import replace
+from typing import TYPE_CHECKING, NoReturn
 
 import typer
 
+from trunkline.cli.consent import Consent
 from trunkline.cli.errors import NOT_CONFIRMED, print_error
 from trunkline.cli.hints import hint
 from trunkline.cli.output import display_key
-from trunkline.errors import NotFound, NotReady
+from trunkline.errors import HarmRefused, NotFound, NotReady
+from trunkline.reasons.reason import Reason, reason_of
+from trunkline.reasons.shell import shell_word
 
 if TYPE_CHECKING:
     from trunkline.results.documents import ApplyResult, Plan
@@ -24,66 +28,86 @@ if TYPE_CHECKING:
 
 MAX_EXAMPLES = 3
 
-Yes = Annotated[bool, typer.Option("--yes", "-y", help="Do not ask, even if names stop working or settings are lost.")]
-RefuseHarm = Annotated[
-    bool,
-    typer.Option(
-        "--refuse-harm", help="If names would stop working or settings be lost, change nothing: exit code 14."
-    ),
-]
-
 
 @contextmanager
 def confirm_harm(
-    make_plan: Callable[[], Plan], *, yes: bool, refuse: bool = False, first: Plan | None = None
+    make_plan: Callable[[], Plan], consent: Consent, *, first: Plan | None = None, names_its_loss: bool = False
 ) -> Iterator[Harm | None]:
-    """On a terminal, plans the change, and asks for confirmation if it does harm. Yields the confirmed harm. The node
-    refuses a write in the block that does any other harm, as it may after the write of another user.
+    """For the write of a command. Ends the command if that does harm which neither `consent` nor the user confirms.
 
-    Ends the command if the user does not agree. If the change cannot be planned, nothing is asked: the write then
-    either succeeds, or fails with a better message.
+    On a terminal, it plans the change, asks if that does harm, and yields the confirmed harm. If the change cannot be
+    planned, nothing is asked: the write then either succeeds, or fails with a better message. The node judges the write
+    in any case, because another user may write in between.
 
-    The user may take long to answer, so the change is planned again after the answer. If the harm is different then,
-    the user must confirm again.
-
-    With `refuse`, nothing is asked: the command ends unless the change is harmless. `first` is a plan that the
-    command has already made.
+    `first` is a plan that the command has already made. If the command `names_its_loss`, it confirms that in a script.
     """
-    from trunkline.client.harm import refusing_harm  # slow to import
-
+    if names_its_loss and not consent.asks:
+        consent = replace(consent, yes=True)
     confirmed = None
-    is_previewed = False
-    if refuse:
-        _refuse((first or make_plan()).harm)
-        is_previewed = True
-    elif not yes and is_interactive():
+    if consent.asks:
         with suppress(NotFound, NotReady):
-            harm = (first or make_plan()).harm
-            while harm and not _is_same(harm, confirmed):
-                if confirmed:
-                    print_error("the effect of this change is different now")
-                _ask(harm)
-                confirmed = harm
-                harm = make_plan().harm
-            is_previewed = True
-    with refusing_harm(confirmed) if is_previewed else nullcontext():
+            confirmed = _ask_until_agreed(first or make_plan(), make_plan, consent)
+    elif consent.refuses and (first or consent.refuse_harm):
+        harm = (first or make_plan()).harm
+        if consent.lacks(harm):
+            print_harm(harm)
+            refuse(harm, consent, "refused: nothing was changed")
+    with guarded(consent, confirmed):
         yield confirmed
 
 
-def previewing(*, yes: bool, refuse: bool, dry_run: bool = False) -> AbstractContextManager[None]:
-    """For the preview that a command prints before its write. If no result of the trial could stop the write, the
-    preview does not wait for one: the write is tried afterwards."""
+@contextmanager
+def guarded(consent: Consent, confirmed: Harm | None = None) -> Iterator[None]:
+    """Ends the command if the node finds that a write in this block does other harm than the user has confirmed."""
+    from trunkline.client.harm import accepting_harm, refusing_harm  # slow to import
+
+    try:
+        with accepting_harm() if consent.accepts_all else refusing_harm(confirmed, accept_loss=consent.names):
+            yield
+    except HarmRefused as error:
+        if confirmed:
+            raise
+        reason = reason_of(error)
+        print_error(reason.parts[0])
+        advice = dict(reason.parameters).get("remedy")
+        _end_unconfirmed(dict(advice.parameters).get("names", ()) if isinstance(advice, Reason) else (), consent)
+
+
+def previewing(consent: Consent, *, dry_run: bool = False) -> AbstractContextManager[None]:
+    """For the preview that a command prints before its write. It waits for a trial only if the user can act on that:
+    the node tries the write anyway."""
     from trunkline.client.harm import without_trial  # slow to import
 
-    may_stop = dry_run or refuse or (not yes and is_interactive())
-    return nullcontext() if may_stop else without_trial()
+    return nullcontext() if dry_run or consent.refuse_harm or consent.asks else without_trial()
 
 
-def _refuse(harm: Harm | None) -> None:
-    if harm:
-        print_harm(harm)
-        print_error("refused because of --refuse-harm: nothing was changed")
-        raise typer.Exit(NOT_CONFIRMED)
+def refuse(harm: Harm, consent: Consent, message: str) -> NoReturn:
+    """Ends the command because of harm that is not confirmed, and says how to confirm it."""
+    print_error(message)
+    _end_unconfirmed(harm.names_to_accept, consent)
+
+
+def _end_unconfirmed(names: Sequence[str], consent: Consent) -> NoReturn:
+    if names:
+        print_error(f"if you mean it, add --accept-loss {shell_word(','.join(names))}")
+    elif consent.refuse_harm:
+        print_error("if you mean it, apply it with --yes, and without --refuse-harm")
+    else:
+        print_error("if you mean it, add --yes")
+    raise typer.Exit(NOT_CONFIRMED)
+
+
+def _ask_until_agreed(plan: Plan, make_plan: Callable[[], Plan], consent: Consent) -> Harm | None:
+    """The user may take long to answer, so the change is planned again. Another harm needs another answer."""
+    confirmed = None
+    harm = plan.harm
+    while consent.lacks(harm) and not _is_same(harm, confirmed):
+        if confirmed:
+            print_error("the effect of this change is different now")
+        _ask(harm)
+        confirmed = harm
+        harm = make_plan().harm
+    return confirmed
 
 
 def _ask(harm: Harm) -> None:
@@ -135,12 +159,3 @@ def print_undo(result: ApplyResult) -> None:
     sys.stdout.flush()  # keeps the order of the lines if both outputs go to one file
     if result.undoable:
         print_error("to undo it: " + hint(f"trunkline undo {result.revision}"))
-
-
-def is_interactive() -> bool:
-    """Whether a user sees the output and can answer. A background job would be stopped if it read the terminal."""
-    if not all(stream and stream.isatty() for stream in (sys.stdin, sys.stdout, sys.stderr)):
-        return False
-    with suppress(OSError):  # a terminal that does not control this process has no foreground
-        return os.tcgetpgrp(sys.stdin.fileno()) == os.getpgrp()
-    return True

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 import typer
 
 from trunkline.cli.addresses import Selection, statuses_of
+from trunkline.cli.consent import Consent
 from trunkline.cli.errors import TEST_FAILED, print_error
 from trunkline.client import Client
 from trunkline.errors import Conflict
@@ -43,11 +44,10 @@ def plan_when_up(
     plan: Plan,
     make_plan: Callable[[], Plan],
     seconds: float,
-    *,
-    refuse_harm: bool,
+    consent: Consent,
 ) -> Plan:
     """Waits until the addresses that `plan` puts back are up, and returns the plan of that moment. Ends the command if
-    they are not up after `seconds`. With `refuse_harm` it waits as long for a harmless plan, because a site may start
+    they are not up after `seconds`. If harm is refused, it waits as long for a harmless plan, because a site may start
     late."""
     deadline = time.monotonic() + seconds
     returning = _returning(plan)
@@ -65,10 +65,11 @@ def plan_when_up(
             plan = make_plan()
             if _returning(plan) - returning:  # their other drains have ended meanwhile
                 rest = max(0, round(deadline - time.monotonic()))
-                return plan_when_up(client, selection, plan, make_plan, rest, refuse_harm=refuse_harm)
-            if is_last_try or not (refuse_harm and plan.harm):
+                return plan_when_up(client, selection, plan, make_plan, rest, consent)
+            harm = plan.harm
+            if is_last_try or not (consent.refuses and consent.lacks(harm)):
                 return plan
-            causes = [f"{selection.title(names)}: {group.because}" for group in plan.harm.groups]
+            causes = [f"{selection.title(names)}: {group.because}" for group in harm.groups]
             pause = TRIAL_INTERVAL
         if is_last_try:
             print_error("\n".join(causes))

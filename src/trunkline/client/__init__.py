@@ -16,6 +16,7 @@ from trunkline.client.client import StatusPage as StatusPage
 from trunkline.client.documents import Fetched as Fetched
 from trunkline.client.documents import read_documents as read_documents
 from trunkline.client.documents import sections_of as sections_of
+from trunkline.client.harm import accepting_harm as accepting_harm
 from trunkline.client.harm import refusing_harm as refusing_harm
 from trunkline.client.http import ONCE as ONCE
 from trunkline.client.http import Json as Json

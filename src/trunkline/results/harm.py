@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection
 from dataclasses import dataclass
 from typing import Literal
 
@@ -26,6 +27,12 @@ Effect = Literal[
 
 LOST_SETTINGS = "settings"
 """The confirmation of a change that loses settings, and harms no name."""
+
+MAX_NAMES = 500
+"""The most names that a harm lists, and so the most whose loss can be accepted by name."""
+
+MAX_ADVISED_NAMES = 20
+"""The most names that a refusal advises to accept one by one."""
 
 
 @dataclass(frozen=True)
@@ -70,12 +77,25 @@ class Harm:
 
     `digest` identifies the harm with all its names, record types, lines and effects. Of the harm that a trial has
     found, it has only the effects and endpoints, because a trial may not reach all names.
+
+    `names` has the first 500 names, as `accept_loss` takes them.
     """
 
     count: int
     confirmation: str
     groups: tuple[HarmedNames, ...]
     digest: str = ""
+    names: tuple[str, ...] = ()
+
+    def is_only_to(self, names: Collection[str]) -> bool:
+        """Whether it loses no setting, and harms only names among these."""
+        loses_settings = any(not group.count for group in self.groups)
+        return not loses_settings and len(self.names) == self.count and set(self.names) <= set(names)
+
+    @property
+    def names_to_accept(self) -> tuple[str, ...]:
+        """The names that a user gives to confirm it. Empty if they are too many, or if names do not suffice."""
+        return self.names if self.count <= MAX_ADVISED_NAMES and self.is_only_to(self.names) else ()
 
     def tells(self, warning: Reason) -> bool:
         """Whether the sentence of a group is this warning, or has its fault."""

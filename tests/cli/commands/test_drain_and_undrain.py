@@ -47,7 +47,7 @@ class TestWithNode:
         assert "2 names will have no available address: a.example.com" in output
         plan = json.loads(run("drain", "server-unicom", "--dry-run", "--json").stdout)
         assert (plan["revision"], plan["servers"]["127.1.1.1"]) == (revision, "server-mobile")
-        drained = run("drain", "server-unicom", "--reason", "disks", "--json")
+        drained = run("drain", "server-unicom", "--reason", "disks", "--json", "--yes")
         assert json.loads(drained.stdout)["address"] == "server-unicom"
         assert "warning: 2 names will have no available address" in drained.stderr
 
@@ -57,7 +57,7 @@ class TestWithNode:
         self, run: Run, gtm: Client, options: tuple[str, ...]
     ) -> None:
         gtm.put(domain("only.example.com", ["Unicom"]))  # so that server-unicom stays in an answer
-        drained = run("drain", *BOTH, "--reason", "racks", *options)
+        drained = run("drain", *BOTH, "--reason", "racks", "--yes", *options)
         assert "→ server-mobile for " in drained.stdout
         revision = gtm.documents().revision
         way_back = command_after("to ", drained.stdout)

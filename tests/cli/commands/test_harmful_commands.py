@@ -1,4 +1,4 @@
-"""Commands that take names off the air: on a real terminal they ask, in scripts they warn."""
+"""Commands that take names off the air: on a real terminal they ask, in scripts they need a confirmation."""
 
 from __future__ import annotations
 
@@ -113,11 +113,12 @@ def test_a_drain_without_a_preview_reports_its_harm(run: Run, gtm: Client, monke
         raise NotReady("the node is starting")
 
     gtm.put(domain(NAME, ["Unicom"]))
-    command = "drain", "server-unicom", "--reason", "disks"
+    command = "drain", "server-unicom", "--reason", "disks", "--yes"
     warning = f"warning: {NAME} will have no working server"
     assert run(*command).stderr.count(warning) == 1
     gtm.delete("override", "server-unicom")
     monkeypatch.setattr(drain, "preview_drain", refuse)
+    assert (run(*command[:-1]).exit_code, gtm.list("override").body) == (7, [])
     assert run(*command).stderr.count(warning) == 1
 
 
@@ -135,7 +136,7 @@ def test_in_a_script_the_warning_and_the_undo_go_to_standard_error(run: Run, gtm
     assert run("disable", NAME).stderr == ""  # nothing has changed, and the revision may be another user's
     assert run("undo", str(revision)).stderr == f"to undo it: trunkline undo {revision + 1}\n"
     assert "will stop resolving" in run("undo", str(revision + 1), "--dry-run").stderr
-    forced = run("override", *SERVERS, "down", "--reason", "racks", "--json")
+    forced = run("override", *SERVERS, "down", "--reason", "racks", "--json", "--yes")
     assert json.loads(forced.stdout)["harm"]["confirmation"] == "3"  # with gtm.example.com, and its CNAME www
     assert "will have no working server" in forced.stderr
     assert run("override", *SERVERS, "clear").stderr.count("to undo it") == 1

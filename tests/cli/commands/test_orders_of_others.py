@@ -56,12 +56,12 @@ def orders(gtm):
         (SERIES, "bob", "undrain virginia-1 --planned", "the next maintenance of virginia-1"),
     ],
 )
-def test_a_lost_order_is_refused_on_request_and_otherwise_said_once(do, gtm, first, person, second, loss):
+def test_a_lost_order_is_refused_and_with_yes_said_once(do, gtm, first, person, second, loss):
     do("alice", first)
     before = orders(gtm)
-    assert loss in do(person, f"{second} --refuse-harm", 14)
+    assert loss in do(person, second, 14)
     assert orders(gtm) == before
-    assert do(person, second).count(f"this ends {loss}") == 1
+    assert do(person, f"{second} --yes").count(f"this ends {loss}") == 1
     assert orders(gtm) != before
 
 
@@ -103,7 +103,7 @@ def test_a_preview_without_an_order_replaces_no_drain(do, gtm):
 
 def test_a_drain_that_an_undo_brings_back_is_still_its_authors(do, gtm):
     do("alice", SITE)
-    do("bob", "drain --site virginia --reason test")
+    do("bob", "drain --site virginia --reason test --yes")
     do("bob", f"undo {gtm.list('override').revision} --refuse-harm")
     assert OF_ALICE in do("bob", "undrain --site virginia --refuse-harm", 14)
 

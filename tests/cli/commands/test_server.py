@@ -105,7 +105,7 @@ def test_twenty_names_with_copies_get_one_warning_and_one_write(do, gtm, web):
         check = {"protocol": "http", "port": web[MOBILE].server_address[1], "within": "90s", "enable": True}
         gtm.set_up("multi_isp", {"name": f"n{number}.example.com", "servers_of": NAMES[0], **check})
     before = configuration(gtm)
-    assert do(f"server add new {DEAD} --beside mobile-1 --share 10").count(f"at {DEAD}: refused") == 1
+    assert do(f"server add new {DEAD} --beside mobile-1 --share 10 --yes").count(f"at {DEAD}: refused") == 1
     assert [server.name_count for server in gtm.servers()] == [20] * 4
     assert gtm.server("new").shares == (10,)
     gtm.undo(gtm.documents().revision)
@@ -116,7 +116,7 @@ def test_twenty_names_with_copies_get_one_warning_and_one_write(do, gtm, web):
 def test_the_others_keep_their_proportions(do, gtm):
     do(f"server add second {NEW} --beside mobile-1")
     assert "no DNS answers change" not in do("server set second --share 25")
-    do(f"server add third {DEAD} --beside mobile-1 --share 20")
+    do(f"server add third {DEAD} --beside mobile-1 --share 20 --yes")
     assert [gtm.server(name).shares for name in ("mobile-1", "second", "third")] == [(60,), (20,), (20,)]
     assert "each needs 1 %" in do("server set third --share 99", 3)
 
@@ -141,7 +141,7 @@ def test_mistakes_and_dry_runs_change_nothing(do, gtm):
         ("set monitor 'www check' port=1 --dry-run", 0, "warning: "),
         ("set monitor 'www check' port=1 --refuse-harm", 14, "refused, so a check of"),
         (f"server add new {BROKEN} --beside mobile-1 --refuse-harm", 14, "a faulty server"),
-        (f"server set mobile-1 {BROKEN} --refuse-harm", 14, "a faulty server"),
+        (f"server set mobile-1 {BROKEN}", 14, "a faulty server"),
         (f"set address 'www Mobile 1' endpoint={BROKEN} --refuse-harm", 14, "HTTP 502"),
         (f"server set mobile-1 {TELECOM}", 3, "belongs to the server telecom-1"),
         ("server set mobile-1 ::1", 3, "no address that ::1 could replace"),

@@ -113,7 +113,7 @@ def test_a_script_can_refuse_every_way_to_lose_a_setting(run: Run, gtm: Client) 
         assert (result.exit_code, warning in result.stderr, gtm.documents().revision) == (14, True, revision), command
 
     assert run("set", "settings", "global", "by_line=true", "--refuse-harm").exit_code == 0
-    result = run("apply", "-", typed="settings: [{by_line: true}]")
+    result = run("apply", "-", "--yes", typed="settings: [{by_line: true}]")
     assert (result.exit_code, warning in result.stderr) == (0, True)
 
 

@@ -145,7 +145,7 @@ class Testbed:
 
     def apply(self, applied: Documents) -> None:
         """Writes documents at the node."""
-        reply = self.node.api.request("POST", "/v1/apply", applied, within=30)
+        reply = self.node.api.request("POST", "/v1/apply?refuse_harm=false", applied, within=30)
         if reply.status != 200:
             raise RuntimeError(f"the documents are not taken: {reply.status} {reply.text}")
 

@@ -132,12 +132,12 @@ class Story:
     def _order(self, line: str, new: Order | None = None) -> str:
         """Like `_do`, for a command that may replace or end orders. Judges what it says and refuses.
 
-        Half of the commands are first tried with --refuse-harm. If they are refused, they are repeated without it.
+        Half of the commands are first tried with --refuse-harm. If they are refused, they are repeated with --yes.
         """
         before = self._stage.orders()
         is_guarded = self._options.random() < 0.5
         told = self._do(f"{line} --refuse-harm") if is_guarded else ""
-        is_refused = is_guarded and "refused because of --refuse-harm" in self.log[-1]
+        is_refused = is_guarded and "if you mean it" in self.log[-1]
         if is_refused and self._stage.orders() != before:
             self._fault = "a refused command has changed orders"
         if is_refused or not is_guarded:

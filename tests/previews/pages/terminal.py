@@ -7,7 +7,7 @@ import json
 import os
 import re
 import shlex
-from contextlib import nullcontext, redirect_stderr, redirect_stdout
+from contextlib import redirect_stderr, redirect_stdout
 from pathlib import Path
 from typing import NamedTuple
 from unittest.mock import patch
@@ -19,14 +19,11 @@ from tests.previews.company import Json
 from tests.previews.pages.network import CLOSED_PORT
 from tests.previews.pages.scene import Reply
 from tests.previews.pages.stage import Stage
+from tests.support.harm import with_yes
 from trunkline.__main__ import command_line
-from trunkline.client.harm import refusing_harm
 
 URL = f"http://127.0.0.1:{CLOSED_PORT}"
 """Nothing connects to it: requests are handed to the node's application."""
-
-WITHOUT_OPTION = ("scenario", "share", "unshare")
-"""These commands lack --refuse-harm, so their requests get the parameter of the API."""
 
 REFUSED = 14
 COMMAND = get_command(command_line())
@@ -87,14 +84,11 @@ class Terminal:
             path = self._folder / "gtm.yaml"
             path.write_text(command.file)
             arguments.append(str(path))
-        has_option = arguments[0] not in WITHOUT_OPTION
-        if refuses_harm and has_option:
-            arguments.append("--refuse-harm")
+        arguments = [*arguments, "--refuse-harm"] if refuses_harm else with_yes(arguments)
         self._printed = io.StringIO()
         with (
             patch.dict(os.environ, TRUNKLINE_URL=URL, TRUNKLINE_TOKEN=self._token),
             patch.object(httpx.HTTPTransport, "handle_request", self._exchange),
-            refusing_harm() if refuses_harm and not has_option else nullcontext(),
             redirect_stdout(self._printed),
             redirect_stderr(io.StringIO()) as errors,
         ):

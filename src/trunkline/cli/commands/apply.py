@@ -12,8 +12,9 @@ from typing import TYPE_CHECKING, Annotated, Any, TypeVar
 import typer
 
 from trunkline.cli.change_output import ListAll, print_change, render_applied, render_plan
+from trunkline.cli.consent import AcceptLoss, Consent, RefuseHarm
 from trunkline.cli.errors import HAS_CHANGES
-from trunkline.cli.harm import RefuseHarm, Yes, confirm_harm, print_harm
+from trunkline.cli.harm import confirm_harm, print_harm, refuse
 from trunkline.cli.kinds import names_of
 from trunkline.cli.options import AllNodes, IfRevision, Origin, Paths, Reason
 from trunkline.cli.session import Session
@@ -59,14 +60,13 @@ DetailedExitCode = Annotated[
 @gc_paused()
 def apply(
     session: Session,
+    consent: Consent,
     paths: Paths,
     prune: Prune = False,
     if_revision: IfRevision = None,
     reason: Reason = "",
     origin: Origin = None,
     wait: AllNodes = False,
-    yes: Yes = False,
-    refuse_harm: RefuseHarm = False,
     teams: Teams = None,
     with_overrides: WithOverrides = False,
 ) -> None:
@@ -83,7 +83,7 @@ def apply(
     def send(sections: Sections) -> ApplyResult:
         nonlocal confirmed
         make_plan = partial(_plan, session, sections, prune=prune, teams=teams)
-        with confirm_harm(make_plan, yes=yes, refuse=refuse_harm) as confirmed, waiting_for_node(_count(sections)):
+        with confirm_harm(make_plan, consent) as confirmed, waiting_for_node(_count(sections)):
             return session.client.apply(sections, why=reason, prune=prune, expected=if_revision, teams=teams or ())
 
     result, parsed = _send_files(
@@ -103,6 +103,8 @@ def plan(
     list_all: ListAll = False,
     teams: Teams = None,
     with_overrides: WithOverrides = False,
+    accept_loss: AcceptLoss = None,
+    refuse_harm: RefuseHarm = False,
 ) -> None:
     """Show what `apply` would change: objects, and the answer on each line.
 
@@ -118,6 +120,9 @@ def plan(
     locate = partial(with_source_lines, parsed=parsed)
     print_harm(result.harm)
     session.print(result, render_plan(result, locate, list_all=list_all))
+    consent = Consent(accept_loss=accept_loss, refuse_harm=refuse_harm)
+    if (refuse_harm or accept_loss is not None) and consent.lacks(result.harm):
+        refuse(result.harm, consent, "this harm is not accepted, so `trunkline apply` would refuse it")
     if detailed and (result.documents or result.answers):
         raise typer.Exit(HAS_CHANGES)
 

@@ -26,8 +26,9 @@ from trunkline.cli.addresses import (
     statuses_of,
 )
 from trunkline.cli.change_output import print_warnings
+from trunkline.cli.consent import Consent
 from trunkline.cli.errors import DRAIN_UNCERTAIN, print_error
-from trunkline.cli.harm import RefuseHarm, Yes, confirm_harm, previewing, print_harm
+from trunkline.cli.harm import confirm_harm, previewing, print_harm
 from trunkline.cli.hints import hint
 from trunkline.cli.node_client import NodeClient
 from trunkline.cli.options import DryRun, read_duration
@@ -36,7 +37,7 @@ from trunkline.cli.progress import progress_bar
 from trunkline.cli.schedule import At, Repeats, TimeZone, describe_schedule, read_schedule
 from trunkline.cli.session import Session
 from trunkline.cli.tables import describe_other_drain
-from trunkline.client import Client
+from trunkline.client import Client, accepting_harm
 from trunkline.client.drains import DrainPreview, apply_orders, preview_drain
 from trunkline.documents.drains.drain_tags import SITE_TAG, given_tag
 from trunkline.errors import Conflict, NotReady, Problem
@@ -45,7 +46,7 @@ from trunkline.reasons.shell import shell_word
 
 if TYPE_CHECKING:
     from trunkline.documents.maintenance import Maintenance
-    from trunkline.results.documents import ApplyResult
+    from trunkline.results.documents import ApplyResult, Plan
     from trunkline.results.harm import Harm
     from trunkline.results.status import OtherDrain, OverrideStatus
 
@@ -87,6 +88,7 @@ BrowserCache = Annotated[
 
 def drain(
     session: Session,
+    consent: Consent,
     addresses: Addresses = None,
     *,
     reason: OverrideReason = "",
@@ -101,8 +103,6 @@ def drain(
     wait: Annotated[bool, typer.Option("--wait", help="Wait for the TTL, and then for --browser-cache.")] = False,
     browser_cache: BrowserCache = "60s",
     alert: Annotated[bool, typer.Option("--alert", help="Send alerts about the addresses while drained.")] = False,
-    yes: Yes = False,
-    refuse_harm: RefuseHarm = False,
 ) -> None:
     """Take addresses out of the answers, now or later. Shows where their clients go, and when work can begin.
 
@@ -137,10 +137,10 @@ def drain(
     if dry_run:
         _print_dry_run(session, selection, schedule, make_preview())
         return
-    with _previewed(session, selection, schedule, make_preview, yes=yes, refuse=refuse_harm, is_brief=wait) as shown:
+    with _previewed(session, selection, schedule, make_preview, consent=consent, is_brief=wait) as shown:
         shown_harm, shown_warnings = shown
         if schedule:
-            _plan_maintenance(session, selection, schedule, shown_warnings, refuse=refuse_harm)
+            _plan_maintenance(session, selection, schedule, shown_warnings, consent)
             return
         earlier_overrides = _overrides(session.client, names)
         for_site = bool(sites) and tag != SITE_TAG
@@ -175,23 +175,24 @@ def _previewed(
     schedule: Maintenance | None,
     make_preview: Callable[[], DrainPreview],
     *,
-    yes: bool,
-    refuse: bool,
+    consent: Consent,
     is_brief: bool,
 ) -> Iterator[tuple[Harm | None, Sequence[Problem]]]:
-    """Prints what the drain changes; with --json, only its warnings. On a terminal, a harmful drain must be confirmed.
+    """Prints what the drain changes; with --json, only its warnings. A harmful drain must be confirmed.
 
     Yields the harm and the warnings that were printed, to a block that writes as in `confirm_harm`. If the node cannot
-    make a preview, the drain still goes ahead, unless harm is to be refused.
+    make a preview, only --yes lets the drain go ahead.
     """
     try:
-        with previewing(yes=yes, refuse=refuse):
+        with previewing(consent):
             preview = make_preview()
     except NotReady as error:
-        if refuse:
+        if not consent.accepts_all:
+            print_error("the node cannot judge the harm of this drain yet: try again, or add --yes")
             raise
         print_error(f"no preview: {error}")
-        yield None, ()
+        with accepting_harm():
+            yield None, ()
         return
     if session.as_json:
         overloads = [load.warning for load in preview.plan.traffic.addresses if load.warning]
@@ -199,7 +200,7 @@ def _previewed(
             print_error(f"warning: {warning}")
     else:
         session.print(None, _render_preview(preview, selection, schedule, is_brief=is_brief))
-    with confirm_harm(lambda: make_preview().plan, yes=yes, refuse=refuse, first=preview.plan) as confirmed:
+    with confirm_harm(lambda: make_preview().plan, consent, first=preview.plan) as confirmed:
         if not confirmed:
             print_harm(preview.plan.harm)
         yield confirmed or preview.plan.harm, preview.plan.warnings
@@ -311,7 +312,9 @@ def _replaced_drains(
         yield name, (noun, f"by {author}, which {end}: {earlier.reason}")
 
 
-def _write_maintenance(client: NodeClient, names: Sequence[str], schedule: Maintenance, *, refuse: bool) -> ApplyResult:
+def _write_maintenance(
+    client: NodeClient, names: Sequence[str], schedule: Maintenance, consent: Consent
+) -> ApplyResult:
     """Plans the same maintenance for all these addresses, in one revision.
 
     Its write changes no answer, so only a preview shows the harm to names. To refuse harm, the write therefore
@@ -319,12 +322,15 @@ def _write_maintenance(client: NodeClient, names: Sequence[str], schedule: Maint
     """
     series = schedule.starting_with(schedule.upcoming)  # or the node would keep what an equal series has skipped
     maintenances = [series.model_copy(update={"name": name}) for name in names]
-    if not refuse:
+    if not consent.refuses:
         return apply_orders(client, maintenances, why=schedule.reason)
+
+    def make_plan() -> Plan:
+        return preview_drain(client, names, schedule).plan
 
     def attempt() -> ApplyResult:
         revision = client.list(schedule.kind).revision
-        with confirm_harm(lambda: preview_drain(client, names, schedule).plan, yes=False, refuse=True):
+        with confirm_harm(make_plan, consent, first=make_plan()):
             return apply_orders(client, maintenances, why=schedule.reason, expected=revision)
 
     for _ in range(MAX_RETRIES):
@@ -334,10 +340,10 @@ def _write_maintenance(client: NodeClient, names: Sequence[str], schedule: Maint
 
 
 def _plan_maintenance(
-    session: Session, selection: Selection, schedule: Maintenance, shown: Sequence[Problem], *, refuse: bool
+    session: Session, selection: Selection, schedule: Maintenance, shown: Sequence[Problem], consent: Consent
 ) -> None:
     names = selection.names
-    result = _write_maintenance(session.client, names, schedule, refuse=refuse)
+    result = _write_maintenance(session.client, names, schedule, consent)
     print_warnings(result, shown)
     lines: list[Text | str] = [f"{selection.title(names)} will be drained {describe_schedule(schedule)}"]
     for title, _ in selection.grouped((change.key, None) for change in result.documents if change.what == "changed"):

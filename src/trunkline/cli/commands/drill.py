@@ -15,14 +15,16 @@ from rich.text import Text
 
 from trunkline.cli.addresses import Address, put_overrides, select_addresses
 from trunkline.cli.change_output import print_warnings
+from trunkline.cli.consent import Consent
 from trunkline.cli.errors import TEST_FAILED, print_error
+from trunkline.cli.harm import guarded
 from trunkline.cli.hints import hint
 from trunkline.cli.options import DURATION_EXAMPLES, read_duration
 from trunkline.cli.output import MAX_ROWS, Output, count, first_names, format_time, grid, table
 from trunkline.cli.session import Session
 from trunkline.cli.titles import name_of
 from trunkline.cli.watch import LONG_POLL_TIMEOUT
-from trunkline.client import Client
+from trunkline.client import Client, accepting_harm
 from trunkline.errors import Conflict, NotFound, Unreachable
 from trunkline.reasons.drills import DRILL, drill_reason
 from trunkline.reasons.reason import Reason, reason_of
@@ -99,6 +101,7 @@ class Situation:
 
 def drill(
     session: Session,
+    consent: Consent,
     address: Address,
     duration: Annotated[str, typer.Option("--for", help=f"How long: {DURATION_EXAMPLES}.")] = "2m",
     min_remaining: Annotated[
@@ -125,7 +128,8 @@ def drill(
         print_error(f"the largest TTL is {before.ttl} s: clients with a cached answer may not move within {duration}")
     started = time.time()
     try:
-        report = _run(session.client, server, before, drill_reason(reason), duration)
+        with guarded(consent):
+            report = _run(session.client, server, before, drill_reason(reason), duration)
     except Unreachable as error:
         end = format_time(started + seconds)
         raise Unreachable(Reason("drill_contact_lost", cause=reason_of(error), name=server, end=end)) from None
@@ -159,7 +163,8 @@ def _run(client: Client, server: str, before: Situation, reason: str, duration: 
         seconds_out = time.monotonic() - monotonic_start
         why = str(Reason("change_drill_ended"))
         for name in before.endpoints:
-            with suppress(NotFound, Conflict):  # the override has expired, or another user has replaced it
+            # The override may have expired, or another user may have replaced it.
+            with suppress(NotFound, Conflict), accepting_harm():
                 print_warnings(client.delete("override", name, why=why, expected=revision))
     recovered_after, not_restored = _recovery(client, before)
     return Report(

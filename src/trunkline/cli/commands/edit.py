@@ -23,8 +23,9 @@ from trunkline.cli.addresses import (
 )
 from trunkline.cli.change_output import effect_of, print_change, print_plan, print_warnings, render_applied
 from trunkline.cli.commands.server import carry_out
+from trunkline.cli.consent import Consent
 from trunkline.cli.errors import print_error, warn_of_unused
-from trunkline.cli.harm import RefuseHarm, Yes, agrees, confirm_harm, is_interactive
+from trunkline.cli.harm import agrees, confirm_harm
 from trunkline.cli.hints import hint
 from trunkline.cli.kinds import (
     CAN_BE_DISABLED,
@@ -79,26 +80,24 @@ class Action(StrEnum):
 
 def enable(
     session: Session,
+    consent: Consent,
     document: KindAndName,
     reason: Reason = "",
     wait: AllNodes = False,
-    yes: Yes = False,
-    refuse_harm: RefuseHarm = False,
 ) -> None:
     """Enable an access domain, a pool or an address.
 
     For example: trunkline enable gtm.example.com
     """
-    _set_enabled(session, document, enabled=True, reason=reason, wait=wait, yes=yes, refuse=refuse_harm)
+    _set_enabled(session, document, enabled=True, reason=reason, wait=wait, consent=consent)
 
 
 def disable(
     session: Session,
+    consent: Consent,
     document: KindAndName,
     reason: Reason = "",
     wait: AllNodes = False,
-    yes: Yes = False,
-    refuse_harm: RefuseHarm = False,
 ) -> None:
     """Disable an access domain, a pool or an address. Without its access domain, a name has the records of its zone.
 
@@ -109,11 +108,12 @@ def disable(
 
     For example: trunkline disable pool Mobile --reason 'new racks'
     """
-    _set_enabled(session, document, enabled=False, reason=reason, wait=wait, yes=yes, refuse=refuse_harm)
+    _set_enabled(session, document, enabled=False, reason=reason, wait=wait, consent=consent)
 
 
 def override(
     session: Session,
+    consent: Consent,
     addresses: Addresses = None,
     *,
     action: Annotated[Action, typer.Argument(metavar="up|down|clear", help="Force the state, or let health decide.")],
@@ -121,8 +121,6 @@ def override(
     pools: Pools = None,
     duration: Duration = None,
     wait: AllNodes = False,
-    yes: Yes = False,
-    refuse_harm: RefuseHarm = False,
 ) -> None:
     """Force addresses up or down whatever their health, or let health decide again. To drain them: `trunkline drain`.
 
@@ -131,11 +129,11 @@ def override(
     names = select_addresses(session.client, addresses, pools, must_exist=action is not Action.CLEAR).names
     if action is Action.CLEAR:
         warn_of_unused("with clear", {"--for": duration})
-        with confirm_harm(lambda: session.client.plan_undrain(names), yes=yes, refuse=refuse_harm) as confirmed:
+        with confirm_harm(lambda: session.client.plan_undrain(names), consent) as confirmed:
             result = _clear_overrides(session.client, names, reason)
     else:
         make_plan = partial(plan_overrides, session.client, names, action.value, reason, duration)
-        with confirm_harm(make_plan, yes=yes, refuse=refuse_harm) as confirmed:
+        with confirm_harm(make_plan, consent) as confirmed:
             result = put_overrides(session.client, names, action.value, reason, duration)
     print_change(session, result, wait, confirmed=confirmed)
 
@@ -148,6 +146,7 @@ def _clear_overrides(client: NodeClient, names: list[str], reason: str) -> Apply
 
 def delete(
     session: Session,
+    consent: Consent,
     kind: Kind,
     key: Annotated[str, typer.Argument(help="Its name.", autocompletion=name_after_kind)],
     with_unused: Annotated[
@@ -155,8 +154,6 @@ def delete(
     ] = False,
     reason: Reason = "",
     wait: AllNodes = False,
-    yes: Yes = False,
-    refuse_harm: RefuseHarm = False,
 ) -> None:
     """Delete an object, unless others refer to it. For a name, a terminal offers to delete what only it uses.
 
@@ -166,10 +163,10 @@ def delete(
     kind = read_kind(kind)
     key = single_key(client, kind, key, "remove")
     unused = _used_only_by(client, key) if kind == "access_domain" and not with_unused else ""
-    if unused and is_interactive() and not (yes or refuse_harm):
+    if unused and consent.asks:
         with_unused = agrees(f"Only {key} uses {unused}. Delete them too?")
     make_plan = partial(client.plan_deletion, kind, key, with_unused=with_unused)
-    with confirm_harm(make_plan, yes=yes, refuse=refuse_harm) as confirmed:
+    with confirm_harm(make_plan, consent, names_its_loss=kind == "access_domain") as confirmed:
         result = client.delete(kind, key, why=reason, with_unused=with_unused)
 
     def render(result: ApplyResult) -> Output:
@@ -191,13 +188,13 @@ def _used_only_by(client: NodeClient, key: str) -> str:
 
 
 def _set_enabled(
-    session: Session, arguments: list[str], *, enabled: bool, reason: str, wait: bool, yes: bool, refuse: bool
+    session: Session, arguments: list[str], *, enabled: bool, reason: str, wait: bool, consent: Consent
 ) -> None:
     client = session.client
     if arguments[1:] and all("." in argument for argument in arguments):
         keys = [key for name in arguments for key in full_keys(client, "access_domain", name)]
         edit = {"keys": keys, "enabled": enabled}
-        with confirm_harm(partial(client.plan_edit, edit), yes=yes, refuse=refuse) as confirmed:
+        with confirm_harm(partial(client.plan_edit, edit), consent, names_its_loss=not enabled) as confirmed:
             result = client.edit_many(edit, why=reason)
         print_change(session, result, wait, confirmed=confirmed)
         return
@@ -209,14 +206,14 @@ def _set_enabled(
         preview = partial(session.client.plan_change_server, name, enabled=enabled)
         write = partial(session.client.change_server, name, enabled=enabled, why=reason)
         heading = f"~ server {name}: {'enabled' if enabled else 'disabled'}"
-        carry_out(session, heading, preview, write, wait=wait, yes=yes, refuse=refuse)
+        carry_out(session, heading, preview, write, wait=wait, consent=consent)
         return
 
     def make_plan() -> Plan:
         bodies = [session.client.get(kind, member).body for member in full_keys(session.client, kind, key)]
         return session.client.plan({SECTION_OF[kind]: [{**body, "enabled": enabled} for body in bodies]})
 
-    with confirm_harm(make_plan, yes=yes, refuse=refuse) as confirmed:
+    with confirm_harm(make_plan, consent, names_its_loss=kind == "access_domain" and not enabled) as confirmed:
         result = session.client.patch(kind, key, {"enabled": enabled}, why=reason)
     if kind == "address" and not (enabled or result.documents) and _is_part_of_disabled_server(session.client, key):
         result = session.client.patch(kind, key, {"stays_disabled": True}, why=reason)
@@ -280,6 +277,7 @@ def _find_document(session: Session, arguments: list[str]) -> tuple[str, str]:
 
 def rename(
     session: Session,
+    consent: Consent,
     kind: Annotated[
         str,
         typer.Argument(
@@ -294,8 +292,6 @@ def rename(
     if_revision: IfRevision = None,
     reason: Reason = "",
     wait: AllNodes = False,
-    yes: Yes = False,
-    refuse_harm: RefuseHarm = False,
 ) -> None:
     """Rename a server, or an object together with all references to it.
 
@@ -305,22 +301,19 @@ def rename(
     if dry_run:
         print_plan(session, session.client.plan_rename(kind, name, new))
     else:
-        with confirm_harm(
-            lambda: session.client.plan_rename(kind, name, new), yes=yes, refuse=refuse_harm
-        ) as confirmed:
+        with confirm_harm(lambda: session.client.plan_rename(kind, name, new), consent) as confirmed:
             result = session.client.rename(kind, name, new, why=reason, store=if_revision)
         print_change(session, result, wait, confirmed=confirmed)
 
 
 def rollback(
     session: Session,
+    consent: Consent,
     revision: Annotated[int, typer.Argument(min=0, help="A revision in `trunkline log history`.")],
     dry_run: DryRun = False,
     if_revision: IfRevision = None,
     reason: Reason = "",
     wait: AllNodes = False,
-    yes: Yes = False,
-    refuse_harm: RefuseHarm = False,
 ) -> None:
     """Restore the configuration as it was at a revision, except overrides and tokens.
 
@@ -329,20 +322,19 @@ def rollback(
     if dry_run:
         print_plan(session, session.client.plan_rollback(revision))
     else:
-        with confirm_harm(lambda: session.client.plan_rollback(revision), yes=yes, refuse=refuse_harm) as confirmed:
+        with confirm_harm(lambda: session.client.plan_rollback(revision), consent) as confirmed:
             result = session.client.rollback(revision, why=reason, expected=if_revision)
         print_change(session, result, wait, confirmed=confirmed)
 
 
 def undo(
     session: Session,
+    consent: Consent,
     revision: Annotated[int | None, typer.Argument(min=1, help="A revision in `trunkline log history`.")] = None,
     dry_run: DryRun = False,
     if_revision: IfRevision = None,
     reason: Reason = "",
     wait: AllNodes = False,
-    yes: Yes = False,
-    refuse_harm: RefuseHarm = False,
 ) -> None:
     """Undo the changes of one revision. Later changes stay; if they conflict with this, nothing is changed.
 
@@ -357,6 +349,6 @@ def undo(
     if dry_run:
         print_plan(session, session.client.plan_undo(revision))
     else:
-        with confirm_harm(lambda: session.client.plan_undo(revision), yes=yes, refuse=refuse_harm) as confirmed:
+        with confirm_harm(lambda: session.client.plan_undo(revision), consent) as confirmed:
             result = session.client.undo(revision, why=reason, expected=if_revision)
         print_change(session, result, wait, confirmed=confirmed)

@@ -13,7 +13,8 @@ from rich.text import Text
 
 from trunkline.cli.change_output import render_applied
 from trunkline.cli.commands.export import sections_to_yaml
-from trunkline.cli.harm import print_harm, print_undo
+from trunkline.cli.consent import Consent
+from trunkline.cli.harm import guarded, print_harm, print_undo
 from trunkline.cli.hints import with_hints
 from trunkline.cli.limited_file import read_limited
 from trunkline.cli.options import Reason
@@ -48,9 +49,10 @@ def _command(model: type[Scenario]) -> Command:
     names = sorted(properties, key=lambda name: name not in model.__annotations__)  # inherited parameters come last
     schemas = {name: _without_null(properties[name]) for name in names}
 
-    def command(session: Session, reason: str, dry_run: bool, **options: Any) -> None:
+    def command(session: Session, consent: Consent, reason: str, dry_run: bool, **options: Any) -> None:
         values = {name: _read(value, schemas[name]) for name, value in options.items() if value is not None}
-        result = session.client.set_up(model.code, _with_separate_names(values), why=reason, dry_run=dry_run)
+        with guarded(consent):
+            result = session.client.set_up(model.code, _with_separate_names(values), why=reason, dry_run=dry_run)
         if dry_run and not session.as_json:
             comments = (f"# {sentence}" for sentence in (*result.notes, *result.next_steps, *_record_lines(result)))
             print_data("\n".join([*comments, sections_to_yaml(result.documents)]))
@@ -64,6 +66,7 @@ def _command(model: type[Scenario]) -> Command:
     command.__doc__ = f"{_sentence(model.summary)}\n\n{inspect.getdoc(model)}\n\n{example}"
     parameters = [_parameter("session", Session), *(_option(name, schema) for name, schema in schemas.items())]
     parameters += [_parameter("dry_run", DryRun, False), _parameter("reason", Reason, "")]
+    parameters.append(_parameter("consent", Consent))
     command.__signature__ = inspect.Signature(parameters)  # type: ignore[attr-defined]
     # Typer reads either the signature or the annotations.
     command.__annotations__ = {parameter.name: parameter.annotation for parameter in parameters}

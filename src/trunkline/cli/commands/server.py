@@ -13,7 +13,8 @@ from rich.text import Text
 
 from trunkline.cli.addresses import MAX_LISTED
 from trunkline.cli.change_output import effect_of, print_change, print_warnings, render_moves
-from trunkline.cli.harm import RefuseHarm, Yes, confirm_harm, previewing, print_harm
+from trunkline.cli.consent import Consent
+from trunkline.cli.harm import confirm_harm, previewing, print_harm
 from trunkline.cli.options import AllNodes, DryRun, Reason
 from trunkline.cli.output import MAX_ROWS, Output, count, first_names
 from trunkline.cli.servers import show_servers
@@ -44,6 +45,7 @@ def list_servers(session: Session) -> None:
 
 def add(
     session: Session,
+    consent: Consent,
     name: Annotated[str, typer.Argument(help="A name for the new server, such as mobile-2.")],
     endpoints: Annotated[list[str], typer.Argument(metavar="IP…", help="Its IPv4 address, its IPv6 address, or both.")],
     beside: Annotated[
@@ -60,15 +62,13 @@ def add(
     dry_run: DryRun = False,
     reason: Reason = "",
     wait: AllNodes = False,
-    yes: Yes = False,
-    refuse_harm: RefuseHarm = False,
 ) -> None:
     """Add a server to the end of all pools that another server is in, with the same monitors.
 
     With --site, the names with the policy proximity get it at that site. If they have different servers, --beside says
     whose names are meant. A server that is at that site already can get its missing IP version.
 
-    In a terminal, the node tries new addresses first, and asks if they fail. A script needs --refuse-harm to stop then.
+    The node tries new addresses first. If they fail, a terminal asks, and a script stops.
 
     For example: trunkline server add mobile-2 203.0.113.4 2001:db8::4 --beside mobile-1 --share 10
     """
@@ -79,7 +79,7 @@ def add(
     write = partial(client.add_server, name, ips, beside or (), **options, why=reason)
     title = f"+ server {name}: {_values(ips, share)}"
     try:
-        carry_out(session, title, make_plan, None if dry_run else write, wait=wait, yes=yes, refuse=refuse_harm)
+        carry_out(session, title, make_plan, None if dry_run else write, wait=wait, consent=consent)
     except DocumentError as error:
         if error.problems[0].reason.code in USAGE_ERRORS:
             raise typer.BadParameter(str(error.problems[0].reason)) from None
@@ -88,6 +88,7 @@ def add(
 
 def change(
     session: Session,
+    consent: Consent,
     name: Server,
     endpoints: Annotated[
         list[str] | None, typer.Argument(metavar="[IP]…", help="Its new IPv4 address, IPv6 address, or both.")
@@ -96,12 +97,10 @@ def change(
     dry_run: DryRun = False,
     reason: Reason = "",
     wait: AllNodes = False,
-    yes: Yes = False,
-    refuse_harm: RefuseHarm = False,
 ) -> None:
     """Change the IP addresses or the share of a server.
 
-    In a terminal, the node tries new addresses first, and asks if they fail. A script needs --refuse-harm to stop then.
+    The node tries new addresses first. If they fail, a terminal asks, and a script stops.
 
     For example: trunkline server set mobile-2 203.0.113.5 2001:db8::5
     """
@@ -117,13 +116,13 @@ def change(
         make_plan,
         None if dry_run else write,
         wait=wait,
-        yes=yes,
-        refuse=refuse_harm,
+        consent=consent,
     )
 
 
 def remove(
     session: Session,
+    consent: Consent,
     name: Annotated[
         str | None, typer.Argument(metavar="[SERVER]", help="Its name, or one of its IP addresses.")
     ] = None,
@@ -131,8 +130,6 @@ def remove(
     dry_run: DryRun = False,
     reason: Reason = "",
     wait: AllNodes = False,
-    yes: Yes = False,
-    refuse_harm: RefuseHarm = False,
 ) -> None:
     """Remove a server from all names, with its drains and the pools that had no other server.
 
@@ -153,7 +150,7 @@ def remove(
         title = f"- server {server.name}: {', '.join(server.endpoints)} ({count(server.name_count, 'name')})"
     else:
         raise typer.BadParameter("name either a server, or a site with --site")
-    carry_out(session, title, make_plan, None if dry_run else write, wait=wait, yes=yes, refuse=refuse_harm)
+    carry_out(session, title, make_plan, None if dry_run else write, wait=wait, consent=consent)
 
 
 def carry_out(
@@ -163,11 +160,10 @@ def carry_out(
     write: Callable[[], ApplyResult] | None,
     *,
     wait: bool,
-    yes: bool,
-    refuse: bool,
+    consent: Consent,
 ) -> None:
     """Prints the preview of a change of a server, and then writes it. Without `write`, it is a dry run."""
-    with previewing(yes=yes, refuse=refuse, dry_run=write is None):
+    with previewing(consent, dry_run=write is None):
         plan = make_plan()
     moves = render_moves(plan, is_large=len(plan.traffic.addresses) > MAX_ROWS)
     preview = [Text(title), *_render_sites(plan), *moves] if plan.documents else []
@@ -179,7 +175,7 @@ def carry_out(
     if not session.as_json:
         session.print(plan, preview)
     sys.stdout.flush()  # the warnings come before the write, also in a log
-    with confirm_harm(make_plan, yes=yes, refuse=refuse, first=plan) as confirmed:
+    with confirm_harm(make_plan, consent, first=plan) as confirmed:
         result = write()
     print_warnings(result, shown=plan.warnings)
     print_change(session, result, wait, _render_result, confirmed)

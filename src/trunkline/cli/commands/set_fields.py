@@ -12,7 +12,8 @@ from typing import Annotated, Any
 import typer
 
 from trunkline.cli.change_output import print_change, print_plan
-from trunkline.cli.harm import RefuseHarm, Yes, confirm_harm
+from trunkline.cli.consent import Consent
+from trunkline.cli.harm import confirm_harm
 from trunkline.cli.kinds import full_keys, key_of, kinds_only, name_after_kind, read_kind
 from trunkline.cli.options import AllNodes, DryRun, Reason
 from trunkline.cli.servers import single_key
@@ -29,6 +30,7 @@ PATTERN_CHARACTERS = frozenset("*?[")
 
 def set_fields(
     session: Session,
+    consent: Consent,
     kind: Annotated[
         str, typer.Argument(help="settings, access_domain, pool, address, monitor …", autocompletion=kinds_only)
     ],
@@ -52,8 +54,6 @@ def set_fields(
     dry_run: DryRun = False,
     reason: Reason = "",
     wait: AllNodes = False,
-    yes: Yes = False,
-    refuse_harm: RefuseHarm = False,
 ) -> None:
     """Change single fields of an object. All other fields stay as they are.
 
@@ -87,7 +87,8 @@ def set_fields(
     if dry_run:
         print_plan(session, make_plan())
         return
-    with confirm_harm(make_plan, yes=yes, refuse=refuse_harm) as confirmed:
+    disables_name = kind == "access_domain" and patch == {"enabled": False}
+    with confirm_harm(make_plan, consent, names_its_loss=disables_name) as confirmed:
         result = write(why=reason)
     print_change(session, result, wait, confirmed=confirmed)
 

@@ -10,7 +10,8 @@ import typer
 from rich.text import Text
 
 from trunkline.cli.change_output import effect_of, print_change, print_plan, render_applied, render_price
-from trunkline.cli.harm import RefuseHarm, Yes, confirm_harm, previewing, print_harm
+from trunkline.cli.consent import Consent
+from trunkline.cli.harm import confirm_harm, previewing, print_harm
 from trunkline.cli.options import DryRun, Reason
 from trunkline.cli.output import Output, count
 from trunkline.cli.session import Session
@@ -21,6 +22,7 @@ if TYPE_CHECKING:
 
 def share(
     session: Session,
+    consent: Consent,
     pools_of: Annotated[str, typer.Option(metavar="NAME", help="The name whose pools and checks remain.")],
     names: Annotated[
         list[str] | None, typer.Argument(metavar="[NAME]…", help="The names with copies; default: all on its servers.")
@@ -30,8 +32,6 @@ def share(
     ] = False,
     dry_run: DryRun = False,
     reason: Reason = "",
-    yes: Yes = False,
-    refuse_harm: RefuseHarm = False,
 ) -> None:
     """Let names use the pools and checks of another name, and delete their copies. No answer changes.
 
@@ -46,7 +46,7 @@ def share(
         summary = f"compared with revision {plan.revision}: {count(len(plan.answers), 'steered answer')} would change"
         session.print(plan, _render(plan, summary))
         return
-    with confirm_harm(make_plan, yes=yes, refuse=refuse_harm) as confirmed:
+    with confirm_harm(make_plan, consent) as confirmed:
         result = session.client.share(pools_of, names or (), drop_checks=drop_checks, why=reason)
     summary = f"revision {result.revision}: {effect_of(result) if result.documents else 'no changes'}"
     print_change(session, result, False, lambda written: _render(written, summary), confirmed)
@@ -66,12 +66,11 @@ def _render(result: ApplyResult | Plan, summary: str) -> Output:
 
 def unshare(
     session: Session,
+    consent: Consent,
     name: Annotated[str, typer.Argument(help="A name that shares its pools.")],
     path: Annotated[str | None, typer.Option(help="The path to check; default: that of the shared check.")] = None,
     dry_run: DryRun = False,
     reason: Reason = "",
-    yes: Yes = False,
-    refuse_harm: RefuseHarm = False,
 ) -> None:
     """Give a name its own checks, so that it leaves a server on which only this name fails.
 
@@ -80,11 +79,11 @@ def unshare(
     For example: trunkline unshare pay.example.com --path /health
     """
     make_plan = partial(session.client.plan_unshare, name, path=path)
-    with previewing(yes=yes, refuse=refuse_harm, dry_run=dry_run):
+    with previewing(consent, dry_run=dry_run):
         plan = make_plan()
     if dry_run:
         print_plan(session, plan)
         return
-    with confirm_harm(make_plan, yes=yes, refuse=refuse_harm, first=plan) as confirmed:
+    with confirm_harm(make_plan, consent, first=plan) as confirmed:
         result = session.client.unshare(name, path=path, why=reason)
     print_change(session, result, False, lambda written: chain(render_price(plan), render_applied(written)), confirmed)

@@ -20,7 +20,8 @@ from trunkline.cli.addresses import (
     statuses_of,
 )
 from trunkline.cli.change_output import brief_warnings, effect_of, print_change
-from trunkline.cli.harm import RefuseHarm, Yes, confirm_harm, previewing, print_harm
+from trunkline.cli.consent import Consent
+from trunkline.cli.harm import confirm_harm, previewing, print_harm
 from trunkline.cli.options import AllNodes, DryRun, read_duration
 from trunkline.cli.options import Reason as ReasonOption
 from trunkline.cli.output import Output
@@ -29,6 +30,7 @@ from trunkline.cli.session import Session
 from trunkline.cli.when_up import plan_when_up
 from trunkline.client import Client
 from trunkline.client.drains import drain_of_site, maintenance_of_site, planned_maintenance
+from trunkline.client.harm import without_trial
 from trunkline.documents.drains.drain_tags import SITE_MAINTENANCE_TAG
 from trunkline.errors import NotFound
 from trunkline.reasons.reason import Reason
@@ -43,6 +45,7 @@ DEFAULT_TIMEOUT = "5m"
 
 def undrain(
     session: Session,
+    consent: Consent,
     addresses: Addresses = None,
     *,
     pools: Pools = None,
@@ -64,8 +67,6 @@ def undrain(
     dry_run: DryRun = False,
     reason: ReasonOption = "",
     wait: AllNodes = False,
-    yes: Yes = False,
-    refuse_harm: RefuseHarm = False,
 ) -> None:
     """Put addresses back: end their drain or forced state, so that health checks decide again.
 
@@ -96,13 +97,10 @@ def undrain(
             untagged = False
     make_plan = partial(client.plan_undrain, names, planned=planned, series=series, tag=tag, untagged=untagged)
     if when_up:
-        with previewing(yes=True, refuse=False):
+        with without_trial():
             plan = make_plan()  # fails before the wait if there is nothing to end
-    with previewing(yes=yes, refuse=refuse_harm, dry_run=dry_run):
-        if when_up:
-            plan = plan_when_up(client, selection, plan, make_plan, seconds, refuse_harm=refuse_harm)
-        else:
-            plan = make_plan()
+    with previewing(consent, dry_run=dry_run or (when_up and consent.refuses)):
+        plan = plan_when_up(client, selection, plan, make_plan, seconds, consent) if when_up else make_plan()
     if dry_run:
         print_harm(plan.harm)
         lines = [f"would end: {subject}{author}" for subject in _subjects(plan.documents, selection)]
@@ -121,7 +119,7 @@ def undrain(
         yield "; ".join([*ended[-1:], f"revision {result.revision}: {effect_of(result)}"])
         yield from _render_remaining(client, selection, is_in_effect=result.published)
 
-    with confirm_harm(make_plan, yes=yes, refuse=refuse_harm, first=plan) as confirmed:
+    with confirm_harm(make_plan, consent, first=plan) as confirmed:
         result = client.undrain(names, planned=planned, series=series, tag=tag, untagged=untagged, why=reason)
     print_change(session, result, wait, render, confirmed)
 

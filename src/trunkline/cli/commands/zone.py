@@ -10,8 +10,9 @@ import typer
 from rich.text import Text
 
 from trunkline.cli.change_output import print_change
+from trunkline.cli.consent import Consent
 from trunkline.cli.errors import TEST_FAILED
-from trunkline.cli.harm import RefuseHarm, Yes, confirm_harm
+from trunkline.cli.harm import confirm_harm
 from trunkline.cli.hints import with_hints
 from trunkline.cli.kinds import names_of
 from trunkline.cli.options import Reason
@@ -200,18 +201,17 @@ def _render_transfer(transfer: Retransferred) -> Output:
 
 def delete_dynamic(
     session: Session,
+    consent: Consent,
     name: Annotated[str, typer.Argument(help="The full name of the records.")],
     type_: Annotated[str, typer.Argument(metavar="[TYPE]", help="Only those of this type, such as TXT.")] = "",
     reason: Reason = "",
-    yes: Yes = False,
-    refuse_harm: RefuseHarm = False,
 ) -> None:
     """Delete records that a tool wrote by dynamic updates and has forgotten. `trunkline show zone` lists them.
 
     For example: trunkline zone delete-dynamic _acme-challenge.www.example.com TXT
     """
     with confirm_harm(
-        lambda: session.client.plan_dynamic_deletion(name, type_), yes=yes, refuse=refuse_harm
+        lambda: session.client.plan_dynamic_deletion(name, type_), consent, names_its_loss=True
     ) as confirmed:
         result = session.client.delete_dynamic_records(name, type_, why=reason)
     print_change(session, result, wait=False, confirmed=confirmed)

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
-from contextlib import AbstractContextManager
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 
 from nicegui import ui
 
@@ -11,6 +11,8 @@ from trunkline.client import refusing_harm
 from trunkline.console.i18n import Translator
 from trunkline.console.parts.markup import MarkupElement, html_tag, icon, span
 from trunkline.console.parts.widgets import dialog_buttons, dialog_result, titled_dialog
+from trunkline.errors import HarmRefused
+from trunkline.reasons.reason import Reason, reason_of
 from trunkline.results.harm import Harm, confirms
 
 MAX_EXAMPLES = 3
@@ -47,9 +49,14 @@ def guard_by_typing(t: Translator, expected: str, button: ui.button, confirm: Ca
     return typed_input
 
 
-def as_previewed(harm: Harm | None) -> AbstractContextManager[None]:
+@contextmanager
+def as_previewed(harm: Harm | None) -> Iterator[None]:
     """The node refuses a write in this block that does other harm than the user has seen."""
-    return refusing_harm(harm)
+    try:
+        with refusing_harm(harm):
+            yield
+    except HarmRefused as error:
+        raise HarmRefused(reason_of(error).with_remedy(Reason("preview_again"))) from None
 
 
 async def confirm_harm(t: Translator, harm: Harm | None, action: str) -> bool:

@@ -16,6 +16,7 @@ from trunkline.console.parts.formatting import address_list, shorten_list, site_
 from trunkline.console.parts.relative_time import HOUR, MINUTE
 from trunkline.console.parts.widgets import Text, row_button
 from trunkline.console.previews.confirm import confirm_write, draw_answers, draw_consequences, draw_later_answers
+from trunkline.console.previews.harm import as_previewed
 from trunkline.console.take_out.drain import drain_address
 from trunkline.console.take_out.inputs import NO_END, draw_reason, durations
 from trunkline.console.take_out.whole_servers import OUT, own_addresses, servers_of, with_same_orders
@@ -52,7 +53,8 @@ async def force_up(ctx: PageContext, name: str, seconds: int = NO_END) -> ApplyR
             expires = None if duration.value == NO_END else round(time.time()) + duration.value
             body = {"name": name, "state": "up", "reason": read_reason(), "expires": expires}
             override = read_document(Override, body, locate=lambda path: "")
-            return await ctx.write(ctx.client.put, override, why=override.reason, expected=0)
+            with as_previewed(plan.harm):
+                return await ctx.write(ctx.client.put, override, why=override.reason, expected=0)
 
         return write
 

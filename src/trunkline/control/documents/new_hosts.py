@@ -46,6 +46,11 @@ async def with_new_hosts(present: Present, lookups: HostLookups, prepared: Prepa
     return replace(present, new_hosts=resolved)
 
 
+def has_new_hosts(present: Present, prepared: PreparedChange) -> bool:
+    """Whether the change needs hosts that the node has not resolved."""
+    return may_change_hosts(prepared.before, prepared.after) and bool(_new_hosts(present, prepared.after))
+
+
 def warn_of_unknown_hosts(present: Present, prepared: PreparedChange) -> Iterator[Problem]:
     """A warning about the hosts for which `with_new_hosts` has got no result."""
     if not may_change_hosts(prepared.before, prepared.after):

@@ -12,7 +12,7 @@ from trunkline.control.delegation.parent_zone import parents_have_ds
 from trunkline.control.dns_client import DnsClient
 from trunkline.control.documents.change import ConfigChange
 from trunkline.control.documents.differences import document_changes
-from trunkline.control.documents.new_hosts import warn_of_unknown_hosts, with_new_hosts
+from trunkline.control.documents.new_hosts import has_new_hosts, warn_of_unknown_hosts, with_new_hosts
 from trunkline.control.documents.prepare import PreparedChange, prepare, with_serials
 from trunkline.control.documents.record_changes import zone_changes
 from trunkline.control.documents.rename import rename
@@ -28,7 +28,8 @@ from trunkline.control.roles import Principal
 from trunkline.documents.config import Key, affected_domains, changed_zones
 from trunkline.documents.pool import Address
 from trunkline.documents.staged import staged_changes
-from trunkline.errors import Forbidden, HarmRefused, Problem
+from trunkline.documents.zones.zone import Zone
+from trunkline.errors import Forbidden, Problem
 from trunkline.health.assignment import addresses_with_changed_checks, may_change_verdicts
 from trunkline.health.health_state import ReportsByTask
 from trunkline.health.status import Health
@@ -44,10 +45,9 @@ from trunkline.impact.present import Present
 from trunkline.impact.trial.findings import Findings
 from trunkline.impact.weak_points.created import WEAK_POINT_CODES, warn_of_weak_points
 from trunkline.node.node import Node
-from trunkline.reasons.reason import Reason, several
+from trunkline.reasons.reason import Reason
 from trunkline.results.answers import AnswerChange
 from trunkline.results.documents import ApplyResult, Plan
-from trunkline.results.harm import Harm
 from trunkline.results.traffic import Loads
 from trunkline.runtime.audit import audited
 from trunkline.snapshot.compile import Compiled
@@ -124,7 +124,7 @@ def _plan(
         traffic=changed_loads(present.counted, first.before.state, first.after.state, present.learned),
         servers=names_by_record,
         server_of=_servers_of((name for names in names_by_record.values() for name in names.split("/")), prepared),
-        harm=find_harm(expected.transitions, _lost(prepared, present), findings),
+        harm=find_harm(expected.transitions, lost_by(prepared, present), findings),
         answers_after_rollout=later_answers,
     )
 
@@ -132,38 +132,34 @@ def _plan(
 async def with_lookups(present: Present, node: Node, prepared: PreparedChange) -> Present:
     """`present` with what only other name servers know about a change."""
     present = await with_new_hosts(present, node.monitoring.hosts, prepared)
+    has_ds = await parents_have_ds(_no_longer_signed(prepared), prepared.before, DnsClient(node.network))
+    return replace(present, parent_has_ds=has_ds)
+
+
+def needs_lookups(present: Present, prepared: PreparedChange) -> bool:
+    """Whether `with_lookups` would add anything."""
+    return bool(_no_longer_signed(prepared)) or has_new_hosts(present, prepared)
+
+
+def _no_longer_signed(prepared: PreparedChange) -> list[Zone]:
     zones = (prepared.after.zones.get(name) for name in changed_zones(prepared.before, prepared.after))
     stored = (prepared.before.zones.get(zone.name) for zone in zones if zone and not zone.dnssec)
-    ending = [zone for zone in stored if zone and zone.dnssec]
-    return replace(present, parent_has_ds=await parents_have_ds(ending, prepared.before, DnsClient(node.network)))
+    return [zone for zone in stored if zone and zone.dnssec]
 
 
 async def try_change(node: Node, prepared: PreparedChange, trial: Trial) -> Findings:
     """Runs the trial of a change that is not written yet. Raises NotReady before the node answers."""
     present = await with_new_hosts(present_without_queries(node), node.monitoring.hosts, prepared)
-    _, transitions = await asyncio.to_thread(_foresee, trial.with_tried_hosts(present), prepared)
+    _, transitions = await asyncio.to_thread(foresee, present, prepared)
     return await trial.run(transitions)
 
 
-async def refuse_harm(node: Node, prepared: PreparedChange, trial: Trial, confirmed: str) -> None:
-    """Raises HarmRefused if the change does harm, unless `confirmed` has the digest or the confirmation of that harm.
-    The `trial` has run before. Raises NotReady before the node answers."""
-    present = await with_lookups(await read_present(node), node, prepared)
-    harm = await asyncio.to_thread(_harm_of, trial.with_tried_hosts(present), prepared, trial)
-    if harm and confirmed != harm.confirmation and harm.digest not in confirmed.split(","):
-        raise HarmRefused(Reason("harm_refused", cause=several([group.reason for group in harm.groups])))
-
-
-def _harm_of(present: Present, prepared: PreparedChange, trial: Trial) -> Harm | None:
-    present, transitions = _foresee(present, prepared)
-    return find_harm(transitions, _lost(prepared, present), trial.judge(transitions))
-
-
-def _lost(prepared: PreparedChange, present: Present | None) -> Safeguards:
+def lost_by(prepared: PreparedChange, present: Present | None) -> Safeguards:
+    """The settings and orders that a change ends."""
     return {**lost_safeguards(prepared.before, prepared.after, present), **prepared.lost_orders}
 
 
-def _foresee(present: Present, prepared: PreparedChange) -> tuple[Present, Sequence[Transition]]:
+def foresee(present: Present, prepared: PreparedChange) -> tuple[Present, Sequence[Transition]]:
     """The node just before the change, and the transitions that the change causes."""
     if present.waiting is None and present.state.config is not prepared.before:  # the last write is not published yet
         present = forecast(present, prepared.before).at_once.after
@@ -171,18 +167,21 @@ def _foresee(present: Present, prepared: PreparedChange) -> tuple[Present, Seque
 
 
 async def with_consequences(
-    result: ApplyResult, prepared: PreparedChange, earlier: Present | None, node: Node, trial: Trial
+    result: ApplyResult,
+    prepared: PreparedChange,
+    earlier: Present | None,
+    node: Node,
+    trial: Trial,
+    transitions: Sequence[Transition] = (),
 ) -> ApplyResult:
     """The result of a write, with its trial, harm and side effects. `earlier` is the node before the write, if it
-    answered then."""
-    transitions: Sequence[Transition] = ()
-    if earlier:
-        earlier = trial.with_tried_hosts(earlier)
+    answered then. `transitions` are those that were foreseen."""
+    if earlier and not transitions:
         transitions = await asyncio.to_thread(_transitions_of_write, earlier, node.published, prepared, result)
     findings = await trial.run(transitions)
 
     def describe() -> ApplyResult:
-        harm = find_harm(transitions, _lost(prepared, earlier), findings)
+        harm = find_harm(transitions, lost_by(prepared, earlier), findings)
         warnings = with_side_effects(result.warnings, transitions)
         return replace(result, harm=harm, warnings=(*findings.warnings(), *warnings))
 

@@ -7,9 +7,8 @@ from __future__ import annotations
 
 import asyncio
 from collections import defaultdict
-from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Mapping, Sequence
+from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Sequence
 from contextlib import asynccontextmanager, suppress
-from dataclasses import replace
 from functools import partial
 from http import HTTPStatus
 
@@ -17,16 +16,13 @@ from trunkline.checks.name_request import fetch_page
 from trunkline.control.documents.change import ConfigChange
 from trunkline.control.documents.safe_checks import only_connecting, whole_check
 from trunkline.control.roles import Principal
-from trunkline.documents.host import Host
 from trunkline.documents.monitors.http import REDIRECTS
 from trunkline.documents.role import Role
 from trunkline.errors import CannotProbe
 from trunkline.health.assignment import runs_at
-from trunkline.health.resolution import Resolution
 from trunkline.health.web.response import Grade, Response
 from trunkline.health.web.symptoms import Symptom
 from trunkline.impact.changes.forecast import Transition
-from trunkline.impact.present import Present
 from trunkline.impact.trial.comparison import Comparison, Page, Watched
 from trunkline.impact.trial.findings import Findings
 from trunkline.impact.trial.responses import Request, Result
@@ -66,17 +62,15 @@ class Trial:
         self._deadline = 0.0
         self._requests_left = MAX_REQUESTS
         self._may_connect = principal.role is not Role.VIEWER
-        self._new_hosts: Mapping[Host, Resolution] = {}
-        """The flattened hosts that the change adds, as they were tried: the next lookup may give other addresses."""
         self._results: dict[Request, Result] = {}
         self._sent: dict[Request, asyncio.Task[None]] = {}
         self._only_connected: dict[Request, Reason] = {}
         self._pauses: defaultdict[str, asyncio.Lock] = defaultdict(asyncio.Lock)
 
-    def with_tried_hosts(self, present: Present) -> Present:
-        """`present` with the first lookup of each new host."""
-        self._new_hosts = {**present.new_hosts, **self._new_hosts}
-        return replace(present, new_hosts=self._new_hosts)
+    @property
+    def has_begun(self) -> bool:
+        """Whether it has any request."""
+        return bool(self._results)
 
     async def run(self, transitions: Sequence[Transition]) -> Findings:
         """Asks the servers, and judges their responses. Only the time of waiting for them counts against the bound.
@@ -99,12 +93,22 @@ class Trial:
                 sending.cancel()
         return await asyncio.to_thread(self._findings_of, comparisons)
 
-    def judge(self, transitions: Sequence[Transition]) -> Findings:
-        """Judges by the responses that it has, and asks nothing. Call it in a thread."""
-        comparisons = self._compare(transitions)
-        for comparison in comparisons:
-            comparison.find_pages()
+    def judge(self, transitions: Sequence[Transition], *, may_ask: bool) -> Findings | None:
+        """Finds harm by the responses that it has, and asks nothing. Call it in a thread.
+
+        With `may_ask`, the result is None if `run` would send requests that may show harm.
+        """
+        comparisons = [comparison for comparison in self._compare(transitions) if comparison.may_find_harm()]
+        checks = [request for comparison in comparisons for request in comparison.new_checks()]
+        pages = [page.request for page in _find_pages(comparisons) if page.move.loss]
+        has_room = self._requests_left and self._seconds_used < self._seconds_allowed
+        if may_ask and has_room and any(request not in self._results for request in (*checks, *pages)):
+            return None
         return self._findings_of(comparisons)
+
+    @property
+    def _seconds_allowed(self) -> float:
+        return URGENT_SECONDS if self._is_urgent and not self._is_patient else MAX_SECONDS
 
     def _compare(self, transitions: Sequence[Transition]) -> list[Comparison]:
         return [Comparison(step, self._watched, self._results) for step in transitions]
@@ -122,8 +126,7 @@ class Trial:
         """Sets the deadline for beginning requests. It also ends the block, unless the trial is patient."""
         loop = asyncio.get_running_loop()
         began = loop.time()
-        seconds = URGENT_SECONDS if self._is_urgent and not self._is_patient else MAX_SECONDS
-        self._deadline = began + seconds - (self._seconds_used if is_charged else 0)
+        self._deadline = began + self._seconds_allowed - (self._seconds_used if is_charged else 0)
         with suppress(TimeoutError):
             async with asyncio.timeout_at(None if self._is_patient else self._deadline):
                 yield

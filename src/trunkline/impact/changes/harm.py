@@ -17,7 +17,7 @@ from trunkline.impact.present import Present
 from trunkline.impact.problems.effects import widest_lines
 from trunkline.impact.trial.findings import Findings
 from trunkline.reasons.reason import Reason
-from trunkline.results.harm import LOST_SETTINGS, Effect, Harm, HarmedNames
+from trunkline.results.harm import LOST_SETTINGS, MAX_NAMES, Effect, Harm, HarmedNames
 from trunkline.results.traffic import rate_text
 from trunkline.snapshot.state import EngineState
 
@@ -63,7 +63,8 @@ def find_harm(transitions: Sequence[Transition], lost: Safeguards, trial: Findin
         groups += _groups_of_names(Losses(_without_names(trial.losses, losses.by_key)), transitions[0].before, trial)
     count = sum(group.count for group in groups)
     confirmation = groups[0].examples[0].rpartition("/")[0] if count == 1 else str(count or LOST_SETTINGS)
-    return Harm(count, confirmation, (*groups, *_groups_of_safeguards(lost)), _digest(losses, lost, trial))
+    names = tuple(nsmallest(MAX_NAMES, names_of([*losses.by_key, *trial.losses])))
+    return Harm(count, confirmation, (*groups, *_groups_of_safeguards(lost)), _digest(losses, lost, trial), names)
 
 
 def _losses_in(transition: Transition) -> Losses:

@@ -144,8 +144,17 @@ TEXTS = {
         "{names:、}[ 及另外 {more:,} 个] 的当前成员将改变，非抢占式的顺序策略不会自动切回",
     ),
     "harm_refused": Text(
-        "nothing was changed, because the change does harm that was not confirmed: {cause} | "
+        "nothing was changed, because the change does harm that was not confirmed: {cause}",
+        "未做任何修改，因为此变更有害且未经确认：{cause}",
+    ),
+    "confirm_harm": Text(
+        "if you mean it, add [accept_loss={names:&accept_loss=} or ]refuse_harm=false to the query; "
+        "the Python client has refusing_harm(accept_loss=…) and accepting_harm()",
+        "如确需执行，请在查询参数中加上 [accept_loss={names:&accept_loss=} 或 ]refuse_harm=false；"
+        "Python 客户端可使用 refusing_harm(accept_loss=…) 和 accepting_harm()",
+    ),
+    "preview_again": Text(
         "preview the change again: the configuration or the health of servers may have changed",
-        "未做任何修改，因为此变更有害且未经确认：{cause} | 请重新预览此变更：配置或服务器的健康状态可能已经改变",
+        "请重新预览此变更：配置或服务器的健康状态可能已经改变",
     ),
 }
