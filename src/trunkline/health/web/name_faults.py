@@ -123,6 +123,8 @@ class NameFaults:
         self.behind_failed_check: dict[Visit, bool] = {}
         """The visits that have failed on a server which was down, and which users still got. The value says whether
         three requests have proved that. Nothing is stored for them, because no move would help."""
+        self.may_leave: set[Visit] = set()
+        """The visits that have just begun to fail, and whose name may be about to leave the server."""
         self.scattered: dict[Visit, ScatteredFailures] = {}
         """The visits that fail often, whatever their last response was."""
         self.was_repaired: dict[str, bool] = {}
@@ -373,7 +375,7 @@ class NameFaults:
         if is_up_again or self._known_at[visit] <= fault.unused_at:
             self.to_repeat.add(visit)
             return None
-        if key in covered and self.faults[covered[key]].takes_page:
+        if key in covered and self.faults[covered[key]].takes_page and visit not in self.may_leave:
             return self._found_by_most(*covered[key])
         is_counted = self.is_stored(visit) or self.behind_failed_check.get(visit)
         is_confirmed = is_counted or self._known_at[visit] >= fault.since + CONFIRM_SECONDS

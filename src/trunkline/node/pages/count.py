@@ -20,6 +20,9 @@ from trunkline.results.checks import TaskState
 from trunkline.snapshot.state import EngineState
 from trunkline.steering.failing_pages import candidates, may_move_alone
 
+LEAVING_SECONDS = 30.0
+"""For so long after its first failure, a name may be about to leave, and a check's finding pages nobody."""
+
 
 class Repeat(NamedTuple):
     """A request out of turn. It `is_urgent` if a move waits for it."""
@@ -56,6 +59,7 @@ class PageCounts:
                     counts[visit].tally = Tally(TaskState.ALERT)
         self.of_visit = counts
         self._faults.relapsed.intersection_update(counts)
+        self._faults.may_leave.intersection_update(counts)
         for visit in {*self._faults.behind_failed_check, *self._faults.scattered} - counts.keys():
             self._forget(visit)
         self.visits_of_domain = by_domain
@@ -112,6 +116,7 @@ class PageCounts:
         """Notes that a visit has no result."""
         if count := self.of_visit.get(visit):
             count.interrupt()
+            self._faults.may_leave.discard(visit)
             self._forget(visit)
 
     def _forget(self, visit: Visit) -> None:
@@ -135,6 +140,10 @@ class PageCounts:
         if not count.tally.failures:
             self._passed_before_failure[visit] = check.checked
         is_deciding = not observation.ok and count.tally.failures == CONSECUTIVE - 1
+        if observation.ok or (count.tally.failures and asked_at >= count.changed_at + LEAVING_SECONDS):
+            self._faults.may_leave.discard(visit)
+        else:
+            self._faults.may_leave.add(visit)
         if is_deciding and check.checked == self._passed_before_failure[visit]:
             return [Repeat(visit, asked_at + REPEAT_SECONDS, is_urgent=False)]
         count.add(observation, asked_at)
