@@ -91,6 +91,8 @@ class Alert:
     """None if no user is known to be affected."""
     incident: IncidentTitle | None = None
     """The incident of a server or pool, also if it has hurt no user. It is not logged."""
+    about_incident: tuple[Reason, ...] = ()
+    """The sentences of the body that concern the whole incident. A message has them once. They are not logged apart."""
     parts: tuple[ServerPart, ...] = ()
     """For an address whose server has others: what it adds to the server's paragraph. It is not logged."""
     change: StatusChange | None = None
@@ -138,6 +140,14 @@ class Alert:
     def follows_edit(self) -> bool:
         """See `StatusChange`."""
         return self.change is not None and self.change.follows_edit
+
+    @property
+    def continues_failure(self) -> bool:
+        """Whether an address or a pool has failed before this alert, so that an earlier one may have told of it."""
+        before = self.change.before if self.change else None
+        if before is None or self.event not in BAD:
+            return False
+        return self.is_death or not before.available or bool(before.lines)
 
     @property
     def is_critical(self) -> bool:

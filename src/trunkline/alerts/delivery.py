@@ -131,10 +131,11 @@ class Delivery:
             if failure_count and not outbox.attempt and (ended := outbox.take_ended()):
                 await self._report_all(ended, None, skipped=ENDED)
                 continue
-            if needless := outbox.take_needless():
+            remaining = () if outbox.attempt or not outbox.url else await self._problems_after(outbox.waiting)
+            if needless := outbox.take_needless(remaining):
                 await self._report_all(needless, None, skipped=STILL_OPEN)
                 continue
-            error, finished_alerts = await self._attempt(outbox)
+            error, finished_alerts = await self._attempt(outbox, remaining)
             self._attempted(outbox.channel, error)
             failure_count = failure_count + 1 if error else 0
             await self._report_all(finished_alerts, error)
@@ -159,7 +160,7 @@ class Delivery:
                 pause_over.cancel()
                 critical_added.cancel()
 
-    async def _attempt(self, outbox: Outbox) -> tuple[str | None, list[PendingAlert]]:
+    async def _attempt(self, outbox: Outbox, remaining: Sequence[Remaining]) -> tuple[str | None, list[PendingAlert]]:
         """Tries once to send all waiting alerts. Returns the error, and the alerts that are finished: delivered, or
         given up.
 
@@ -169,7 +170,6 @@ class Delivery:
         if outbox.url is None:
             return missing_url(outbox.channel), outbox.take_all()
         if outbox.attempt is None:
-            remaining = await self._problems_after(outbox.waiting)
             async with self._start_lock:
                 self._pace.count_message(outbox.url, self._monotonic())
                 outbox.attempt = self._begin(outbox.url, outbox.take_message(), outbox, remaining)
@@ -179,7 +179,7 @@ class Delivery:
         if isinstance(error, TooLargeError) and len(batch) > 1:
             outbox.attempt = None
             outbox.halve(batch)
-            return await self._attempt(outbox)
+            return await self._attempt(outbox, remaining)
         if error is None and outbox.pages and page_change:
             outbox.pages.note_sent(page_change)
         for pending in described:
@@ -214,12 +214,12 @@ class Delivery:
         incidents by that type would otherwise keep them open for ever.
         """
         alerts = [pending.alert for pending in batch]
-        change = outbox.pages.change_for(alerts) if outbox.pages else None
         described = outbox.to_describe(batch)
         news = [pending.alert for pending in described]
         if any(alert.is_warning for alert in still_true(news or alerts)):  # it has arrived meanwhile
             remaining = ()
         awaited = next(filter(outbox.gets_end_of, remaining), None)
+        change = outbox.pages.change_for(alerts, awaits_end=bool(awaited)) if outbox.pages else None
         leading = awaited.title if awaited else None
         unheard = [] if awaited else list(dict.fromkeys(problem.fault for problem in remaining))
 
@@ -346,12 +346,13 @@ class Outbox:
         untrue = self._ended.intersection(alert.id for alert in still_true(waiting) if alert.event in BAD)
         return [self._waiting.pop(alert.number) for alert in waiting if alert.id in untrue]
 
-    def take_needless(self) -> list[PendingAlert]:
+    def take_needless(self, remaining: Sequence[Remaining]) -> list[PendingAlert]:
         """Removes and returns the alerts of the next message, if it would change nothing at a paging service."""
         if self.pages is None or self.attempt or not self._waiting:
             return []
         batch = self.take_message()
-        change = self.pages.change_for([pending.alert for pending in batch])
+        awaits_end = any(map(self.gets_end_of, remaining))
+        change = self.pages.change_for([pending.alert for pending in batch], awaits_end=awaits_end)
         if change.opens or change.closed:
             self.put_back(batch)
             return []

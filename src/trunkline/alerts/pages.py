@@ -1,7 +1,8 @@
 """Paging services keep an alert open until it is closed by its key. One such *page* stands for all failures of a cause.
 
 Its key is made from the IDs of the installation and of one of these failures. So a node that has not opened the page,
-such as a restarted one, still closes it with the end of that failure.
+such as a restarted one, can guess it. It does not know which failures share that page, so it closes the page only when
+nothing is left whose end the channel will get.
 
 A service calls nobody for a key that is open, and keeps its priority. So a page is closed and opened anew for a new
 cause, and when it becomes critical.
@@ -37,13 +38,15 @@ class _Page:
 class PageChange(NamedTuple):
     """What one message does: it may open or update the `page`, and close the pages with the keys in `closed`.
 
-    If it `calls`, whatever is open under the key of the page must be closed first.
+    If it `calls`, whatever is open under the key of the page must be closed first. The `guessed` names are left for a
+    later message to close.
     """
 
     page: _Page
     opens: bool
     closed: tuple[str, ...]
     calls: bool
+    guessed: Sequence[str]
 
 
 class Pages:
@@ -56,14 +59,17 @@ class Pages:
         self._key_scopes = key_scopes
         self._open: dict[str, _Page] = {}
         """By name."""
+        self._guessed: Sequence[str] = ()
+        """The names of the pages that another process may have opened."""
 
     def share_a_page(self, first: Alert, other: Alert) -> bool:
         """Whether two alerts belong in one message."""
         page = self._page_of(first)
         return self._page_of(other) is page and (page is not None or other.cause == first.cause)
 
-    def change_for(self, alerts: Sequence[Alert]) -> PageChange:
-        """What a message with these alerts does. They must share a page."""
+    def change_for(self, alerts: Sequence[Alert], *, awaits_end: bool) -> PageChange:
+        """What a message with these alerts does. They must share a page. If the channel `awaits_end`, their names have
+        a further failure."""
         newest = still_true(alerts)
         cause = alerts[-1].cause
         failed = {alert.id for alert in newest if alert.event in BAD}
@@ -78,14 +84,20 @@ class Pages:
         is_critical = any(alert.is_critical for alert in newest)
         calls = bool(failed) and (is_new or (is_critical and not before.is_critical))
         page = _Page(before.name, before.key, cause, remaining | failed, is_critical if calls else before.is_critical)
-        guessed = sorted({alert.id for alert in alerts if alert.is_end} - before.failing)[:MAX_GUESSED_PAGES]
-        closed = [key for name in guessed if name not in self._open for key in self._keys_of(name)]
+        begun_elsewhere = {alert.id for alert in alerts if alert.is_end or alert.continues_failure} - before.failing
+        guessed = sorted(begun_elsewhere.union(self._guessed))[:MAX_GUESSED_PAGES]
+        closed = []
+        if any(alert.is_end for alert in alerts) and not awaits_end:
+            known = {*self._open, page.name} if failed else self._open
+            closed = [key for name in guessed if name not in known for key in self._keys_of(name)]
+            guessed = []
         if before.failing and not page.failing:
             closed = [page.key, *self._keys_of(page.name), *closed]
-        return PageChange(page, bool(failed), tuple(dict.fromkeys(closed)), calls)
+        return PageChange(page, bool(failed), tuple(dict.fromkeys(closed)), calls, guessed)
 
     def note_sent(self, change: PageChange) -> None:
         """Remembers what the service has accepted."""
+        self._guessed = change.guessed
         if change.page.failing:
             self._open[change.page.name] = change.page
         elif change.page.key in change.closed:
