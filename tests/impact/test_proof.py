@@ -1,6 +1,7 @@
 """What the failed checks of an address prove about the names that use it."""
 
 from dataclasses import replace
+from types import SimpleNamespace
 
 import pytest
 
@@ -8,6 +9,9 @@ from tests.support import given
 from trunkline.health.verdict import Verdict
 from trunkline.impact.history.exposure import Audience
 from trunkline.impact.history.failures import Failure, Interruption
+from trunkline.impact.history.incident import Incident
+from trunkline.impact.history.news import IncidentNews
+from trunkline.impact.history.summary import described
 from trunkline.impact.problems.effects import ANY
 from trunkline.impact.problems.grid import GridMaker
 from trunkline.impact.problems.proof import foreign_check, is_unproven, proofs_of, proves_more
@@ -232,3 +236,16 @@ def test_the_public_name_whose_check_fails_is_down_in_any_order(names, results) 
 def test_incidents_and_alerts_show_the_checked_public_name(names) -> None:
     config = state_of_two_names(names, {WWW: BAD_GATEWAY}).config
     assert Naming(config).typed(domain_of(WWW)) == WWW
+
+
+def test_alerts_and_incidents_name_the_checked_public_name_that_has_failed() -> None:
+    name = domain_of(WWW)
+    config = config_with(PAY, WWW).changed([given.domain(name, ["all"], public_names=[PAY, WWW])], (), 2)
+    reason = state_with({PAY: None, WWW: BAD_GATEWAY}, config).current.addresses["left"].reason
+    period = Interruption(Audience("down", ANY), frozenset({name}), 5, Bounds(96, 100))
+    failure = Failure("id", ("address", "left"), reason, period.began, 101, (period,))
+    incident = Incident([failure])
+    logged = described(incident, (), 200, Naming(config))
+    assert (logged.summary, logged.typed_names) == (f"{WWW} is down for all users", (WWW,))
+    tracker = SimpleNamespace(incidents=SimpleNamespace(find={"id": incident}.get))
+    assert str(IncidentNews(tracker, 200, Naming(config)).headline_of("id", is_in_doubt=False)) == logged.summary

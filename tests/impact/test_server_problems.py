@@ -216,6 +216,15 @@ def test_the_load_of_a_failed_server_is_followed(pools: tuple[str, ...], expecte
     assert str(load.reason(["u"], "tud", documents.servers)) == expected
 
 
+def test_a_replacement_is_named_only_if_all_moved_names_have_it() -> None:
+    web = pool("web", ["t", "u"], policy="sequence")
+    weighted = {"pool": "web", "weight": 90}, {"pool": "D", "weight": 10}
+    documents = config(
+        SERVERS, web, names(11, "web", policy="sequence"), names(1, *weighted, prefix="api", policy="weight")
+    )
+    assert listed(documents, "t") == [f"failover: t down {REFUSED}: 12 names moved to u"]
+
+
 @pytest.mark.slow
 @settings(max_examples=60)
 @given(situations())

@@ -9,7 +9,7 @@ from itertools import count
 
 from trunkline.alerts.alert import AffectedUsers, Alert
 from trunkline.alerts.deaths import Dead, where_dead, with_status
-from trunkline.alerts.ends import withdrawal_message
+from trunkline.alerts.ends import outcome_below, withdrawal_message
 from trunkline.alerts.gate import Gate, Withdrawal
 from trunkline.alerts.impacts import Events, Impacts, Situation, changed_addresses, pool_members
 from trunkline.alerts.recipients import recipients
@@ -97,12 +97,18 @@ def _alert(change: StatusChange, users: Users, impacts: Impacts, config: Config,
     if doubtful := impacts.doubtful_replacements(change):
         doubt = Reason("replacement_in_doubt", names=doubtful)
         message = replace(message, body=Reason("message", sentences=(doubt, message.body)))
+    about_incident: tuple[Reason, ...] = ()
     if news and event in BAD and (revision := news.incident.revision):
         foreign = foreign_check(changed_addresses(change, config), revision, config)
-        undo = foreign or Reason("began_after_revision", revision=revision)
-        message = replace(message, body=Reason("message", sentences=(message.body, undo)))
-    if news and (event in BAD or not (change.is_unchecked or impact.unconfirmed_lines or impact.site_fault)):
-        message = _users_first(message, news, change)
+        about_incident = (foreign or Reason("began_after_revision", revision=revision),)
+        message = replace(message, body=Reason("message", sentences=(message.body, *about_incident)))
+    if news and event in BAD:
+        message = replace(message, title=_title_with_users(message.title, news))
+    elif news and not (change.is_unchecked or impact.unconfirmed_lines or impact.site_fault):
+        # At the end of flapping the recovery is minutes old, so a title about users would read like a second outage.
+        title = message.title if change.is_stable else _title_with_users(message.title, news)
+        about_incident = outcome_below(title, news, change.status.at)
+        message = AlertReasons(title, Reason("message", sentences=(*about_incident, message.body)))
     if change.is_drill:
         message = _as_drill(message, change, config)
     recipient_groups = () if decision.not_sent else recipients(event, change.subject, users, config)
@@ -123,6 +129,7 @@ def _alert(change: StatusChange, users: Users, impacts: Impacts, config: Config,
         is_death=decision.is_death,
         users=AffectedUsers.of(news.incident) if news else None,
         incident=incident,
+        about_incident=about_incident,
         parts=impacts.server_parts(change, users, impact),
         change=change,
         result=short_result([change.status.reason]) if event in BAD and kind == "address" else None,
@@ -150,20 +157,6 @@ def _as_partial_failure(message: AlertReasons, address: str) -> AlertReasons:
     """The first location to find a half-dead server down is so by chance. Its line is not the cause."""
     title = Reason("address_fails_often", address=address) if message.title.code == "fails_for" else message.title
     return AlertReasons(title, Reason("message", sentences=(Reason("fails_on_other_lines"), message.body)))
-
-
-def _users_first(message: AlertReasons, news: UserNews, change: StatusChange) -> AlertReasons:
-    """The message with the users in its title. A recovery also begins with what they have been through.
-
-    At the end of flapping the recovery is minutes old, so a title about users would read like a second outage.
-    """
-    is_problem = change.event in BAD
-    title = message.title if change.is_stable and not is_problem else _title_with_users(message.title, news)
-    if is_problem:
-        return AlertReasons(title, message.body)
-    is_of_one_server = len(news.incident.server_causes or news.incident.causes) == 1
-    duration = [] if title.code == "recovered_after" and is_of_one_server else [news.duration(change.status.at)]
-    return AlertReasons(title, Reason("message", sentences=(news.incident.summary_reason, *duration, message.body)))
 
 
 def _title_with_users(title: Reason, news: UserNews) -> Reason:

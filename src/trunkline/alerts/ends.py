@@ -2,13 +2,18 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import replace
+from functools import cache, partial
 
 from trunkline.alerts.alert import Alert
 from trunkline.alerts.changes import addresses_of
 from trunkline.alerts.servers import sentences_of
 from trunkline.documents.config import Config
+from trunkline.documents.contact_group import BAD
 from trunkline.health.events import AlertReasons, StatusChange, StatusRecord, status_sentences
+from trunkline.impact.history.news import IncidentNews, UserNews
+from trunkline.impact.history.parts import Parts
 from trunkline.reasons.reason import Reason
 
 
@@ -46,6 +51,32 @@ def _title(recovery: StatusChange) -> Reason:
     if kind == "pool":
         return Reason("pool_back", pool=key)
     return Reason("alert_moved" if recovery.is_moved else "address_passes", address=key)
+
+
+def outcome_below(title: Reason, news: UserNews, now: float) -> tuple[Reason, ...]:
+    """The sentences with which a recovery begins. A single server has the length of its incident in its title."""
+    is_of_one_server = len(news.incident.server_causes or news.incident.causes) == 1
+    return news.outcome(now, has_length=is_of_one_server and "recovered_after" in title.codes)
+
+
+def with_present_incidents(alerts: Sequence[Alert], news: IncidentNews, config: Config, now: float) -> list[Alert]:
+    """The alerts of a message. While its recoveries have waited, their incidents have gone on or ended."""
+    parts = Parts(config)
+    news_for = cache(lambda readers: news.limited_to(partial(parts.part_of, readers=readers)))
+
+    def updated(alert: Alert) -> Alert:
+        if alert.event in BAD or not (alert.change and alert.about_incident and alert.reasons):
+            return alert
+        sentences = list(sentences_of(alert.reasons.body))
+        others = [sentence for sentence in sentences if sentence not in alert.about_incident]
+        present = news_for(parts.readers_of([(alert.kind, alert.key)])).of_incident(alert.incident_id)
+        if present is None or others == sentences:
+            return replace(alert, about_incident=())
+        outcome = outcome_below(alert.reasons.title, present, now)
+        body = Reason("message", sentences=(*outcome, *others))
+        return replace(alert, about_incident=outcome, reasons=replace(alert.reasons, body=body))
+
+    return list(map(updated, alerts))
 
 
 def with_present_status(end: Alert, status: StatusRecord) -> Alert:

@@ -106,6 +106,7 @@ class Impacts:
         self._changes = changes
         self._situation = situation
         self._missed_pools = cache(self._find_missed_pools)
+        self._has_working_address = cache(self._find_working_address)
         self._parts = Parts(situation.config)
         self._news_for = cache(self._find_news_for)
         self._titles = cache(self._find_title)
@@ -138,8 +139,19 @@ class Impacts:
             return Impact(names_without_server, None, ())
         effects = {self._effects[name] for name in changed_addresses(change, situation.config) if name in self._effects}
         common_effect = situation.config.servers.retitled(effects.pop()) if len(effects) == 1 else None
-        loads = (*self._moved(change, users), *_overloads(users, situation))
-        return Impact(names_without_server, common_effect, loads)
+        loads = (*self._moved(change, users, has_server=not names_without_server), *_overloads(users, situation))
+        can_be_drained = change.status.held and any(map(self._has_working_address, self._pools_of(users)))
+        return Impact(names_without_server, common_effect, loads, can_be_drained=can_be_drained)
+
+    def _pools_of(self, users: Users) -> set[str]:
+        pools = self._situation.config.pools
+        return {pool for settings in users.settings for pool in settings.pool_names if pool in pools}
+
+    def _find_working_address(self, name: str) -> bool:
+        pool = self._situation.config.pools[name]
+        statuses = self._situation.availability.addresses
+        others = (statuses.get(ref.address) for ref in pool.addresses if ref.address not in self._situation.held)
+        return pool.enabled and any(status and status.anywhere.available for status in others)
 
     def server_parts(self, change: StatusChange, users: Users, impact: Impact) -> tuple[ServerPart, ...]:
         """What the alert adds to the paragraph of its server, if that has a name, a site or several addresses."""
@@ -272,15 +284,14 @@ class Impacts:
     def _critical_addresses(self) -> Set[str]:
         return self._situation.critical_addresses()
 
-    def _moved(self, change: StatusChange, users: Users) -> tuple[Reason, ...]:
+    def _moved(self, change: StatusChange, users: Users, *, has_server: bool) -> tuple[Reason, ...]:
         """The sentence that says what became of the queries of the failed addresses; empty if they had no queries."""
         failed = [name for name in self._failed_addresses(change) if name in self._loads.usual]
         if not failed:
             return ()
         pools = self._situation.config.pools
-        used_pools = {pool for settings in users.settings for pool in settings.pool_names if pool in pools}
-        replacements = {ref.address for pool in used_pools for ref in pools[pool].addresses}
-        reason = self._loads.reason(failed, replacements, self._situation.config.servers)
+        replacements = {ref.address for pool in self._pools_of(users) for ref in pools[pool].addresses}
+        reason = self._loads.reason(failed, replacements, self._situation.config.servers, has_server=has_server)
         return (reason,) if reason else ()
 
     @cached_property

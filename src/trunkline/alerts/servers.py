@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Iterator, Sequence
+from collections.abc import Hashable, Iterable, Iterator, Sequence
 from typing import NamedTuple
 
 from trunkline.documents.servers import Server, Title
 from trunkline.health.events import AlertReasons
 from trunkline.impact.load.moved_load import MovedLoad
 from trunkline.impact.name_counts import count_names
+from trunkline.impact.problems.effects import MAX_IN_SENTENCE, widest_lines
 from trunkline.impact.problems.faults import Faults, NameFault
 from trunkline.impact.problems.server_problems import first_names
 from trunkline.reasons.reason import Reason
@@ -105,7 +106,9 @@ def _endpoints(parts: Sequence[ServerPart]) -> tuple[str, ...]:
 def _moves(parts: Sequence[ServerPart]) -> list[Reason]:
     usual_rates = {part.address: part.usual_rate for part in parts}
     present_rates = {part.address: part.present_rate for part in parts}
-    load = MovedLoad(usual_rates, present_rates).reason(usual_rates, (), parts[0].faults.config.servers)
+    servers = parts[0].faults.config.servers
+    has_server = not any(part.without_server for part in parts)
+    load = MovedLoad(usual_rates, present_rates).reason(usual_rates, (), servers, has_server=has_server)
     return [*_effects(parts), *filter(None, [load])]
 
 
@@ -145,10 +148,44 @@ def sentences_of(body: Reason) -> Iterator[Reason]:
         yield from sentences_of(sentence)
 
 
+def _with_united_effects(parts: Sequence[ServerPart]) -> Iterator[ServerPart]:
+    """Addresses that affect the same names alike get one effect, with the changes of all."""
+    of_names: dict[Hashable, list[ServerPart]] = {}
+    for part in parts:
+        of_names.setdefault((tuple(part.domains), part.effect and _with_changes(part.effect, ())), []).append(part)
+    for same in of_names.values():
+        effects = [dict(part.effect.parameters) for part in same if part.effect]
+        changes = _with_united_lines(change for effect in effects for change in effect.get("changes", ()))
+        effect = same[0].effect
+        united = _with_changes(effect, changes) if effect else None
+        yield from (part._replace(effect=united) for part in same)
+
+
+def _with_united_lines(changes: Iterable[Reason]) -> list[Reason]:
+    """Lines whose clients get the same servers share a clause."""
+    lines_of: dict[Reason, dict[str, None]] = {}
+    for change in changes:
+        parameters = dict(change.parameters)
+        lines = () if "other_lines" in parameters else parameters.pop("lines", ())
+        lines_of.setdefault(Reason(change.code, **parameters), {}).update(dict.fromkeys(lines))
+    return [
+        Reason(change.code, **dict(change.parameters), lines=widest_lines(lines)) if lines else change
+        for change, lines in lines_of.items()
+    ]
+
+
+def _with_changes(effect: Reason, changes: Sequence[Reason]) -> Reason:
+    parameters = dict(effect.parameters)
+    more = parameters.get("more", 0) + len(changes[MAX_IN_SENTENCE:])
+    return Reason(
+        effect.code, **parameters | {"changes": tuple(changes[:MAX_IN_SENTENCE]) or None, "more": more or None}
+    )
+
+
 def _effects(parts: Sequence[ServerPart]) -> Iterator[Reason]:
     """What clients get instead. Addresses are named only if that differs between them."""
     alike: dict[Hashable, list[ServerPart]] = {}
-    for part in parts:
+    for part in _with_united_effects(parts):
         if part.effect and "count" in dict(part.effect.parameters):
             alike.setdefault((part.effect.code, dict(part.effect.parameters).get("changes")), []).append(part)
     if not alike and parts[0].effect:

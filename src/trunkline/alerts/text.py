@@ -119,7 +119,8 @@ def _text_of_all(
         language = alert_language(language_code, None)
         return Message(TITLE_PREFIX + language(Reason("alerts_continued_title")), language(Reason("alerts_continued")))
     first_by_id = {alert.id: alert for alert in reversed(alerts)}
-    alerts = _by_server(_by_importance(_without_consequences(still_true(alerts))))
+    newest = still_true(alerts)
+    alerts = _by_server(_by_importance(_without_consequences(newest)))
     language = alert_language(language_code, alerts[0].time_zone)
     servers = _servers_of_first_incident(alerts)
     others = alerts[1:]
@@ -139,8 +140,10 @@ def _text_of_all(
     if alerts[0].is_end and not alerts[0].is_unchecked and _begins_failure(first_by_id[alerts[0].id]):
         title = language(Reason("failure_came_and_went", title=title))
     if alerts[0].event in BAD:  # good news must not bury the failure
-        alerts = [_without_body(alert) if alert.is_end and not alert.is_unchecked else alert for alert in alerts]
-    alerts = [_with_cause_first(alert).written_in(language) for alert in alerts]
+        alerts = [_with_sentences(alert, ()) if alert.is_end and not alert.is_unchecked else alert for alert in alerts]
+    alerts = [
+        _with_cause_first(alert).written_in(language) for alert in _without_repeats(_with_outcome(alerts, newest))
+    ]
     still_wrong = [language(Reason("still_wrong", title=title)) for title in unheard[:MAX_IN_FULL]]
     footer = "".join(f"\n{line}" for line in still_wrong) + _footer(alerts, language)
     if len(alerts) == 1:
@@ -156,6 +159,39 @@ def _text_of_all(
         are_ends = alerts[0].event in BAD and all(alert.is_end for alert in others)
         title = language(Reason("title_with_ends" if are_ends else "title_of_several", title=title, count=len(others)))
     return fit_message(title, limit, compose_body, footer)
+
+
+def _with_outcome(shown: Sequence[Alert], alerts: Sequence[Alert]) -> Sequence[Alert]:
+    """Recoveries tell what users have been through, even if those that are `shown` belong to no incident."""
+    first, *others = shown
+    is_told = any(alert.about_incident and _sentences(alert) for alert in shown)
+    if is_told or first.event in BAD or first.is_unchecked:
+        return shown
+    outcome = next((alert.about_incident for alert in reversed(alerts) if alert.about_incident), ())
+    return [_with_sentences(first, [*outcome, *_sentences(first)]), *others] if outcome else shown
+
+
+def _without_repeats(alerts: Sequence[Alert]) -> Iterator[Alert]:
+    """What concerns the users of an incident is said only in its first paragraph."""
+    headlines = set()
+    told = set()
+    for alert in alerts:
+        sentences = _sentences(alert)
+        news = [sentence for sentence in sentences if (alert.incident_id, sentence) not in told]
+        told.update((alert.incident_id, sentence) for sentence in alert.about_incident if sentence in news)
+        headline = dict(alert.reasons.title.parameters).get("headline") if alert.reasons else None
+        shortened = alert if news == sentences else _with_sentences(alert, news)
+        yield _as_detail(shortened, has_body=True) if headline in headlines else shortened
+        headlines.add(headline)
+
+
+def _sentences(alert: Alert) -> list[Reason]:
+    return list(sentences_of(alert.reasons.body)) if alert.reasons else []
+
+
+def _with_sentences(alert: Alert, sentences: Sequence[Reason]) -> Alert:
+    body = Reason("message", sentences=tuple(sentences))
+    return replace(alert, reasons=alert.reasons and replace(alert.reasons, body=body))
 
 
 def _titled_with_result(alert: Alert) -> Alert:
@@ -178,34 +214,26 @@ def _with_result(title: Reason, alerts: Sequence[Alert]) -> Reason:
     return Reason("fault_with_cause", title=title, cause=result)
 
 
-def _without_body(alert: Alert) -> Alert:
-    return replace(alert, reasons=alert.reasons and replace(alert.reasons, body=Reason("message", sentences=())))
-
-
 def _cause_of(alert: Alert) -> Reason | None:
     """The sentence that says why an address or a pool is down."""
-    sentences = sentences_of(alert.reasons.body) if alert.reasons else ()
-    return next((sentence for sentence in sentences if sentence.code == "is_down"), None)
+    return next((sentence for sentence in _sentences(alert) if sentence.code == "is_down"), None)
 
 
 def _with_cause_first(alert: Alert) -> Alert:
     """The title has said what has failed, so the body begins with why. An example keeps its cause."""
     if not alert.reasons:
         return alert
-    sentences = list(sentences_of(alert.reasons.body))
+    sentences = _sentences(alert)
     if (cause := _cause_of(alert)) and "server_as_example" not in alert.reasons.body.codes:
         sentences.remove(cause)
         sentences.insert(0, Reason("cause_is", cause=dict(cause.parameters)["cause"]))
     sentences.sort(key=lambda sentence: sentence.code != "check_of_foreign_name")
-    return replace(alert, reasons=AlertReasons(alert.reasons.title, Reason("message", sentences=tuple(sentences))))
+    return _with_sentences(alert, sentences)
 
 
 def _begins_failure(alert: Alert) -> bool:
     """Whether an address or a pool was well before this alert, so that no earlier message has told of its failure."""
-    before = alert.change.before if alert.change else None
-    if before is None or alert.event not in BAD or alert.is_death:
-        return False
-    return before.available and not before.lines
+    return bool(alert.change and alert.change.before) and alert.event in BAD and not alert.continues_failure
 
 
 def _without_consequences(alerts: Sequence[Alert]) -> list[Alert]:
@@ -416,7 +444,7 @@ def _as_detail(alert: Alert, *, has_body: bool) -> Alert:
     if title.code == "users_first":
         title = dict(title.parameters)["title"]
     detail = replace(alert, reasons=AlertReasons(title, alert.reasons.body))
-    return detail if has_body else _without_body(detail)
+    return detail if has_body else _with_sentences(detail, ())
 
 
 def _footer(alerts: Sequence[Alert], language: Language) -> str:

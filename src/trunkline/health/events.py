@@ -127,6 +127,7 @@ class Impact:
     loads              how many queries have moved, and which servers that now get them are above their capacity
     unconfirmed_lines  the lines for which a failure has ended without a successful check
     site_fault         what is still wrong with the site, although its checks pass again
+    can_be_drained     whether the brake keeps users on the subject, although their names have a working server
     """
 
     without_server: int = 0
@@ -134,6 +135,7 @@ class Impact:
     loads: tuple[Reason, ...] = ()
     unconfirmed_lines: tuple[str, ...] = ()
     site_fault: Reason | None = None
+    can_be_drained: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -287,6 +289,8 @@ def alert_message(change: StatusChange, config: Config, impact: Impact, flapping
         has_fallen_silent = change.before and change.before.responding and not change.status.responding
         sentences.append(Reason("has_fallen_silent" if has_fallen_silent else "stays_down"))
     sentences += map(config.servers.retitled, status_sentences(change))
+    if impact.can_be_drained:
+        sentences.append(Reason("drain_passes_brake", address=key))
     sentences += _about_servers(kind, key, config)
     return AlertReasons(title, Reason("message", sentences=tuple(sentences)))
 
@@ -320,7 +324,7 @@ def _title(change: StatusChange, impact: Impact) -> Reason:
 
 def status_sentences(change: StatusChange) -> Iterator[Reason]:
     """The sentences of an alert about the present status."""
-    kind, key = change.subject
+    kind, _ = change.subject
     status = change.status
     if status.lines:
         yield Reason("it_is", cause=status.reason)
@@ -333,8 +337,6 @@ def status_sentences(change: StatusChange) -> Iterator[Reason]:
     else:
         cause = Reason("held_failing", cause=status.reason) if status.held else status.reason
         yield Reason("it_is" if status.held else "is_down", cause=cause)
-    if status.held:
-        yield Reason("drain_passes_brake", address=key)
 
 
 def _about_servers(kind: Subject, key: str, config: Config) -> Iterator[Reason]:

@@ -1,5 +1,7 @@
 """Stops servers of a site, and reads the problems, grids and messages that operators then get."""
 
+from dataclasses import replace
+
 from tests.impact.history.site import CARRIERS
 from trunkline.alerts.compose import alerts_for
 from trunkline.alerts.gate import MAX_WAIT, Gate
@@ -30,22 +32,23 @@ def grid_of(site, problem):
     return GridMaker(site.state, {}, results_of).grid(problem, problem.addresses.__contains__)
 
 
-def message_about(site, addresses, event=Event.ADDR_ALERT, language="en", has_news=True):
-    return message_of_all(alerts_about(site, addresses, event, has_news), TextLimit(250, 32768), language)
+def message_about(site, addresses, event=Event.ADDR_ALERT, language="en", has_news=True, **known):
+    return message_of_all(alerts_about(site, addresses, event, has_news, **known), TextLimit(250, 32768), language)
 
 
-def alerts_about(site, addresses, event=Event.ADDR_ALERT, has_news=True):
+def alerts_about(site, addresses, event=Event.ADDR_ALERT, has_news=True, **known):
     state = site.state
     situation = Situation(
         site.config,
         state.availability,
         effects=lambda names: find_effects(state.compiled, state.availability, names),
         news=site.news if has_news else None,
+        **known,
     )
     changes = []
     for name in addresses:
         status = state.availability.addresses[name]
         record = StatusRecord(status.health, status.available, True, status.reason, at=site.now, lines=status.lines)
-        changes.append(StatusChange(event, ("address", name), record))
+        changes.append(StatusChange(event, ("address", name), replace(record, held=name in situation.held)))
     gate = Gate()
     return alerts_for(changes, situation, gate, site.now) or alerts_for((), situation, gate, site.now + MAX_WAIT)

@@ -47,3 +47,4 @@ def test_a_line_that_was_down_for_longer_is_reported() -> None:
     everyone, *lines = incident.timelines
     assert everyone.seconds.high < 90 < max(line.seconds.high for line in lines)
     assert [line.partition(":")[0] for line in lines_of_report(incident)] == ["all users", "users on unicom"]
+    assert incident.summary == f"{NAME} was down for up to 81 s, for all users, and for up to 112 s for some"

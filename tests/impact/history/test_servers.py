@@ -9,6 +9,7 @@ from tests.support.real_site import addresses_of, real_site
 from trunkline.documents.contact_group import Event
 from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.settings import Settings
+from trunkline.impact.load.moved_load import MovedLoad
 from trunkline.node.problem_list import ProblemLister, ProblemSources
 from trunkline.reasons.flapping import Flaps
 
@@ -76,9 +77,18 @@ def test_two_dead_machines_with_one_cause_are_summed_up(site):
     assert message.body.split("\n")[:-2] == [
         "mobile-1 at 203.0.113.1 and 2001:db8::1, unicom-1 at 203.0.113.3 and 2001:db8::3 down "
         "(refused, fails at 3 of 3 locations)",
-        "mobile-1: 2 names affected: clients on China Mobile now get telecom-1",
-        "unicom-1: 2 names affected: clients on China Unicom now get telecom-1",
+        "2 names affected: clients on China Mobile, China Unicom now get telecom-1",
     ]
+
+
+@pytest.mark.parametrize(("carriers", "has_replacement"), [(["mobile"], True), (CARRIERS, False)])
+def test_only_a_working_server_is_a_reason_to_drain_or_to_say_that_queries_have_moved(site, carriers, has_replacement):
+    dead = [name for carrier in carriers for name in addresses_of(carrier)]
+    stop(site, dead)
+    load = MovedLoad(dict.fromkeys(MOBILE, 5.0), dict.fromkeys(addresses_of("telecom"), 5.0))
+    for addresses in (MOBILE, MOBILE[:1]):
+        assert ("queries/s moved" in message_about(site, addresses, moved_load=lambda _: load).body) == has_replacement
+        assert ("trunkline drain" in message_about(site, addresses, held=dead).body) == has_replacement
 
 
 def test_one_version_is_named_if_it_fails_alone(site):

@@ -10,7 +10,7 @@ from trunkline.documents.config import Key
 from trunkline.impact.history.exposure import Exposure
 from trunkline.impact.history.failures import Failure, Interruption
 from trunkline.impact.history.incident import Incident
-from trunkline.impact.history.summary import described, outage_in_words, users_in_words
+from trunkline.impact.history.summary import MAX_SPREAD, described, failed_name, outage_in_words, users_in_words
 from trunkline.impact.history.timelines import last_outage_length
 from trunkline.impact.history.tracker import IncidentTracker
 from trunkline.impact.typed_names import Naming, with_subject
@@ -32,12 +32,19 @@ class UserNews:
     headline: Reason | None = None
     lasted: Reason | None = None
 
-    def duration(self, now: float) -> Reason:
-        """For how long the incident has lasted."""
-        began = self.incident.began.high
-        if self.incident.ended:
-            return Reason("incident_lasted", length=length_of(Bounds(0.0, self.incident.ended.high - began)))
-        return Reason("incident_began", length=rounded_duration(now - began))
+    def outcome(self, now: float, *, has_length: bool) -> tuple[Reason, ...]:
+        """What users have been through, and for how long the incident has lasted. That is left out if the title
+        `has_length`, or if the summary has the length of an outage, beside which little time is in doubt."""
+        incident = self.incident
+        seconds = (incident.ended.high if incident.ended else now) - incident.began.high
+        is_after_outage = incident.down_seconds and incident.present_level in (None, "failover")
+        is_proven = not any(period.is_unproven for timeline in incident.timelines for period in timeline.periods)
+        is_whole = is_proven or seconds <= incident.down_seconds + MAX_SPREAD
+        if has_length or (is_after_outage and is_whole and not incident.partial_reason):
+            return (incident.summary_reason,)
+        if incident.ended:
+            return incident.summary_reason, Reason("incident_lasted", length=length_of(Bounds(0.0, seconds)))
+        return incident.summary_reason, Reason("incident_began", length=rounded_duration(seconds))
 
 
 class IncidentNews:
@@ -59,6 +66,7 @@ class IncidentNews:
         self._now = now
         self._certainly_away = cache(self._find_certainly_away)
         self._united = cache(self._unite)
+        self._typed = cache(self._find_typed)
         self._incident = cache(self._find_incident)
         self._last_outage_length = cache(self._find_last_outage_length)
         self._incident_of_causes = cache(lambda causes: self._newest_incident(self._last_failures(causes)))
@@ -71,6 +79,11 @@ class IncidentNews:
         """The incident with this ID, or its part."""
         incident = self._tracker.incidents.find(id)
         return self._part_of(incident) if incident else None
+
+    def of_incident(self, id: str) -> UserNews | None:
+        """The incident with this ID as it is now; None if no user was affected."""
+        incident = self._incident(id)
+        return UserNews(incident) if incident else None
 
     def incident_id(self, address: str) -> str:
         """The incident of an address's newest failure, even if it has hurt nobody; empty if there is none."""
@@ -85,7 +98,7 @@ class IncidentNews:
         lasting = [period for period in periods if not period.ended or period.audience.level == "failover"]
         level = min((period.audience.level for period in lasting), key=LEVELS.index, default=None)
         worst = [period for period in lasting if period.audience.level == level]
-        return self._headline(worst, is_in_doubt=is_in_doubt) if worst else None
+        return self._headline(id, worst, is_in_doubt=is_in_doubt) if worst else None
 
     def of_failure(self, addresses: Collection[str], is_in_doubt: Callable[[str], bool]) -> UserNews | None:
         """Who is affected by these failing addresses; None if no user is.
@@ -103,7 +116,7 @@ class IncidentNews:
         affected: Sequence[Exposure | Interruption] = down or unserved or moved
         if not (incident and affected):
             return None
-        return UserNews(incident, self._headline(affected, is_in_doubt=is_in_doubt(incident.id)))
+        return UserNews(incident, self._headline(incident.id, affected, is_in_doubt=is_in_doubt(incident.id)))
 
     def of_recovery(self, addresses: Collection[str], since: float) -> UserNews | None:
         """What has ended after `since` with the recovery of these addresses; None if no user was affected."""
@@ -131,23 +144,23 @@ class IncidentNews:
         ends = [failure.ended.high for failure in failures if failure.ended]
         return len(ends) == len(addresses) and max(failure.began.high for failure in failures) < min(ends)
 
-    def _headline(self, affected: Sequence[Exposure | Interruption], *, is_in_doubt: bool) -> Reason:
+    def _headline(self, id: str, affected: Sequence[Exposure | Interruption], *, is_in_doubt: bool) -> Reason:
         level = affected[0].audience.level
         if level == "down":
             known = [group for group in affected if not group.audience.is_unproven] or affected
-            subject = self._subject([group.names for group in known])
+            subject = self._subject(id, [group.names for group in known])
             return outage_in_words(*subject, {group.audience for group in known})
         code = "users_lost_server" if level == "failover" and is_in_doubt else _HEADLINES[level]
         users = users_in_words(group.audience for group in affected)
         if users.code in ("users_in", "some_users_in"):  # the regions would fill the title
             users = Reason("some_users")
-        return with_subject(code, *self._subject([group.names for group in affected]), users=users)
+        return with_subject(code, *self._subject(id, [group.names for group in affected]), users=users)
 
     def _return_headline(self, id: str, groups: Sequence[frozenset[str]]) -> Reason:
         """Only the names that were certainly away are back."""
         if away := list(filter(None, (self._certainly_away(id, group) for group in groups))):
-            return with_subject("back_after", *self._subject(away), length=self._last_outage_length(id))
-        return with_subject("checks_pass_again", *self._subject(groups))
+            return with_subject("back_after", *self._subject(id, away), length=self._last_outage_length(id))
+        return with_subject("checks_pass_again", *self._subject(id, groups))
 
     def _find_certainly_away(self, id: str, names: frozenset[str]) -> frozenset[str]:
         incident = self.find(id)
@@ -156,12 +169,16 @@ class IncidentNews:
         groups = {period.names for period in incident.proven if period.audience.level == "down"}
         return frozenset().union(*(names & group for group in groups))
 
-    def _subject(self, groups: Sequence[frozenset[str]]) -> tuple[str, int]:
-        """What users type for the leading name in these groups, and the number of all names."""
+    def _subject(self, id: str, groups: Sequence[frozenset[str]]) -> tuple[str, int]:
+        """What users type for the leading name in these groups of an incident, and the number of all names."""
         many, first = self._united(frozenset(group for group in groups if len(group) > MAX_SMALL_GROUP))
         few = {name for group in groups if len(group) <= MAX_SMALL_GROUP for name in group if name not in many}
         (busiest,) = self._naming.busiest([*first, *few], 1)
-        return self._naming.typed(busiest), len(many) + len(few)
+        return self._typed(id, busiest), len(many) + len(few)
+
+    def _find_typed(self, id: str, name: str) -> str:
+        incident = self.find(id)
+        return failed_name(name, incident, self._naming) if incident else self._naming.typed(name)
 
     def _last_failures(self, causes: Iterable[Key]) -> list[Failure]:
         return [failure for failure in map(self._tracker.incidents.last_failure, causes) if failure]
@@ -185,10 +202,11 @@ class IncidentNews:
         return self._tracker.last_described[version]
 
     def _find_last_outage_length(self, id: str) -> Reason | None:
+        """It is an upper bound, so time in doubt counts."""
         incident = self.find(id)
         if incident and incident.worst_partial_failure:
             return None
-        return last_outage_length(incident.proven if incident else (), self._now)
+        return last_outage_length(incident.interruptions if incident else (), self._now)
 
     def _unite(self, groups: Iterable[frozenset[str]]) -> tuple[frozenset[str], list[str]]:
         """All names in these groups, and a list with the busiest one."""

@@ -26,12 +26,14 @@ from trunkline.impact.history.timelines import (
 )
 from trunkline.impact.problems.effects import ANY
 from trunkline.impact.problems.faults import Faults
+from trunkline.impact.problems.proof import failing_name
 from trunkline.impact.problems.server_problems import first_names
 from trunkline.impact.typed_names import Naming, with_subject
 from trunkline.lines.catalogue import DEFAULT, LARGE_CARRIERS, Category
 from trunkline.reasons.reason import Reason, several
 from trunkline.results.incidents import (
     LEVELS,
+    Bounds,
     Cause,
     LoggedIncident,
     ReportGap,
@@ -45,6 +47,10 @@ MAX_LISTED = 20
 
 MAX_NAMED_LINES = 5
 """The number of lines that a sentence names."""
+
+
+MAX_SPREAD = 20.0
+"""Seconds by which the time of some users, or unproven time, may exceed the length in a summary without a remark."""
 
 
 ALL_USERS = Reason("all_users")
@@ -62,7 +68,7 @@ def described(incident: Incident, gaps: Iterable[ReportGap], now: float, naming:
     shown = naming.shown(frozenset(period.names for period in interruptions))
     timelines = timelines_of(interruptions, now)
     partial = incident.worst_partial_failure
-    summary = _summary(interruptions, now, naming, has_upper_bound=not partial)
+    summary = _summary(incident, now, naming)
     if partial and incident.failed_percent:
         summary = _about_checks("with_failed_checks", partial, summary=summary)
     elif repeats > 1:
@@ -91,7 +97,7 @@ def described(incident: Incident, gaps: Iterable[ReportGap], now: float, naming:
         down_seconds=total_length(outage_spans(incident.proven, now)),
         timelines=timelines,
         gaps=tuple(overlapping[-MAX_LISTED:]),
-        typed_names=shown.typed,
+        typed_names=tuple(failed_name(name, incident, naming) for name in shown.names),
         lines=incident.lines,
         down_lines=incident.down_lines,
         present_level=None if incident.ended else incident.level,
@@ -103,6 +109,17 @@ def described(incident: Incident, gaps: Iterable[ReportGap], now: float, naming:
         clock_step=max((failure.clock_step for failure in failures), key=abs),
         partial_reason=Reason("report_unproven") if incident.is_unproven else doubt,
     )
+
+
+def failed_name(name: str, incident: Incident, naming: Naming) -> str:
+    """What users type for a name of an incident: of several such names, one that its checks have proved to fail."""
+    of_checks = (failure for failure in incident.failures if failure.cause[0] == "address" and not failure.is_of_page)
+    return failing_name(name, ((failure.cause[1], failure.reason) for failure in of_checks), naming.config)
+
+
+def longest_time(interruptions: Sequence[Interruption], now: float) -> Bounds:
+    """The time without service on the line that has had most."""
+    return max((timeline.seconds for timeline in timelines_of(interruptions, now)), key=lambda seconds: seconds.high)
 
 
 def _about_checks(code: str, partial: Failure, **parameters: object) -> Reason:
@@ -177,19 +194,20 @@ def outage_in_words(name: str, count: int, audiences: Collection[Audience]) -> R
     return with_subject("users_may_be_affected", name, count, users=users)
 
 
-def _summary(interruptions: Sequence[Interruption], now: float, naming: Naming, *, has_upper_bound: bool) -> Reason:
+def _summary(incident: Incident, now: float, naming: Naming) -> Reason:
     """One sentence about the worst that has happened. What still lasts comes first, and then what is proven.
 
     A length in it is the longest time without service. Checks can miss a partial failure for any time and on any line,
     so that has no upper bound.
     """
+    interruptions = incident.interruptions
 
     def rank(period: Interruption) -> tuple[bool, bool, int]:
         return bool(period.ended), period.audience.is_unproven, LEVELS.index(period.audience.level)
 
     def subject(periods: Sequence[Interruption]) -> tuple[str, int]:
         shown = naming.shown(frozenset(period.names for period in periods))
-        return shown.typed[0], shown.total
+        return failed_name(shown.names[0], incident, naming), shown.total
 
     def about(code: str, periods: Sequence[Interruption], **parameters: object) -> Reason:
         return with_subject(
@@ -206,19 +224,29 @@ def _summary(interruptions: Sequence[Interruption], now: float, naming: Naming, 
     proven = [period for period in interruptions if not period.audience.is_unproven]
     if not proven:
         return with_subject("effect_unknown", *subject(interruptions))
-    if has_upper_bound:
-        longest = max((timeline.seconds for timeline in timelines_of(proven, now)), key=lambda seconds: seconds.high)
+    if not incident.worst_partial_failure:
         periods = worst if is_down else proven
-        summary = about("was_down" if is_down else "had_no_service_for", periods, length=length_of(longest))
+        summary = about("was_down" if is_down else "had_no_service_for", periods, **_lengths(proven, periods, now))
         has_all_names = subject(proven)[1] == subject(interruptions)[1]
         is_complete = has_all_names and (is_down or all(period.audience.level != "down" for period in interruptions))
-        return summary if is_complete else Reason("others_may_have_failed", summary=summary)
+        has_all_time = longest_time(interruptions, now).high <= longest_time(proven, now).high + MAX_SPREAD
+        return summary if is_complete and has_all_time else Reason("others_may_have_failed", summary=summary)
     certain = [period for period in worst if seconds_without_service([period], 0.0, math.inf, now).low >= 1]
     if not certain:
         return with_subject("may_have_failed", *subject(interruptions))
     least = min(timeline.seconds.low for timeline in timelines_of(certain, now))
     summary = about("was_down" if is_down else "had_no_service_for", certain, length=at_least(least))
     return Reason("others_may_have_failed", summary=summary)
+
+
+def _lengths(proven: Sequence[Interruption], named: Sequence[Interruption], now: float) -> dict[str, Reason]:
+    """The `length` for the users of the `named` periods. If those are all users, some may have had a `longest` one."""
+    longest = longest_time(proven, now)
+    if users_in_words(period.audience for period in named) == ALL_USERS:
+        common = timelines_of(proven, now)[0].seconds
+        if longest.high > common.high + MAX_SPREAD and length_of(common) != length_of(longest):
+            return {"length": length_of(common), "longest": length_of(longest)}
+    return {"length": length_of(longest)}
 
 
 def _causes(failures: Sequence[Failure]) -> tuple[Cause, ...]:

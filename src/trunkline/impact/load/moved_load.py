@@ -28,12 +28,14 @@ class MovedLoad:
     usual: Mapping[str, float] = field(default_factory=dict)
     now: Mapping[str, float] = field(default_factory=dict)
 
-    def reason(self, failed: Collection[str], replacements: Collection[str], servers: Servers) -> Reason | None:
+    def reason(
+        self, failed: Collection[str], replacements: Collection[str], servers: Servers, *, has_server: bool = True
+    ) -> Reason | None:
         """What became of the queries of the `failed` addresses, which may have moved to `replacements`. None if they
-        had no queries."""
+        had no queries. Unless each of their names `has_server`, a move would read like a failover, and is not told."""
         remaining = sum(self.now.get(name, 0) for name in failed)
         moved = sum(self.usual.get(name, 0) for name in failed) - remaining
-        if moved >= MIN_RATE:
+        if moved >= MIN_RATE and has_server:
             gains = {name: self.now.get(name, 0) - self.usual.get(name, 0) for name in replacements}
             receivers = sorted((name for name in gains if gains[name] > 0), key=lambda name: (-gains[name], name))
             return Reason("load_moved", rate=rate_text(moved), servers=first_names(servers.names(receivers)))

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, Mapping, Sequence, Set
 from contextlib import AbstractContextManager, nullcontext
 from dataclasses import replace
@@ -574,9 +575,14 @@ def _details(problem: ObjectProblem, config: Config) -> Reason:
 
 
 def _replacements(problems: Sequence[ObjectProblem]) -> list[str]:
-    """The names of the servers that clients get instead."""
-    servers = (name for problem in problems for change in problem.changes for name in change.servers)
-    return list(dict.fromkeys(servers))
+    """The names of the servers that clients get instead: those that all affected names have, if there are any."""
+    replacements = []
+    for problem in problems:
+        counts: Counter[str] = Counter()
+        for change in problem.changes:
+            counts.update(dict.fromkeys(change.servers, change.access_domains))
+        replacements += [name for name, count in counts.items() if count >= problem.access_domains] or counts
+    return list(dict.fromkeys(replacements))
 
 
 def first_names(names: Sequence[Title]) -> Reason | None:

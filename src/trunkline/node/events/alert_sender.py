@@ -65,7 +65,7 @@ class AlertSender:
     node that has sent a failure also sends its end, because the next sender may never have seen the failure.
 
     `last` is the time up to which this node has sent all its alerts. `console_url` is the URL of this node's
-    console, if it has one. For `as_of_now`, see `Grouping`.
+    console, if it has one. For `as_of_now`, see `Grouping`. `as_sent` completes the alerts whose messages are due.
     """
 
     def __init__(
@@ -78,8 +78,10 @@ class AlertSender:
         as_of_now: Callable[[Alert], Alert | None] = lambda end: end,
         on_alert: Callable[[Alert], None] = lambda alert: None,
         on_dropped: Callable[[Addressed], None] = lambda addressed: None,
+        as_sent: Callable[[Sequence[Alert]], Sequence[Alert]] = lambda alerts: alerts,
     ) -> None:
         self._gate = gate
+        self._as_sent = as_sent
         self._grouping = Grouping(gate, as_of_now)
         self._timer: asyncio.TimerHandle | None = None
         self._delivery = delivery
@@ -158,7 +160,8 @@ class AlertSender:
         console = settings.alerts.console_url or next(iter(settings.sign_in.console_urls), self._console_url)
         time_zone = settings.alerts.zone
         now = time.monotonic()
-        for alert, groups in self._grouping.take_due(now, settings.alerts.flapping_seconds):
+        due_alerts = self._grouping.take_due(now, settings.alerts.flapping_seconds)
+        for alert, (_, groups) in zip(self._as_sent([alert for alert, _ in due_alerts]), due_alerts, strict=True):
             self._newest_sent = max(self._newest_sent, alert.at)
             with self._gate.observers.guard("alert_sending"):
                 self._delivery.take(replace(alert, time_zone=time_zone, console_url=console), groups)

@@ -14,7 +14,7 @@ from typing import NamedTuple, cast
 from trunkline.alerts.alert import Alert
 from trunkline.alerts.channels import title_of
 from trunkline.alerts.compose import alerts_for
-from trunkline.alerts.ends import with_site_fault
+from trunkline.alerts.ends import with_present_incidents, with_site_fault
 from trunkline.alerts.gate import Gate
 from trunkline.alerts.impacts import Situation, site_fault_of
 from trunkline.alerts.kept import Addressed
@@ -116,7 +116,15 @@ class Reporter:
         self._gate = Gate(self._observers)
         self._statuses = StatusTracker()
         self._alerts = AlertSender(
-            delivery, config, is_sender, console_url, self._gate, self._as_of_now, on_alert, self._log_dropped
+            delivery,
+            config,
+            is_sender,
+            console_url,
+            self._gate,
+            self._as_of_now,
+            on_alert,
+            self._log_dropped,
+            self._as_sent,
         )
         self._left_out: set[str] = set()
         """The codes of problems for which no alert was sent."""
@@ -185,6 +193,14 @@ class Reporter:
             fault = site_fault_of((cast(Subject, present.kind), present.key), self._situation)
             return with_site_fault(present, fault) if fault else present
         return end
+
+    def _as_sent(self, alerts: Sequence[Alert]) -> Sequence[Alert]:
+        if any(alert.about_incident for alert in alerts):
+            with self._observers.guard("alert_updates"):
+                now = time.time()
+                news = IncidentNews(self._incidents.tracker, now, self._incidents.naming())
+                return with_present_incidents(alerts, news, self._config(), now)
+        return alerts
 
     def _log_dropped(self, addressed: Addressed) -> None:
         """Without a result in the log, the next process would send the alert."""

@@ -4,15 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Sequence, Set
 from dataclasses import dataclass
-from math import inf
+from functools import cached_property
 
 from trunkline.alerts.alert import Alert
 from trunkline.documents.contact_group import Event
 from trunkline.health.events import AlertReasons, node_message
 from trunkline.impact.history.incident import Incident
 from trunkline.impact.history.news import UserNews
-from trunkline.impact.history.summary import described
-from trunkline.impact.history.timelines import seconds_without_service
+from trunkline.impact.history.summary import described, longest_time
 from trunkline.impact.problems.avoided_pages import AvoidedPage, causes_in_words
 from trunkline.impact.problems.lost_pages import FailingPage, LostPages, answered_servers
 from trunkline.impact.problems.server_problems import first_names
@@ -45,7 +44,7 @@ class PageMessages:
         sentences = [finding.reason for finding in findings]
         if is_better and (back := self._return()):
             title = Reason("back_but", back=back, servers=self._servers_of(worst))
-            sentences += self._summary()
+            sentences += self.outcome
         return AlertReasons(title, Reason("message", sentences=tuple(sentences)))
 
     def end(self, alert: Alert) -> AlertReasons:
@@ -54,7 +53,7 @@ class PageMessages:
         unrepaired = self._unrepaired_servers()
         answered = [answered_servers(name, self.record.published()) for name in self.names]
         causes = [Reason("cause_is", cause=causes_in_words(self.pages, config))] if self.pages else []
-        sentences = [*self._summary(), *causes]
+        sentences = [*self.outcome, *causes]
         names = first_names(sorted({page.name for page in self.pages} or map(self.naming.typed, self.names)))
         is_avoided = any(self.names & self.lost.by_name.keys())
         if not any(domain.enabled for name in self.names for domain in config.domains_named(name)):
@@ -106,17 +105,14 @@ class PageMessages:
         if not (self.incident and outages):
             return None
         shown = self.naming.shown(frozenset(period.names for period in outages))
-        length = (
-            None
-            if self.incident.worst_partial_failure
-            else length_of(seconds_without_service(periods, 0, inf, self.now))
-        )
+        length = None if self.incident.worst_partial_failure else length_of(longest_time(periods, self.now))
         return with_subject("back_after", shown.typed[0], shown.total, length=length)
 
-    def _summary(self) -> list[Reason]:
+    @cached_property
+    def outcome(self) -> tuple[Reason, ...]:
+        """What users have been through."""
         logged = described(self.incident, (), self.now, self.naming) if self.incident else None
         if not (self.incident and logged):
-            return []
+            return ()
         is_plain = all(failure.is_of_page and not failure.failed_percent for failure in self.incident.failures)
-        is_in_title = is_plain and logged.failures == 1
-        return [logged.summary_reason] if is_in_title else [logged.summary_reason, UserNews(logged).duration(self.now)]
+        return UserNews(logged).outcome(self.now, has_length=is_plain and logged.failures == 1)

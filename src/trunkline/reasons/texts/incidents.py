@@ -30,8 +30,8 @@ TEXTS = {
     "some_others": Text("some others", "部分其他用户"),
     "down_for_users": Text("[{name} is][{names} are] down for {users}", "[{name}][{names}] 对{users}不可用"),
     "was_down": Text(
-        "[{name} was][{names} were] down for {length}, for {users}",
-        "[{name}][{names}] 曾对{users}不可用，历时 {length}",
+        "[{name} was][{names} were] down for {length}, for {users}[, and for {longest} for some]",
+        "[{name}][{names}] 曾对{users}不可用，历时 {length}[，部分用户为 {longest}]",
     ),
     "back_after": Text("[{name} is][{names} are] back[ after {length}]", "[{name}][{names}] 已恢复[，中断 {length}]"),
     "users_get_failing_server": Text(
@@ -44,8 +44,8 @@ TEXTS = {
         "[{name}][{names}]：{users}的服务中断不超过 {length}",
     ),
     "had_no_service_for": Text(
-        "[{name}][{names}]: {users} had no service for {length}",
-        "[{name}][{names}]：{users}的服务中断 {length}",
+        "[{name}][{names}]: {users} had no service for {length}[, and some for {longest}]",
+        "[{name}][{names}]：{users}的服务中断 {length}[，部分用户为 {longest}]",
     ),
     "may_have_failed": Text(
         "[{name}][{names}]: some users may have had failed requests", "[{name}][{names}]：部分用户的请求可能曾失败"
@@ -94,9 +94,7 @@ TEXTS = {
     "in_failures": Text("{summary}, in {count} failures", "{summary}，共故障 {count} 次"),
     "users_first": Text("{headline} ({title})", "{headline}（{title}）"),
     "incident_lasted": Text("From the first failed check to the repair: {length}", "从首次检查失败到修复：{length}"),
-    "incident_began": Text(
-        "Its incident had lasted {length}, and was not over", "当时该故障事件已持续 {length}，尚未结束"
-    ),
+    "incident_began": Text("Its incident has lasted {length}, and is not over", "该故障事件已持续 {length}，尚未结束"),
     "back_and_left": Text("{back}; still wrong: {title}", "{back}；仍未恢复：{title}"),
     "recovered_after": Text("{title} after {length}", "{title}，历时 {length}"),
     "no_such_incident": Text(
