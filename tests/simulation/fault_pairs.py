@@ -41,6 +41,7 @@ RESPONSES = {
     "502": {"response": 502, "names": ALL_NAMES},
     "shop-502": {"response": 502, "names": SHOP},
     "shop-404": {"response": 404, "names": SHOP},
+    "shop-401": {"response": 401, "names": SHOP},
     "www-502": {"response": 502, "names": CHECKED},
     "www-503": {"response": 503, "names": CHECKED},
     "403": {"response": 403, "names": ALL_NAMES, "only_for_nodes": True},
@@ -62,8 +63,14 @@ PUBLIC_NAMES = {
     "checked-alias-second": {"public_names": (name_of(0), ALIAS), "host": ALIAS},
     "checked-alias-first": {"public_names": (ALIAS, name_of(0)), "host": ALIAS},
 }
-VARIANTS = {**PUBLIC_NAMES, "www-without-unicom": {"unused": {0: "unicom"}}, "standbys": {"has_standbys": True}}
-VARIANTS["no-public-names"] = {"fields": {"public_names": ()}}
+VARIANTS = {
+    **PUBLIC_NAMES,
+    "www-without-unicom": {"unused": {0: "unicom"}},
+    "standbys": {"has_standbys": True},
+    "ipv6": {"types": ("A", "AAAA")},
+    "all-addresses": {"fields": {"all_down": "all_addresses"}},
+    "no-public-names": {"fields": {"public_names": ()}},
+}
 
 FURTHER_STORIES = [
     *(f"www-503@all:30-165 {variant}" for variant in PUBLIC_NAMES),
@@ -79,7 +86,13 @@ FURTHER_STORIES = [
     "silence@mobile:30-245 shop-accepted@all:70-165",
     "expired@all:30-165",
     "drain@unicom:30-245 expired@mobile:70-165 expired@telecom:70-165 www-without-unicom",
+    "expired@all:30-165 all-addresses",
     "shop-third@mobile:30-330",
+    "shop-502@all:30-90 shop-401@all:90-260",
+    "silence@unicom:39-117 shop-502@all:45-145 ipv6",
+    "drain@unicom:20-90 403@telecom:30-200 403@mobile:45-200",
+    "mistyped-path@all:30-110 502@telecom:40-190 restart@ns1:70-73",
+    "502@mobile:30-140 drain@mobile:55-120 restart@ns1:60-63 502@unicom:70-160",
     *(
         f"{faults} {variant}".strip()
         for variant in ("", "no-public-names")
@@ -98,11 +111,12 @@ FURTHER_STORIES = [
     "expired@all:30-165 no-public-names",
     "shop-third@mobile:30-330 no-public-names",
 ]
-"""Other public names, partial repairs, relapses, acceptances, expired certificates, and scattered failures."""
+"""Other public names, partial repairs, relapses, acceptances, expired certificates, scattered failures, a gateway that
+hides a failure, a server that returns without the page, recoveries that wait, and restarts during an alert."""
 
 
 class Fault(NamedTuple):
-    """`where` is a carrier, for its server, or `all`."""
+    """`where` is a carrier, for its server, or `all`. For a `restart`, it is a node."""
 
     kind: str
     where: str
@@ -122,6 +136,8 @@ def story_of(faults, /, **details):
         servers = CARRIERS if where == "all" else [where]
         if kind == "silence":
             machines += [loses_power(server_of(server)).at(begins, ends - begins) for server in servers]
+        elif kind == "restart":
+            machines.append(stops(where).at(begins, ends - begins))
         elif kind == "drain":
             drains = [given.override(f"{where} {record_type}", "drain") for record_type in story.types]
             writes[begins] += drains

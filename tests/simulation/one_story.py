@@ -185,6 +185,8 @@ def _flaws_of_recovery(truth, message):
     recorded = [seconds for one in look.incidents if one.id in ids for seconds in _durations(truth, one, message.at)]
     if recorded and not any(_fits(truth, length, seconds) for length, seconds in product(lengths, recorded)):
         yield f"does not give the duration of its incident, {recorded[0]:.0f} s"
+    if sum(one.code in ("incident_lasted", "incident_began") for one in message.sentences) > max(1, len(ids - {None})):
+        yield "gives several durations for one incident"
     for words, _ in commands_in(message.text, ()):
         yield f"has the command `{' '.join(words)}`"
     for remedy in filter(None, (sentence.parts[1] for sentence in message.sentences)):
@@ -220,10 +222,11 @@ def _fits(truth, length, seconds):
 
 
 def _useless_commands(truth, time, text, sentences):
-    """A command may follow from what the node has seen a moment ago."""
+    """A command may follow from what the node has seen a moment ago. A drain must help each name that it is for."""
     for words, names in commands_in(text, sentences):
         moments = product(last_seconds(time), names or truth.numbers)
-        if not any(_helps(truth, words, second, number, int(time)) for second, number in moments):
+        helped = {number for second, number in moments if _helps(truth, words, second, number, int(time))}
+        if not helped or (words[0] == "drain" and helped < names):
             yield f"advises `{' '.join(words)}`, which does not help {sorted(names)}"
 
 

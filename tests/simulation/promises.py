@@ -6,7 +6,7 @@ P3  No `success` while users of its names have no page, or without naming the se
 P4  A server that goes silent is named in an alert within 60 s, unless it is drained or already fails all users.
 P5  The ranges in reports and in each name's availability contain the true time without service.
 P6  If the node can see that a server has the page, users get it within 90 s.
-P7  60 s after the last repair, no problem, alert or incident is open.
+P7  60 s after the last repair, no problem, alert or incident is open. An alert about pages is never open unlisted.
 """
 
 from itertools import islice, product
@@ -27,6 +27,7 @@ from tests.simulation.statements import (
     timeline_of,
 )
 from tests.simulation.truth import CHECKED, NOTICE_SECONDS, SCATTERED_SECONDS, Truth, last_seconds, runs
+from tests.simulation.watched_stage import LOOK_SECONDS
 
 
 class Broken(NamedTuple):
@@ -151,8 +152,16 @@ def _moves_users(truth):
                 yield f"{number, carrier} lack the page from {run.start} to {run.stop} s, although {server} has it"
 
 
+def _times_of_unlisted_alerts(stage):
+    calm = (look.at for look in stage.looks if look.listed and not look.listed.problems)
+    unlisted = {at for at in calm if any("/pages/" in alert["id"] for alert in open_alerts(stage.told["all"], at))}
+    return sorted(at for at in unlisted if unlisted.issuperset(range(at - NOTICE_SECONDS, at, LOOK_SECONDS)))
+
+
 def _ends(truth):
     """After a relapse, users may be kept away for longer. That wait is not critical."""
+    for time in _times_of_unlisted_alerts(truth.stage):
+        yield f"{time} s: an alert about pages is open, and `status` has shown nothing for {NOTICE_SECONDS} s"
     repaired, *_ = later = [look for look in truth.stage.looks if look.at >= truth.last_change + 60]
     critical = (problem for problem in repaired.listed.problems if problem.severity == "critical")
     yield from (f"{repaired.at} s: the problem '{problem.summary}' is critical" for problem in critical)

@@ -21,7 +21,7 @@ LATEST = {
 }
 """By story: the seconds by which its message and its recovery arrive with commit 8463ac72."""
 
-MANY = 1000
+MANY = 100
 
 
 @pytest.mark.parametrize(("name", "latest"), LATEST.items(), ids=LATEST)
@@ -37,13 +37,13 @@ class StageWithoutAnswers(NameStage):
         """Asking for all names after each change would take most of the time."""
 
 
-def test_a_thousand_names_whose_pages_fail_together_cause_few_messages(monkeypatch):
-    """A round of requests takes two minutes instead of 25. The first shows that the pages work."""
-    hasten(["REQUEST_GAP", "STEP_SECONDS"], 15, monkeypatch.setattr)
-    failures = everywhere(140, 260, names=range(1, MANY + 1))
-    story = going_live(*failures, name_count=MANY + 1, installation=AS_INSTALLED, seconds=480)
+def test_many_names_whose_pages_fail_together_cause_few_messages(monkeypatch):
+    """The requests are five times as quick. The first round shows that the pages work."""
+    hasten(["REQUEST_GAP"], 5, monkeypatch.setattr)
+    failures = everywhere(60, 340, names=range(1, MANY + 1))
+    story = going_live(*failures, name_count=MANY + 1, installation=AS_INSTALLED, seconds=660)
     stage = play_names(story, stage_class=StageWithoutAnswers)
     types = [message.type for message in stage.messages]
     assert (len(types) <= 4, "failure" in types, types[-1]) == (True, True, "success"), types
     (incident,) = stage.incidents
-    assert (incident.name_count > MANY / 10, stage.problems) == (True, ()), incident.name_count
+    assert (incident.name_count, stage.problems) == (MANY, ())

@@ -106,6 +106,9 @@ SHARED_NAME_FAILS = ProblemType("shared_name_fails", kinds.NOTICE, shared=True)
 NAME_FAILED_OVER = ProblemType("name_failed_over", kinds.FAILOVER, shared=True, has_alert=False)
 """Names with `fail_over_alone` have left servers that pass their checks."""
 
+PAGE_UNSETTLED = ProblemType("page_unsettled", kinds.FLAPPING, shared=True, has_alert=False)
+"""The alert about some names stays open, although no page is known to fail now."""
+
 ONLY_DOWN_SERVER = ProblemType("only_down_server", kinds.FAILING_SERVER, shared=True, has_alert=False)
 """Names with `fail_over_alone` fail on all servers that are up, and keep one whose check fails."""
 

@@ -9,9 +9,11 @@ from tests.support import given
 from trunkline.alerts.limits import TextLimit
 from trunkline.alerts.node_alerts import node_alert
 from trunkline.alerts.text import message_of_all
+from trunkline.documents.accepted_gap import AcceptedGap, name_for
 from trunkline.documents.contact_group import Channel, ContactGroup, Event
 from trunkline.documents.team import Team
 from trunkline.health.events import node_message
+from trunkline.health.web.response import Grade, Response
 from trunkline.node.loops.loop import Now
 from trunkline.node.loops.team_alerts import TeamAlerts
 from trunkline.reasons.reason import Reason
@@ -237,11 +239,61 @@ async def test_a_sign_in_page_in_place_of_a_failure_on_all_servers_is_no_repair(
     site.spoil(SHARED, 502, "ab")
     await site.settled()
     site.spoil(SHARED, status, "ab")
-    assert await site.settled(20) == {"shared_name_fails": "warning"}
-    (end,) = (alert for alert in site.alerts if alert.event is Event.NODE_RECOVERED)
+    assert await site.settled(20) == {"shared_name_fails": "critical"}
+    assert [alert.event for alert in site.alerts] == [Event.NODE_PROBLEM]
+    (incident,) = site.tracker.incidents.all()
+    assert [period.audience.is_unproven for period in incident.interruptions if not period.ended] == [True]
+    gap = f"fails_everywhere:{SHARED}:4xx"
+    site.configure(AcceptedGap(name=name_for(gap), gap=gap, why="it needs a login now", by="ann", at=site.now))
+    assert await site.settled() == {}
+    _, end = site.alerts
     assert end.severity == "critical"
     assert end.title.startswith("closed without a repair")
     assert not re.search("resolved|is back|again", f"{end.title} {end.body}".lower())
+
+
+async def test_a_thousand_names_whose_failures_are_found_over_half_an_hour_cause_few_alerts(tmp_path):
+    """The responses are recorded for 40 names a step, which is the pace of the requests."""
+    names = [f"app{number}.example.com" for number in range(1000)]
+    site = WebSite(tmp_path)
+    site.configure(*(given.domain(name, ["all"], public_names=[name]) for name in names))
+    await site.settled(1)
+    faults = site.record.faults
+
+    async def respond(status, some_names):
+        response = Response(Grade.WORKS if status == 200 else Grade.FAILS, status, has_certificate=True)
+        for visit in (visit for name in some_names for visit in faults.visits_of_name[name]):
+            faults.record(visit, response, site.now)
+        await site.step()
+
+    await respond(200, names)
+    site.symptoms = {(name, ip, "here"): 502 for name in names for ip in SERVERS.values()}
+    for first in range(0, len(names) + 120, 40):
+        await respond(502, names[max(0, first - 120) : first + 40])
+    assert len(site.report.lost.by_name) == len(names)
+    site.symptoms = {}
+    await site.step()
+    await respond(200, names)
+    assert await site.settled(2) == {}
+    *failures, end = site.alerts
+    assert 1 <= len(failures) <= 3, [alert.title for alert in failures]
+    assert {alert.id for alert in failures} == {end.id}
+    assert "and 999 more names are back" in end.title
+
+
+async def test_a_drain_is_advised_only_for_the_name_that_another_server_has(tmp_path):
+    other = "blog.example.com"
+    site = WebSite(tmp_path)
+    site.configure(
+        given.domain(other, site.config.access_domains[f"{SHARED}/A"].settings.pool_names, public_names=[other])
+    )
+    await site.settled(2)
+    site.spoil(other, 502, "ab")
+    site.symptoms[SHARED, SERVERS["a"], "here"] = 502
+    await site.settled(20)
+    (problem,) = site.problems.present
+    assert str(problem.reason).startswith(f"users of {other}, {SHARED} get no page")
+    assert f"To move the users of {SHARED} now, run" in str(problem.reason)
 
 
 @pytest.mark.parametrize(("servers", "level"), [("a", "failing"), ("ab", "down")])

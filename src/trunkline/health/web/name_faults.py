@@ -66,6 +66,7 @@ class NameFault:
     """Whether the site has been seen without the symptom. It stays so if the check is edited, which repairs nothing."""
     unused_at: float = -inf
     """The last time at which no user got the server."""
+    began_without_page: bool = False
 
     @property
     def status(self) -> int:
@@ -81,6 +82,11 @@ class NameFault:
     def takes_page(self) -> bool:
         """Whether users of the server had a page, and have none now."""
         return self.has_worked and self.costs_page and self.status not in GATE_STATUSES
+
+    @property
+    def may_hide_failure(self) -> bool:
+        """Whether a gateway's status has replaced a failure. One that came before the failure is no news."""
+        return self.began_without_page and self.status in GATE_STATUSES
 
 
 FaultKey = tuple[Visit, ProblemType]
@@ -239,6 +245,7 @@ class NameFaults:
         fault.symptom = seen.symptom
         fault.cause = seen.cause
         fault.has_worked |= not self.baselines.was_always_so(visit, seen.symptom)
+        fault.began_without_page |= fault is seen and fault.takes_page
         is_worse = fault.takes_page and not took_page
         if fault.takes_page != took_page:
             fault.absent_at = seen.absent_at
@@ -321,14 +328,18 @@ class NameFaults:
 
     def is_in_doubt(self, visit: Visit, now: float) -> bool:
         """Whether a shared name's first response is awaited, or its last one had no page. A 401 or 403 may hide a
-        failure, and so counts until it is confirmed."""
+        failure, and so counts until it is confirmed, or for good if it has replaced one."""
         asked_at = max(self._known_at[visit], self.unused_at.get(visit, -inf))
         if not (visit.domain and self.is_in_view(visit)) or now >= asked_at + MAX_ENDING_SECONDS:
             return False
         faults = list(filter(None, (self.faults.get((visit, problem_type)) for problem_type in _types_of(visit))))
         recent = (fault for fault in faults if fault.costs_page and now < fault.since + CONFIRM_SECONDS)
-        is_known = visit in self.results and self._known_at[visit] > self.unused_at.get(visit, -inf)
-        return not is_known or any(fault.takes_page for fault in faults) or any(recent)
+        is_known = visit in self.results and not self.is_outdated(visit)
+        return not is_known or any(fault.takes_page or fault.may_hide_failure for fault in faults) or any(recent)
+
+    def is_outdated(self, visit: Visit) -> bool:
+        """Whether the server has been out since its last response for a shared name."""
+        return self._known_at[visit] <= self.unused_at.get(visit, -inf)
 
     def gives_page(self, visit: Visit) -> bool:
         """Whether the last response was as good as the web site has ever been, even if its symptom is accepted."""

@@ -190,8 +190,9 @@ def unserved_users(
         effects += _as_proven(_given_failing(groups, state, "failing", answered, known={}), proofs)
     effects += _without_page((key for group in groups for key in group if key in lost.by_domain), lost, state)
     for key in (key for group in groups for key in group if key in lost.doubted):
-        causes = frozenset(("address", name) for name in lost.doubted[key].addresses)
-        effects.append(_Effect(Audience("down", ANY, is_unproven=True), [key], causes))
+        doubt = lost.doubted[key]
+        causes = frozenset(("address", name) for name in doubt.addresses)
+        effects.append(_Effect(Audience("down", ANY, doubt.is_behind_gate, is_unproven=True), [key], causes))
     return _exposures(effects, state)
 
 

@@ -71,17 +71,21 @@ FailingPage = LostPage | AvoidedPage
 
 @dataclass(frozen=True, slots=True)
 class Doubt:
-    """Users get only these `addresses`, which are down. They have served the name until `began` at least."""
+    """Users get only these `addresses`, which are down. They have served the name until `began` at least.
+
+    If it `is_behind_gate`, some users get them, and a gateway's status has replaced the failure of their page.
+    """
 
     addresses: frozenset[str]
     began: float = field(compare=False)
+    is_behind_gate: bool = False
 
 
 @dataclass(frozen=True)
 class LostPages:
     """`everywhere` has the keys of the access domains that give no user a page. `left` has the failures that users
-    no longer meet, because their name has failed over alone. The access domains in `doubted` have only a server that is
-    down, and its last response to this node was not their page."""
+    no longer meet, because their name has failed over alone. For the access domains in `doubted`, this node cannot
+    tell whether users have a page."""
 
     pages: Sequence[LostPage] = ()
     everywhere: Set[str] = frozenset()
@@ -137,7 +141,7 @@ class LostPages:
         met = LostPages([page for page in known if _is_met(page.visit, answered[page.key], state)])
         everywhere = {key for key in met.by_domain if answered[key] <= met.useless_addresses(key, state.config)}
         stranded = stranded_on(state)
-        doubted = {key: doubt for key, doubt in self.doubted.items() if key in stranded}
+        doubted = {key: doubt for key, doubt in self.doubted.items() if key in stranded or doubt.is_behind_gate}
         left = [replace(page, is_critical=True) if page.key in stranded else page for page in avoided_pages_of(state)]
         unused = list(_unused_pages(answered, met, left, state.config))
         present = {page.identity for page in LostPages(met.pages, left=left, unused=unused).all}
@@ -213,7 +217,7 @@ def find_lost_pages(faults: NameFaults, state: EngineState, former: LostPages, n
             pages += [LostPage(key, visit, problem_type, as_reason(fault.cause), *details) for key in keys]
     pages += _scattered_pages(faults, state, wall - now)
     lost = LostPages(pages, doubted=_doubts(faults, state, wall - now), unconfirmed=former.all).within(state)
-    ending = {visit.name for (visit, _), fault in faults.ending.items() if fault.takes_page}
+    ending = {visit.name for (visit, _), fault in faults.ending.items() if fault.takes_page or fault.may_hide_failure}
     is_unknown = cache(lambda key, name: name in ending or may_lack_page(key, name, faults, state, now))
     return replace(lost, unconfirmed=[page for page in lost.unconfirmed if is_unknown(page.key, page.name)])
 
@@ -240,7 +244,11 @@ def _scattered_pages(faults: NameFaults, state: EngineState, offset: float) -> I
 
 def _doubts(faults: NameFaults, state: EngineState, offset: float) -> dict[str, Doubt]:
     """`offset` turns the record's times into seconds since the epoch."""
-    doubts = {}
+    doubts: dict[str, Doubt] = {}
+    for (visit, _), fault in faults.faults.items():
+        if fault.may_hide_failure and visit.task.address in _answered_addresses(visit.domain, state):
+            gated = doubts[visit.domain].addresses if visit.domain in doubts else frozenset()
+            doubts[visit.domain] = Doubt(gated | {visit.task.address}, offset + fault.since, is_behind_gate=True)
     for key, addresses in stranded_on(state).items():
         domain = state.config.access_domains[key]
         visits = (
@@ -280,7 +288,8 @@ def common_cause(pages: Iterable[FailingPage]) -> Reason | None:
 
 
 def with_other_server(pages: Iterable[LostPage], faults: NameFaults, config: Config) -> list[LostPage]:
-    """The pages whose name has another server in service, which has given the page or is not asked for it."""
+    """The pages whose name has another server in service, which has given the page since its return or is
+    not asked for it."""
     faulty = {(visit.name, visit.task.address) for (visit, _), fault in faults.faults.items() if fault.takes_page}
 
     @cache
@@ -291,10 +300,17 @@ def with_other_server(pages: Iterable[LostPage], faults: NameFaults, config: Con
         failing = config.servers.names(stored.union(address for address in addresses if (name, address) in faulty))
         in_service = config.servers.names(list(filter(faults.is_in_service, addresses)))
         asked = {faults.server_of[visit] for visit in faults.visits_of_name[name]}
-        others = set(in_service).difference(failing)
+        others = set(in_service).difference(failing, just_returned(name, faults))
         return any(server not in asked or faults.serves(server, name) for server in others)
 
     return [page for page in pages if has_other_server(page.key, page.visit.name)]
+
+
+def just_returned(name: str, faults: NameFaults) -> set[str]:
+    """The servers in service that have not been asked for a shared name since they were out."""
+    visits = (visit for visit in faults.visits_of_name.get(name, ()) if visit not in faults.obstacles)
+    outdated = filter(faults.is_outdated, visits)
+    return {faults.server_of[visit] for visit in outdated if faults.is_in_service(visit.task.address)}
 
 
 def _answered_addresses(key: str, state: EngineState) -> set[str]:

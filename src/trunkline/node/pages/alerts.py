@@ -18,6 +18,7 @@ from trunkline.alerts.alert import AffectedUsers, Alert
 from trunkline.alerts.compose import subscribed_groups, temporary_numbers
 from trunkline.alerts.node_alerts import NODE
 from trunkline.alerts.recipients import page_recipients
+from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.contact_group import Event, Severity
 from trunkline.documents.pool import Address
 from trunkline.health.events import MAX_LISTED_NAMES, AlertReasons
@@ -27,6 +28,8 @@ from trunkline.impact.history.summary import described
 from trunkline.impact.name_counts import names_of
 from trunkline.impact.problems.effects import MAX_IN_SENTENCE
 from trunkline.impact.problems.lost_pages import FailingPage, LostPage, LostPages, common_cause, may_lack_page
+from trunkline.impact.problems.server_problems import first_names
+from trunkline.impact.typed_names import typed_name
 from trunkline.node.events.alert_sender import ALL_NODES
 from trunkline.node.events.incidents import IncidentRecord
 from trunkline.node.events.reporter import PROBLEM_DELAY, Reporter
@@ -34,7 +37,9 @@ from trunkline.node.loops.loop import Loop, Now, Outcome
 from trunkline.node.pages.messages import PageMessages
 from trunkline.node.pages.record import PageRecord
 from trunkline.node.pages.report import PageReport
-from trunkline.results.problem_types import PAGE_TYPES, ProblemType
+from trunkline.node.problems import Finding
+from trunkline.reasons.reason import Reason
+from trunkline.results.problem_types import PAGE_TYPES, PAGE_UNSETTLED, ProblemType
 
 PAGES = "pages"
 """Begins the `problem` of these alerts. The first name follows."""
@@ -136,11 +141,20 @@ class PageAlerts(Loop):
             self._follow(lost, now)
         if not self._incidents.has_taken(lost):
             self._reporter.record_incidents()
-            return Outcome(due_in=INCIDENT_WAIT)
+            return Outcome(findings=self._unsettled(lost, now), due_in=INCIDENT_WAIT)
         for story in list(self._stories):
             self._reporter.send(list(self._news(story, lost, now)))
         waits = (story.due - now.monotonic for story in self._stories if story.due is not None)
-        return Outcome(due_in=min(waits, default=None))
+        return Outcome(findings=self._unsettled(lost, now), due_in=min(waits, default=None))
+
+    def _unsettled(self, lost: LostPages, now: Now) -> list[Finding]:
+        """An alert whose end waits is a problem too, or `status` would have nothing about it."""
+        config = self._record.config
+        calm = (story for story in self._stories if story.names.isdisjoint(lost.by_name))
+        names = sorted(name for story in calm if self._end_waits(story, now) for name in story.names)
+        keys = {domain.key for name in names for domain in config.domains_named(name)}
+        reason = Reason("page_unsettled", names=first_names([typed_name(name, config) for name in names]))
+        return [Finding(PAGE_UNSETTLED, reason, objects={AccessDomain.kind: keys})] if names else []
 
     def _follow(self, lost: LostPages, now: Now) -> None:
         """Gives each failing name its story, and notes what is news."""
@@ -230,7 +244,7 @@ class PageAlerts(Loop):
         is_critical = any(page.is_critical for page in pages)
         if not pages:
             story.due = None
-            if not (story.open and (self._awaits_calm(story) or self._is_unknown(story, now))):
+            if not self._end_waits(story, now):
                 yield from self._ends(story, list(story.open.values()), lost, now)
                 self._forget(story)
         elif story.is_critical and not is_critical:
@@ -241,9 +255,10 @@ class PageAlerts(Loop):
             story.due = None
             yield from self._failure(story, lost, now, was_critical=False)
 
-    def _awaits_calm(self, story: _Story) -> bool:
+    def _end_waits(self, story: _Story, now: Now) -> bool:
         """A page that keeps coming and going causes no message each time."""
-        return not story.names.isdisjoint(names_of(visit.domain for visit in self._record.faults.met_relapses()))
+        relapsed = names_of(visit.domain for visit in self._record.faults.met_relapses())
+        return bool(story.open) and (not story.names.isdisjoint(relapsed) or self._is_unknown(story, now))
 
     def _is_unknown(self, story: _Story, now: Now) -> bool:
         """Whether the alert is from before the start, and this process has yet to learn what its users get."""
@@ -280,9 +295,9 @@ class PageAlerts(Loop):
     def _ends(self, story: _Story, ended: Sequence[Alert], lost: LostPages, now: Now) -> Iterator[Alert]:
         for alert in ended:
             del story.open[alert.problem]
-            message = self._messages(story, lost, now).end(alert)
-            end = self._alert(story, Event.NODE_RECOVERED, message, alert.severity, now, alert.groups)
-            yield replace(end, problem=alert.problem, users=end.users or alert.users)
+            messages = self._messages(story, lost, now)
+            end = self._alert(story, Event.NODE_RECOVERED, messages.end(alert), alert.severity, now, alert.groups)
+            yield replace(end, problem=alert.problem, users=end.users or alert.users, about_incident=messages.outcome)
 
     def _messages(self, story: _Story, lost: LostPages, now: Now) -> PageMessages:
         pages = list(story.pages.values())

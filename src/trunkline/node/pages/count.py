@@ -18,6 +18,7 @@ from trunkline.health.web.visits import Visit
 from trunkline.impact.analyses import once_per_state
 from trunkline.results.checks import TaskState
 from trunkline.snapshot.state import EngineState
+from trunkline.steering.choice import distinct_choices
 from trunkline.steering.failing_pages import candidates, may_move_alone
 
 LEAVING_SECONDS = 30.0
@@ -77,7 +78,8 @@ class PageCounts:
         return bool(stored and any((left.endpoint, left.name) == self.page_of(visit) for left in stored.addresses))
 
     def is_candidate(self, visit: Visit) -> bool:
-        """Whether the name's users could get this server. One that is down counts if the name has nothing better."""
+        """Whether the name's users could get this server. One that is down counts if the name has nothing better,
+        or if the fallback answers with it."""
         state = self._published()
         status = state.current.addresses.get(visit.task.address)
         if status is None:
@@ -89,7 +91,9 @@ class PageCounts:
             return False
         known = _known_candidates(state)
         if domain.key not in known:
-            known[domain.key] = candidates(domain, state.config, state.current)
+            choices = distinct_choices(state.compiled.choices.get(domain.key, {}))
+            answered = {address.name for choice in choices for pool in choice.pools for address in pool.addresses}
+            known[domain.key] = answered.union(candidates(domain, state.config, state.current))
         return visit.task.address in known[domain.key]
 
     def unasked_endpoints(self, key: str) -> list[str]:

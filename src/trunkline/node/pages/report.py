@@ -90,7 +90,8 @@ class PageReport(Loop):
         if lost != self.lost:
             changed |= _objects_of([*lost.pages, *self.lost.pages, *{*lost.all} ^ {*self.lost.all}])
             self.lost = lost
-        inputs = ref(state), len(faults.faults), len(faults.ending), len(faults.results), len(faults.obstacles)
+        sizes = map(len, (faults.faults, faults.ending, faults.results, faults.obstacles))
+        inputs = ref(state), *sizes, sum(map(faults.is_outdated, faults.unused_at)) if rows else 0
         if changed:
             self._on_change(changed)
         elif inputs == self._worded_from:

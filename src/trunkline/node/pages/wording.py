@@ -16,7 +16,7 @@ from trunkline.health.web.site_survey import failing_everywhere
 from trunkline.health.web.unexpected_status import MAX_NAMED, find_unexpected, named_servers, warning_of
 from trunkline.health.web.visits import Visit
 from trunkline.impact.problems.avoided_pages import AvoidedPage, causes_in_words, stranded_on
-from trunkline.impact.problems.lost_pages import FailingPage, LostPage, LostPages, with_other_server
+from trunkline.impact.problems.lost_pages import FailingPage, LostPage, LostPages, just_returned, with_other_server
 from trunkline.impact.problems.server_problems import first_names
 from trunkline.node.problems import Finding, Objects
 from trunkline.reasons.check_results import FLAWS
@@ -159,7 +159,7 @@ def _way_out(pages: Sequence[LostPage], config: Config) -> Reason:
     servers = {page.address: config.servers.of(page.address) for page in pages}
     names = sorted({server.name if server.is_named else address for address, server in servers.items()})
     command = f"drain --reason 'no page' {shell_arguments(*names[:MAX_DRAINED])}"
-    return Reason("move_users", command=command, more=len(names[MAX_DRAINED:]) or None)
+    return Reason("move_users", names=_names_of(pages), command=command, more=len(names[MAX_DRAINED:]) or None)
 
 
 def address_warning(address: str, domain: str, faults: NameFaults, config: Config) -> Reason | None:
@@ -198,6 +198,8 @@ def _reason(problem_type: ProblemType, shown: Shown, faults: NameFaults, config:
     remedy = _remedy_for_all_servers(serving, faults)
     if problem_type is SHARED_NAME_FAILS and remedy:
         return Reason("shared_name_fails_everywhere", causes=named, more=more, remedy=remedy)
+    if problem_type is SHARED_NAME_FAILS and any(just_returned(name, faults) for name in {one.name for one in serving}):
+        return Reason("page_causes", causes=named, more=more)
     if problem_type is SHARED_NAME_FAILS:
         return Reason("shared_name_fails", causes=named, more=more)
     if problem_type is not SERVER_CERTIFICATE_REFUSED:

@@ -22,8 +22,8 @@ TEXTS = {
         "users of {names} get no page‹: ›{cause}[. {way_out}]", "用户无法打开 {names} 的页面‹：›{cause}[。{way_out}]"
     ),
     "move_users": Text(
-        "To move the users now, run `trunkline {command}`[, and drain {more} more]",
-        "如需立即切走用户，请运行 `trunkline {command}`[，并将其余 {more} 台摘流]",
+        "To move the users[ of {names}] now, run `trunkline {command}`[, and drain {more} more]",
+        "如需立即切走[ {names} 的]用户，请运行 `trunkline {command}`[，并将其余 {more} 台摘流]",
     ),
     "page_being_confirmed": Text(
         "users of {names} got no page‹; ›{cause}", "用户此前无法打开 {names} 的页面‹；›{cause}"
@@ -56,6 +56,10 @@ TEXTS = {
     "page_not_yet_seen": Text(
         "{names} had only a server that was down, and has not been seen to work since",
         "{names} 此前只剩下检查失败的服务器，此后尚未确认其页面正常",
+    ),
+    "page_unsettled": Text(
+        "the page of {names} has failed recently‹. ›The alert ends once it has been seen to work steadily",
+        "{names} 的页面最近曾访问失败‹。›确认其持续正常后，告警才会结束",
     ),
     "page_causes": Text("{causes:‹; ›}[‹; ›and {more} more]", "{causes:‹；›}[‹；›另有 {more} 项]"),
     "back_but": Text("{back}, but users are kept away from {servers}", "{back}，但用户仍避开 {servers}"),
@@ -111,15 +115,15 @@ TEXTS = {
     ),
     "shared_name_fails_everywhere": Text("{causes:‹; ›}[‹; ›and {more} more]", "{causes:‹；›}[‹；›另有 {more} 项]"),
     "repair_or_accept": Text(
-        "{name} works on no server in answers: repair it. If the change is meant to last, run "
+        "{name} fails on every server that users get: repair it. If the change is meant to last, run "
         "`trunkline doctor --accept {gap} --reason TEXT`",
-        "{name} 在所有参与解析的服务器上都不可用，请修复。如果这是有意的长期变更，请运行 "
+        "{name} 在用户解析到的所有服务器上都不可用，请修复。如果这是有意的长期变更，请运行 "
         "`trunkline doctor --accept {gap} --reason TEXT`",
     ),
     "install_or_accept": Text(
-        "no server in answers has a good certificate for {name}: install one, with its intermediate certificates. If "
-        "the change is meant to last, run `trunkline doctor --accept {gap} --reason TEXT`",
-        "所有参与解析的服务器都没有 {name} 的有效证书，请安装证书及其中间证书。如果这是有意的长期变更，请运行 "
+        "no server that users get has a good certificate for {name}: install one, with its intermediate certificates. "
+        "If the change is meant to last, run `trunkline doctor --accept {gap} --reason TEXT`",
+        "用户解析到的服务器都没有 {name} 的有效证书，请安装证书及其中间证书。如果这是有意的长期变更，请运行 "
         "`trunkline doctor --accept {gap} --reason TEXT`",
     ),
     "renew_before_failover": Text(
