@@ -192,6 +192,8 @@ def _default(field: FieldInfo, t: Translate) -> str:
     is_unset = value == 0 and bounds(field.metadata).get("ge", 0) > 0
     if isinstance(value, BaseModel) or is_unset or value in (None, "", (), {}):
         return ""
+    if isinstance(value, float):
+        return f"`{value:g}`"
     return f"`{str(value).lower() if isinstance(value, bool) else value}`"
 
 

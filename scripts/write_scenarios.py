@@ -5,8 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Any
 
-from trunkline.cli.commands.export import sections_to_yaml
-from trunkline.client import sections_of
+from trunkline.cli.commands.export import documents_to_yaml
 from trunkline.scenarios.presets import SCENARIOS, read_scenario
 from trunkline.scenarios.scenario import Custom
 
@@ -30,7 +29,7 @@ def text_of(code: str) -> str:
         options_used |= CHECKS
     options = " ".join(f"--{name}" if value is True else f"--{name} {value}" for name, value in options_used.items())
     about = f"# {model.summary[0].upper()}{model.summary[1:]}.\n# The same as: trunkline scenario "
-    documents = sections_to_yaml(sections_of(read_scenario(code, options_used).documents()))
+    documents = documents_to_yaml(read_scenario(code, options_used).documents())
     return f"{about}{code.replace('_', '-')} {options}\n\n{documents}"
 
 

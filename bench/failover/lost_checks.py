@@ -24,7 +24,6 @@ from trunkline.health.tally import Tally
 from trunkline.health.voting import Voting
 from trunkline.reasons.reason import text
 from trunkline.results.checks import TaskState
-from trunkline.scenarios.extras import AVOID_UNSTEADY
 from trunkline.scenarios.within import TIMINGS
 
 DAY = 86_400.0
@@ -53,7 +52,7 @@ def main() -> None:
     options = parser.parse_args()
     for within in options.within:
         given = {"evaluation_count": options.evaluation_count} if options.evaluation_count else {}
-        fields = {**TIMINGS[within].monitor_fields(given), **AVOID_UNSTEADY}
+        fields = TIMINGS[within].monitor_fields(given)
         monitor = Monitor.model_validate({"name": "web", "protocol": "http", **fields})
         days = [_simulate_day(monitor, options, random.Random(seed)) for seed in options.seeds]
         together = [day["together"] * SERVERS // options.servers for day in days]

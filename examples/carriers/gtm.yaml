@@ -1,9 +1,6 @@
 # A server and a location on each carrier's network. Each carrier's users get the server on their own carrier. If the
 # location there does not reach it, they get the first one that it does reach.
 
-settings:
-  - {by_line: true}
-
 # Each is on the lines of the address from which its agent reports.
 places:
   - {name: mobile}
@@ -25,6 +22,7 @@ monitors:
     interval: 1            # seconds
     timeout: 0.5
     evaluation_count: 2    # consecutive failures
+    avoid_unsteady: false  # for trying it out: a server returns at once, however often it has failed
     places: [mobile, telecom, unicom]
 
 addresses:
@@ -41,4 +39,4 @@ pools:
       - {address: server-unicom, lines: [unicom, default]}
 
 access_domains:
-  - {name: www.example.com, ttl: 10, enabled: true, pools: [Servers], all_down: responding}
+  - {name: www.example.com, ttl: 10, enabled: true, pools: [Servers]}

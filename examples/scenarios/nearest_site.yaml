@@ -11,8 +11,8 @@ zones:
     data: [127.0.0.1]
 
 monitors:
-- {name: gtm check, protocol: http, interval: 1.0, timeout: 1.0, avoid_unsteady: true, port: 8080, host: 'gtm.example.com:8080',
-  status_threshold: 400, follow_redirects: true, same_host_only: true}
+- {name: gtm check, protocol: http, interval: 1.0, timeout: 1.0, port: 8080, host: 'gtm.example.com:8080',
+  status_threshold: 400}
 
 addresses:
 - name: gtm Frankfurt 1
@@ -43,5 +43,4 @@ access_domains:
 - name: gtm.example.com
   enabled: true
   policy: proximity
-  all_down: responding
   pools: [gtm Frankfurt, gtm Virginia, gtm Singapore]

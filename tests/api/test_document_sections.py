@@ -70,7 +70,8 @@ def test_long_results_are_encoded_like_short_ones() -> None:
 STORED = """{
     "addresses": [{"name": "a", "endpoint": "192.0.2.1", "enabled": false}],
     "pools": [{"name": "p", "addresses": [{"address": "a", "serial": 1}]}],
-    "access_domains": [{"name": "www.example.com", "type": "AAAA", "ttl": 45, "pools": [{"pool": "p", "serial": 1}]}]
+    "access_domains": [{"name": "www.example.com", "type": "AAAA", "ttl": 45, "all_down": "empty",
+        "pools": [{"pool": "p", "serial": 1}]}]
 }"""
 
 

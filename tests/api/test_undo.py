@@ -86,10 +86,10 @@ def test_an_operator_cannot_undo_what_only_admins_change(gtm: Client) -> None:
 
 def test_settings_are_undone_also_if_they_had_only_defaults(gtm: Client) -> None:
     created = gtm.put(Settings(tie="keep")).revision
-    gtm.put(Settings(tie="keep", by_line=True))
+    gtm.put(Settings(tie="keep", by_line=False))
     gtm.undo(created)
     gtm.undo(gtm.put(Settings()).revision)
-    assert Settings.model_validate(gtm.get("settings", "global").body) == Settings(by_line=True)
+    assert Settings.model_validate(gtm.get("settings", "global").body) == Settings(by_line=False)
 
 
 def test_a_drain_that_comes_back_begins_anew_and_keeps_its_end(gtm: Client) -> None:

@@ -5,6 +5,7 @@ import asyncio
 import pytest
 
 from tests.checks.web_servers import responding, serve
+from tests.support import given
 from trunkline.checks.cookies import MAX_HEADER_LENGTH
 from trunkline.checks.prober import NetworkProber
 from trunkline.documents.monitors.http import HttpMonitor
@@ -24,7 +25,7 @@ async def cookies_sent(cookies: list[str], location: str = "/next", **fields: ob
         await response(head, writer)
 
     site = {"name": "web", "protocol": "http", "host": "www.example.com", "follow_redirects": True, "timeout": 60}
-    monitor = HttpMonitor.model_validate(site | fields)
+    monitor = given.as_stored(HttpMonitor, site | fields)
     prober = NetworkProber()
     async with serve(answer) as port:
         for _ in range(2):

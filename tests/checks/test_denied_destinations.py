@@ -7,6 +7,7 @@ from typing import Any
 import pytest
 
 from tests.checks.web_servers import responding, serve
+from tests.support import given
 from trunkline.checks.prober import NetworkProber
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.errors import CannotProbe
@@ -33,7 +34,7 @@ PROTOCOLS: dict[str, dict[str, Any]] = {
 
 async def check(endpoint: str, port: int, protocol: str = "http", **fields: Any) -> Observation:
     prober = NetworkProber(destinations=Destinations(denied=read_networks(DENIED)))
-    monitor = Monitor.model_validate({"name": "m", "protocol": protocol, "timeout": 5, **fields})
+    monitor = given.as_stored(Monitor, {"name": "m", "protocol": protocol, "timeout": 5, **fields})
     return await prober.check(monitor, endpoint, port)
 
 

@@ -14,6 +14,7 @@ from typing import Any
 import pytest
 
 from tests.checks.web_servers import Answer, responding, serve
+from tests.support import given
 from tests.support.waiting import TIMEOUT
 from trunkline.checks.prober import NetworkProber
 from trunkline.documents.monitors.monitor import Monitor
@@ -25,7 +26,7 @@ PROBER = NetworkProber()
 
 
 def web(**fields: Any) -> Monitor:
-    return Monitor.model_validate({"name": "web", "protocol": "http", "timeout": 30, **fields})
+    return given.as_stored(Monitor, {"name": "web", "protocol": "http", "timeout": 30, **fields})
 
 
 async def check(answer: Answer, at: str = "127.0.0.1", tls: ssl.SSLContext | None = None, **fields: Any) -> Observation:

@@ -7,6 +7,7 @@ import pytest
 from pydantic import ValidationError
 
 from tests.checks.web_servers import Answer, responding, serve
+from tests.support import given
 from trunkline.checks.name_request import fetch_page
 from trunkline.checks.prober import NetworkProber
 from trunkline.documents.monitors.http import HttpMonitor
@@ -22,7 +23,7 @@ SECRET = {"Authorization": "Bearer x"}
 
 
 def web(**fields: Any) -> HttpMonitor:
-    return HttpMonitor.model_validate({"name": "web", "protocol": "http", "timeout": 30, **fields})
+    return given.as_stored(HttpMonitor, {"name": "web", "protocol": "http", "timeout": 30, **fields})
 
 
 class Recorder:
@@ -200,7 +201,7 @@ async def test_a_redirect_puts_no_default_port_into_the_host_header(
         return HttpReply(301, 0.0, {"location": location}) if len(hops) == 1 else HttpReply(200, 0.0), None
 
     monkeypatch.setattr("trunkline.checks.http._send", send)
-    monitor = Monitor.model_validate({"name": "web", "protocol": "http", "host": host, "follow_redirects": True})
+    monitor = web(host=host, follow_redirects=True)
     await NetworkProber().check(monitor, "127.0.0.1", 8080)
     assert hops == [(host, 8080), (next_host, port)]
 

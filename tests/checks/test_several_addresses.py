@@ -13,6 +13,7 @@ from tests.checks.http2_frames import HELLO, REQUEST, RESPONSE
 from tests.checks.lookup_threads import await_lookups
 from tests.checks.network_namespaces import run_in_network_namespace
 from tests.checks.web_servers import Answer, responding, serve
+from tests.support import given
 from trunkline.checks.prober import NetworkProber
 from trunkline.checks.resolver import all_addresses
 from trunkline.documents.monitors.monitor import Monitor
@@ -54,7 +55,7 @@ def names(monkeypatch: pytest.MonkeyPatch) -> Names:
 
 async def check(port: int, protocol: str = "http", **fields: Any) -> Observation:
     denied = Destinations(denied=read_networks("127.0.0.99"))
-    monitor = Monitor.model_validate({"name": "m", "protocol": protocol, "timeout": 2, **fields})
+    monitor = given.as_stored(Monitor, {"name": "m", "protocol": protocol, "timeout": 2, **fields})
     return await NetworkProber(destinations=denied).check(monitor, "www.example.com", port)
 
 

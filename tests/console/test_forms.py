@@ -91,9 +91,9 @@ def test_an_entered_ip_address_means_its_address_or_a_new_one_with_the_same_moni
 @pytest.mark.parametrize(
     ("kind", "values", "text"),
     [
-        ("monitor", {**WEB, "timeout": 2}, "failures are detected within 23 s"),
+        ("monitor", {**WEB, "timeout": 2}, "failures are detected within 19 s"),
         ("monitor", {**WEB, "timeout": "soon"}, None),
-        ("address", SERVER, "failures are detected within 26 s"),
+        ("address", SERVER, "failures are detected within 28 s"),
         ("address", {**SERVER, "monitors": []}, "no failover: no address depends on health checks"),
         ("address", {**SERVER, "monitors": [{"monitor": "missing"}]}, None),
         ("pool", {"name": "pool"}, None),

@@ -157,11 +157,10 @@ def test_a_site_goes_live_with_commands_only_on_the_machines_that_join(browser, 
         with ns1.client() as client:
             eventually(lambda: all(gap.code != "location_without_agent" for gap in client.doctor(full=False).gaps))
         expect(steps.filter(has_text="从未收到探针的上报")).to_have_count(0)
-        for text in ("NS 记录", "by_line"):
-            remedy = button(steps.filter(has_text=text), t("Preview changes"))
-            remedy.click()
-            agree(page, t)
-            expect(remedy).to_have_count(0)  # the next click needs rows that no longer move
+        remedy = button(steps.filter(has_text="NS 记录"), t("Preview changes"))
+        remedy.click()
+        agree(page, t)
+        expect(remedy).to_have_count(0)  # the next click needs rows that no longer move
         follow(page, steps.filter(has_text="告警").get_by_role("link"), "/contacts")
         field(page, t("URL")).fill(f"http://127.0.0.1:{port}/")
         button(page, t("Save contact")).click()

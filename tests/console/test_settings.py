@@ -181,10 +181,10 @@ def test_a_setting_is_refused_at_its_field_and_concurrent_changes_conflict(
     with api(console) as admin:
         assert admin.history("settings", "global", limit=1)[0].why == "slow clients"
         console.go(page, "/nodes")
-        choose(page, LABELS["by_line"], "On")
+        choose(page, LABELS["by_line"], "Off")
         page.get_by_role("button", name="Preview").click()
         page.get_by_role("button", name="Apply").click()
-        stored = eventually(lambda: admin.get("settings", "global").body, lambda body: body.get("by_line"))
+        stored = eventually(lambda: admin.get("settings", "global").body, lambda body: not body["by_line"])
         assert stored["dns"]["tcp_idle"] == 20
         admin.delete("settings", "global")
 

@@ -1,4 +1,4 @@
-"""Warnings about settings with which a failure goes unnoticed, or sends clients to the wrong line."""
+"""Warnings about settings with which a failure goes unnoticed."""
 
 from datetime import datetime
 from typing import Any
@@ -14,14 +14,11 @@ from trunkline.documents.document import Document
 from trunkline.results.documents import DocumentChange
 
 CODES = {
-    "wider_line_skipped",
-    "one_monitor_suffices",
     "silence_passes",
     "refused_certificate_passes",
     "only_checked_host_name",
     "certificate_not_for_clients",
 }
-PROVINCE = "cn_telecom_guangdong"
 OTHERS = [
     given.monitor("web", protocol="http"),
     given.monitor("port", protocol="tcp"),
@@ -37,11 +34,6 @@ def codes(changed: Document, *others: Document, fields: tuple[str, ...] = ()) ->
     return [warning.reason.code for warning in warnings if warning.reason.code in CODES]
 
 
-def by_line(x: list[str], y: list[str], z: list[str], **fields: Any) -> Document:
-    pools = [{"pool": "X", "lines": x}, {"pool": "Y", "lines": y}, {"pool": "Z", "lines": z}]
-    return given.domain(pools=pools, policy="source_nearest", **fields)
-
-
 def with_certificate(**fields: Any) -> Document:
     monitor = given.monitor("m", protocol="tcp", tls=True, **fields)
     return monitor.model_copy(update={"client_certificate": "a certificate"})
@@ -50,15 +42,6 @@ def with_certificate(**fields: Any) -> Document:
 @pytest.mark.parametrize(
     ("document", "expected"),
     [
-        (by_line([PROVINCE], ["telecom"], ["default"]), ["wider_line_skipped"]),
-        (by_line([PROVINCE], ["telecom"], ["default"], parent_lines=True), []),
-        (by_line([PROVINCE], ["telecom", PROVINCE], ["default"]), []),
-        (by_line([PROVINCE], ["telecom", "default"], ["default"]), []),
-        (by_line([PROVINCE], ["unicom"], ["default"]), []),
-        (given.address("a", monitors=["web", "port"]), ["one_monitor_suffices"]),
-        (given.address("a", monitors=["web", "port"], judgement="all_ok"), []),
-        (given.address("a", monitors=["web", "port"], mode="manual"), []),
-        (given.address("a", monitors=["web"]), []),
         (given.monitor("m", protocol="udp", port=53), ["silence_passes"]),
         (given.monitor("m", protocol="udp", port=53, expect="ok"), []),
         (with_certificate(), ["refused_certificate_passes"]),
@@ -66,6 +49,7 @@ def with_certificate(**fields: Any) -> Document:
         (given.address("a", "a.example.net", monitors=["web"]), ["only_checked_host_name"]),
         (given.address("a", "a.example.net", monitors=["web"], flatten=True), []),
         (given.address("a", "a.example.net"), []),
+        (given.address("a", "a.example.net", monitors=["web"], mode="manual"), []),
     ],
 )
 def test_a_new_object_with_weak_failover_gets_a_warning(document: Document, expected: list[str]) -> None:
@@ -77,16 +61,9 @@ def test_a_second_host_name_tests_the_resolver() -> None:
     assert codes(given.address("a", "a.example.net", monitors=["web"]), second) == []
 
 
-def test_the_addresses_of_a_pool_can_skip_a_wider_line_too() -> None:
-    members = [{"address": name, "lines": [line]} for name, line in {"x": PROVINCE, "y": "telecom"}.items()]
-    pool = given.pool("P", [*members, {"address": "z", "lines": ["default"]}], policy="source_nearest")
-    assert codes(pool, given.domain(pools=["P"])) == ["wider_line_skipped"]
-    assert codes(pool, given.domain(pools=["P"], parent_lines=True)) == []
-
-
 def test_the_warning_is_not_repeated_for_other_changes() -> None:
-    address = given.address("a", monitors=["web", "port"])
-    assert codes(address, fields=("monitors",)) == ["one_monitor_suffices"]
+    address = given.address("a", "a.example.net", monitors=["web"])
+    assert codes(address, fields=("monitors",)) == ["only_checked_host_name"]
     assert codes(address, fields=("remark",)) == []
     assert codes(given.pool("P", ["a"]), address) == []
 

@@ -86,7 +86,7 @@ class Page:
         """Going live for a reader who follows its notes for sites."""
         (sites,) = re.findall(r"`(--site [^`]+)`", (ROOT / "docs/going-live.md").read_text())
         edits = {
-            r"places:\n(  - .*\n)+|by_line: true, ": "",
+            r"places:\n(  - .*\n)+": "",
             "beijing shanghai guangzhou": "third",
             "multi-isp": "nearest-site",
             r"--mobile .* --unicom \S+": sites,

@@ -45,7 +45,7 @@ def test_harm_is_noticed_unless_the_page_shows_it(machine: Machine, tmp_path: Pa
     blocks = (("sh", command), ("console", f"$ {command}\n…\n"), ("console", f"$ {command}\n…\n{warning}\n…\n"))
     reader = Reader(Page("page", blocks), machine, tmp_path)
     try:
-        start_node(reader, "settings: [{name: global, by_line: true}]")
+        start_node(reader, "places: [{name: beijing, lines: [mobile]}]")
         reader.paste_rest()
     finally:
         reader.stop_servers()

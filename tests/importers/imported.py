@@ -9,7 +9,7 @@ from math import prod
 
 from dns.rdatatype import from_text as type_from_text
 
-from trunkline.cli.commands.export import sections_to_yaml
+from trunkline.cli.commands.export import documents_to_yaml
 from trunkline.documents.values.dns_name import parse_name
 from trunkline.documents.values.endpoint import endpoint_type
 from trunkline.health.address_status import address_status
@@ -67,7 +67,7 @@ class Imported:
 
     @property
     def yaml(self):
-        return sections_to_yaml(self.result.sections)
+        return documents_to_yaml(self.result.config.documents.values())
 
     def answers(self, name, type="A", client=(), ip=None, is_up=lambda endpoint, port, monitor: True):
         """The possible answers, each a frozenset of record data, with their probabilities.

@@ -55,13 +55,18 @@ class Site:
     usual: Server = works
     later: Server | None = None
     standby: Server | None = None
+    has_port_check: bool = False
+    """Whether each server has a second monitor, which passes while its port is open."""
 
     @property
     def sections(self):
         """The file, or the body of a request. It has no monitor if that is empty."""
-        checked = {"monitors": ["web"]} if self.monitor else {}
+        monitors = [{"name": "web", **self.monitor}] if self.monitor else []
+        if self.has_port_check:
+            monitors.append({"name": "port", "protocol": "tcp", "port": 443})
+        checked = {"monitors": [monitor["name"] for monitor in monitors]} if monitors else {}
         return {
-            "monitors": [{"name": "web", **self.monitor}] if self.monitor else [],
+            "monitors": monitors,
             "addresses": [{"name": server, "endpoint": ip, **checked} for server, ip in ENDPOINTS.items()],
             "pools": [{"name": "web", "policy": "sequence", "addresses": list(ENDPOINTS)}],
             "access_domains": [{"name": NAME, "enabled": True, "pools": ["web"]}],

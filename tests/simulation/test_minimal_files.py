@@ -15,6 +15,7 @@ pytestmark = pytest.mark.slow
 BY_NAME = {"protocol": "https", "host": NAME}
 HEALTH = BY_NAME | {"path": "/health"}
 OTHER_CERTIFICATE = Reply(is_for_other_name=True)
+SILENCE = Reply(seconds=100)
 
 
 def always(reply):
@@ -30,7 +31,21 @@ def every_second_request(asked):
     return home_page(Reply(502 if asked.count % 2 else 200))(asked)
 
 
+def health_page(reply):
+    """The home page still works, so only the monitor can move users."""
+    return lambda asked: reply if asked.path == "/health" else Reply()
+
+
+def every_second_check(asked):
+    return health_page(Reply(502 if asked.count % 2 else 200))(asked)
+
+
 FAULTS = {
+    "a dead server": (Site(later=always(SILENCE)), 60),
+    "a dead server, with TCP": (Site({"protocol": "tcp", "port": 1883}, later=always(SILENCE)), 60),
+    "502 behind a redirect": (Site(HEALTH, later=health_page(Reply(301, redirected=Reply(502)))), 60),
+    "502 beside an open port": (Site(HEALTH, later=health_page(Reply(502)), has_port_check=True), 60),
+    "every second check": (Site(HEALTH, later=every_second_check), 120),
     "502 behind a default host": (Site(later=home_page(Reply(502))), 60),
     "502 from the start": (Site(usual=home_page(Reply(502)), standby=always(Reply())), 60),
     "502 beside a good /health": (Site(HEALTH, later=home_page(Reply(502))), 60),
@@ -106,6 +121,13 @@ def test_servers_may_differ_in_how_they_treat_a_name_that_nobody_types(reply):
     stage = play_site(site, read_documents(yaml.safe_dump(site.sections)), 300)
     assert stage.requests[PRIMARY] > 10
     assert ([server for _, server in stage.moves], stage.messages, stage.problems) == ([PRIMARY], [], ())
+
+
+def test_users_leave_a_dead_server_for_one_that_fails_only_its_check(documents_of):
+    site = Site(HEALTH, later=always(SILENCE), standby=health_page(Reply(502)))
+    *_, (moved_at, last) = play_site(site, documents_of(site), BEGINS + 90).moves
+    assert last == STANDBY
+    assert moved_at <= BEGINS + 60
 
 
 def test_a_server_that_has_never_had_the_page_is_no_replacement():

@@ -1,6 +1,6 @@
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.pool import Pool
-from trunkline.store.document_codec import body_of, document_of, edit_of
+from trunkline.store.document_codec import document_of, edit_of, stored_body_of
 from trunkline.store.json_object import JsonObject, encode
 
 FIELDS = (
@@ -18,7 +18,7 @@ def test_access_domains_keep_their_fields_and_names():
             document = AccessDomain.model_validate({"name": name, **fields})
             for _ in range(2):
                 edit = edit_of(document)
-                assert encode(edit.body) == encode(body_of(document))
+                assert encode(edit.body) == encode(stored_body_of(document))
                 again = document_of(edit.kind, edit.key, JsonObject(encode(edit.body), ()))
                 assert again == document
                 document = again.model_copy()
@@ -27,4 +27,4 @@ def test_access_domains_keep_their_fields_and_names():
 def test_changed_fields_are_written():
     first = AccessDomain(name="a.example.com", ttl=1000)
     for document in (first, first.model_copy(update={"ttl": 1001}), Pool(name="a")):
-        assert encode(edit_of(document).body) == encode(body_of(document))
+        assert encode(edit_of(document).body) == encode(stored_body_of(document))

@@ -97,7 +97,7 @@ def documents(
     references = [{"pool": pool["name"], **pool.get("reference", {})} for pool in pools]
     return {
         "zones": [{"name": "example.com", "records": records}],
-        "monitors": [check],
+        "monitors": [check | {"avoid_unsteady": False}],  # the stories stop the same servers again and again
         "addresses": [
             {"name": name, "endpoint": endpoint, "monitors": ["web"], **addresses.get(name, {})}
             for name, endpoint in SERVERS.items()

@@ -59,7 +59,6 @@ def test_groups_of_agents_check_and_nodes_only_decide(tmp_path):
         add_name(first, "api", port)
         add_name(first, "www", port)
         run(first, "scenario multi-isp pay.example.com --pools-of www.example.com --enable")
-        run(first, "set settings global by_line=true")
         agents = {}
         for name, carrier in ((f"{carrier}-{group}", carrier) for group in "ab" for carrier in SERVERS):
             assert run_join(client.invite("agent", name, lines=[carrier]).command, tmp_path / name).returncode == 0

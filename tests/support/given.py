@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from pathlib import Path
-from typing import Any
+from typing import Any, TypeVar
 
 from tests.support.line_table import table
 from trunkline.control.roles import Principal
@@ -45,6 +45,8 @@ from trunkline.snapshot.step import Inputs
 from trunkline.steering.choice import Choice
 from trunkline.steering.choose import choose
 
+D = TypeVar("D", bound=Document)
+
 NEEDED = {
     "any_ok": (1, 1, 1, 1, 1),
     "p30_ok": (1, 1, 1, 2, 2),
@@ -59,12 +61,18 @@ ANN = Principal("ann", Role.ADMIN)
 KNOWN_LINES = catalogue().keys() | ALIASES.keys()
 
 
+def as_stored(model: type[D], fields: Mapping[str, Any]) -> D:
+    """An object whose absent fields have their former defaults. These switch nothing on, so a test states each feature
+    that it needs. For an object with today's defaults, call the model itself."""
+    return model.model_validate(model.with_former_defaults(fields))
+
+
 def monitor(name: str = "web", **fields: Any) -> Monitor:
-    return Monitor.model_validate({"name": name, "protocol": "tcp", **fields})
+    return as_stored(Monitor, {"name": name, "protocol": "tcp", **fields})  # type: ignore[type-abstract]
 
 
 def address(name: str, endpoint: str = "192.0.2.1", **fields: Any) -> Address:
-    return Address.model_validate({"name": name, "endpoint": endpoint, **fields})
+    return as_stored(Address, {"name": name, "endpoint": endpoint, **fields})
 
 
 def addresses(*names: str, **fields: Any) -> list[Address]:
@@ -77,9 +85,8 @@ def pool(name: str, addresses: Iterable[Any] = (), **fields: Any) -> Pool:
 
 
 def domain(name: str = "gtm.example.com", pools: Iterable[Any] = (), **fields: Any) -> AccessDomain:
-    """An access domain that is enabled by default, and for whose page no server is asked."""
-    fields.setdefault("fail_over_alone", False)
-    return AccessDomain.model_validate({"name": name, "enabled": True, "pools": tuple(pools), **fields})
+    """An access domain that is enabled by default."""
+    return as_stored(AccessDomain, {"name": name, "enabled": True, "pools": tuple(pools), **fields})
 
 
 def override(name: str, state: str, reason: str = "a test", **fields: Any) -> Override:
@@ -113,7 +120,7 @@ def lost_pages(state: EngineState, key: str, addresses: Iterable[str]) -> LostPa
 
 
 def limits(**numbers: int) -> Settings:
-    return Settings.model_validate({"limits": numbers})
+    return as_stored(Settings, {"limits": numbers})
 
 
 def records(name: str, type: str, *data: str, **fields: Any) -> dict[str, Any]:
@@ -126,10 +133,13 @@ def zone(name: str = "example.com", *sets: dict[str, Any], **fields: Any) -> Zon
 
 
 def config(*documents: Document | Iterable[Document], revision: int = 1) -> Config:
+    """Health is judged by line only if a Settings object says so."""
     flattened: list[Document] = []
     for argument in documents:
         flattened.extend([argument] if isinstance(argument, Document) else argument)
-    return Config.of(flattened, revision)
+    plain = Config.of(flattened, revision)
+    is_by_line_by_default = plain.settings.by_line and not plain.of_kind(Settings.kind)
+    return Config.of([*flattened, Settings(by_line=False)], revision) if is_by_line_by_default else plain
 
 
 def tutorial_config() -> Config:

@@ -64,7 +64,7 @@ async def test_a_path_that_cuts_off_only_some_of_the_counted_clients_overloads_a
 
 
 async def test_without_health_by_line_a_note_says_that_paths_of_fastest_are_not_tried(tmp_path: Path) -> None:
-    documents = [Settings(), *map(server, "ab"), *name_with("www", "a", "b", policy="fastest")]
+    documents = [Settings(by_line=False), *map(server, "ab"), *name_with("www", "a", "b", policy="fastest")]
     async with running(tmp_path, documents) as harness:
         result = await find_weak_points(harness.node)
     assert "paths_of_fastest" in [note.reason.code for note in result.notes]
@@ -100,7 +100,7 @@ async def test_names_share_a_row_and_rows_that_are_left_out_are_counted(tmp_path
 
 async def test_without_health_by_line_the_path_to_a_lines_own_server_is_unnoticed(tmp_path: Path) -> None:
     refs = [{"pool": "A", "lines": ["mobile"]}, {"pool": "B", "lines": ["default"]}]
-    documents = [Settings(), *map(server, "ab"), given.pool("A", "a"), given.pool("B", "b")]
+    documents = [Settings(by_line=False), *map(server, "ab"), given.pool("A", "a"), given.pool("B", "b")]
     async with running(tmp_path, [*documents, given.domain(pools=refs, policy="source_nearest")]) as harness:
         (point,) = (await find_weak_points(harness.node)).points
         assert (point.reason.code, point.command) == ("unnoticed_by_line_off", "trunkline simulate --cut a:mobile")

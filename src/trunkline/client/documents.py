@@ -6,6 +6,7 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cache
+from operator import methodcaller
 from typing import TYPE_CHECKING, Any, Generic, TypeVar
 from urllib.parse import quote
 
@@ -71,7 +72,10 @@ class DocumentClient(HttpConnection):
     def put(self, document: Document, *, why: str = "", expected: int | None = None) -> results.documents.ApplyResult:
         """Creates or replaces a document. `expected` is the document's revision, or 0 if it must not exist yet."""
         path = path_of(document.kind, document.key)
-        return self._change("PUT", path, why, expected, json=document.model_dump(mode="json"))
+        body = document.model_dump(mode="json")
+        if getattr(document, "leaves_all_down_open", False):
+            del body["all_down"]
+        return self._change("PUT", path, why, expected, json=body)
 
     def put_zone_file(
         self, name: str, text: str, *, why: str = "", expected: int | None = None
@@ -312,10 +316,9 @@ def sections_of(documents: Iterable[Document], *, is_part: bool = False, short: 
     `short` omits all defaults. That suits a file, but not a request: a node of another release has other defaults.
     """
     from trunkline.documents.access_domain import AccessDomain  # slow to import
-    from trunkline.documents.document import Part
 
     sections: dict[str, list[Json]] = {section: [] for section in SECTION_OF.values()}
-    fields_of = Part.without_defaults if short else Part.for_any_release
+    fields_of = methodcaller("without_defaults" if short else "for_any_release")
     body_of_settings = cache(fields_of)  # many access domains share their settings
     for document in documents:
         if isinstance(document, AccessDomain):
@@ -325,6 +328,10 @@ def sections_of(documents: Iterable[Document], *, is_part: bool = False, short: 
             if document.public_names:
                 body["public_names"] = list(document.public_names)
             body |= body_of_settings(document.settings)
+            if document.leaves_all_down_open:
+                body.pop("all_down", None)
+            elif document.type == "AAAA":
+                body["all_down"] = document.all_down
         else:
             body = fields_of(document)
         if is_part and document.kind == "zone" and "records" in document.model_fields_set:

@@ -61,13 +61,14 @@ class SteeringSettings(Part):
         "the settings",
     )
     parent_lines: bool = Field(
-        False,
+        True,
         description="with source_nearest or proximity, true: if a line's pools are down, wider lines are tried before "
         "default",
     )
     all_down: Literal["all_addresses", "last_good", "records", "servfail", "empty", "as_if_up", "responding"] = Field(
-        "all_addresses",
-        description="what is answered when no pool is available; as_if_up also replaces the pools of other lines",
+        "responding",
+        description="what is answered when no pool is available; as_if_up also replaces the pools of other lines. The "
+        "default is empty for AAAA if the name has an access domain for A",
     )
     all_down_records: tuple[Endpoint, ...] = Field(
         (), description="with all_down records: IP addresses of its type, or one domain name"
@@ -150,6 +151,11 @@ class AccessDomain(SteeringSettings, Document):
     def key(self) -> str:
         """Name and type: a name can have one access domain for A and one for AAAA."""
         return f"{self.name}/{self.type}"
+
+    @property
+    def leaves_all_down_open(self) -> bool:
+        """Whether the node chooses `all_down` at the write, because the default depends on the name's other type."""
+        return self.type == "AAAA" and "all_down" not in self.model_fields_set
 
     def named(self, name: str, public_names: tuple[str, ...] = ()) -> AccessDomain:
         """A copy with other names, which must be valid. Unlike `model_copy`, it keeps the cached `settings`."""

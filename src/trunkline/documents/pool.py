@@ -56,7 +56,7 @@ class Address(TeamObject):
         "auto", description="auto: health checks decide whether it is used; manual: manual_status decides"
     )
     manual_status: Literal["available", "unavailable"] = Field("available", description="used in manual mode only")
-    judgement: Judgement = Field(Judgement.ANY_OK, description="how many of its monitors must find it up")
+    judgement: Judgement = Field(Judgement.ALL_OK, description="how many of its monitors must find it up")
     monitors: tuple[MonitorReference, ...] = Field(
         (), description="how it is checked; without monitors it always counts as up"
     )

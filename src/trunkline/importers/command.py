@@ -12,7 +12,7 @@ from typing import Annotated
 
 import typer
 
-from trunkline.cli.commands.export import sections_to_yaml
+from trunkline.cli.commands.export import documents_to_yaml
 from trunkline.cli.errors import TEST_FAILED, escape, exit_codes, print_error
 from trunkline.cli.limited_file import name_of, read_limited
 from trunkline.cli.output_encoding import print_data
@@ -65,7 +65,7 @@ def import_export(
         print_warnings(exports)
         conversion = read_export(source.value, exports, zones, check)
         result = result_of(conversion, name_servers)
-    print_data(sections_to_yaml(result.sections))
+    print_data(documents_to_yaml(result.config.documents.values()))
     for line in result.messages():
         print(escape(line), file=sys.stderr)
     if strict and conversion.differences:

@@ -24,6 +24,7 @@ from trunkline.errors import DocumentError, Problem
 from trunkline.importers.access_domains import AccessDomainWriter
 from trunkline.importers.answers import Body
 from trunkline.importers.conversion import BY_HAND, Conversion
+from trunkline.importers.provider_behaviour import write_out
 from trunkline.importers.zones import Zones
 from trunkline.lines.catalogue import published_codes
 from trunkline.lines.embedded import manifest
@@ -92,6 +93,7 @@ def result_of(conversion: Conversion, nameservers: Sequence[str] = ()) -> Result
     sections = {section: list(conversion.objects.get(section, ())) for section in KINDS}
     for section, bodies in generated.items():
         sections[section] += bodies.values()
+    write_out(sections, conversion)
     sections["zones"] = list(zones.bodies(nameservers))
     while True:
         _remove_unused(sections, generated)

@@ -13,7 +13,9 @@ from trunkline.documents.monitors.host import host_for
 from trunkline.documents.reading.text_length import ADDRESS
 from trunkline.documents.values.ip_text import is_address
 from trunkline.reasons.reason import Reason
-from trunkline.scenarios.extras import ADVISED_THRESHOLD
+
+ADVISED_THRESHOLD = 400
+"""The `status_threshold` of a check for a known page. A proxy answers 404 when its application has gone."""
 
 USUAL_PORTS = {"http": 80, "https": 443}
 

@@ -2,22 +2,20 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator
+from collections.abc import Iterator
 
 from trunkline.documents.values.dns_name import with_parents
 from trunkline.reasons.reason import Reason
 from trunkline.reasons.shell import shell_arguments
-from trunkline.scenarios.presets import CARRIERS, ActiveActiveMultiIsp, ActiveStandbyMultiIsp, MultiIsp
 from trunkline.scenarios.scenario import Custom, Scenario
 from trunkline.scenarios.server_scenario import ServerScenario
 from trunkline.scenarios.way_in import alias_of, cname_record, delegation_records, is_whole_domain, parent_of
 
 
-def next_steps(scenario: Scenario, zone: str, *, is_new_zone: bool, lines: Collection[str] = ()) -> tuple[str, ...]:
+def next_steps(scenario: Scenario, zone: str, *, is_new_zone: bool) -> tuple[str, ...]:
     """What the user should do next, with one sentence for each step.
 
-    `zone` contains the access domain. `lines` are the lines that have locations for health checks. A step may suggest
-    switching on the setting `by_line`, so callers pass `lines` only while it is off.
+    `zone` contains the access domain.
     """
     steps = []
     first, *others = scenario.names
@@ -29,12 +27,6 @@ def next_steps(scenario: Scenario, zone: str, *, is_new_zone: bool, lines: Colle
     elif not scenario.enable:
         key = first if scenario.pools_of or len(scenario.types) > 1 else f"{first}/{scenario.types[0]}"
         steps.append(f"{key} is disabled: `trunkline enable {shell_arguments(key)}` enables it")
-    carriers = [carrier for carrier in CARRIERS if carrier in lines]
-    if len(carriers) > 1 and isinstance(scenario, MultiIsp | ActiveStandbyMultiIsp | ActiveActiveMultiIsp):
-        steps.append(
-            f"there are locations on {' and '.join(carriers)}: with `by_line: true` in the settings, each carrier's "
-            "users get only servers that their carrier reaches (this applies to all names)"
-        )
     if is_new_zone:
         steps += _delegation_steps(scenario, zone)
     steps.append(_cname_step(scenario, zone))

@@ -24,15 +24,12 @@ from trunkline.documents.values.endpoint import Endpoint, endpoint_type
 from trunkline.errors import Problem
 from trunkline.reasons.reason import Reason
 from trunkline.scenarios.check_url import USUAL_PORTS, CheckUrl, advised_check, require_agreement
-from trunkline.scenarios.extras import AVOID_UNSTEADY, OWN_REDIRECTS
 from trunkline.scenarios.pool_plan import PoolPlan
 from trunkline.scenarios.way_in import address_type, small_zone
 
 EXAMPLE_NAME = "gtm.example.com"
 EXAMPLE_ZONE = "example.com"
 
-DEFAULT_INTERVAL = 10.0
-"""Seconds between checks in a scenario. The default of a monitor is a minute, which would make a failover slow."""
 
 Integer = Annotated[int, Field(strict=True)]
 """An integer without limits. Its range is checked later, by the document that gets the value."""
@@ -73,8 +70,7 @@ class Scenario(Part):
     check: CheckUrl | None = Field(
         None,
         description="the page that checks fetch from each server, such as https://www.example.com/health. Advised for "
-        "web sites: it sets protocol, host, port and path, status_threshold 400, all_down responding "
-        "and, for https, verify",
+        "web sites: it sets protocol, host, port and path, status_threshold 400 and, for https, verify",
     )
     verify: bool | None = Field(
         None,
@@ -309,9 +305,5 @@ class Custom(Scenario):
         """The monitor, for the addresses that the user will add."""
         if not self.check:
             return ()
-        fields = {**self.check_fields(), **OWN_REDIRECTS, **AVOID_UNSTEADY, "interval": DEFAULT_INTERVAL}
-        return (build_document("monitors", name=f"{self.name.replace('*', 'any')} {self.type} check", **fields),)
-
-    def access_domain_fields(self, record_type: RecordType) -> Mapping[str, Any]:
-        """What `check` implies."""
-        return {"all_down": "responding"} if self.check else {}
+        name = f"{self.name.replace('*', 'any')} {self.type} check"
+        return (build_document("monitors", name=name, **self.check_fields()),)

@@ -22,9 +22,8 @@ from trunkline.documents.values.endpoint import Endpoint, endpoint_type
 from trunkline.errors import DocumentError
 from trunkline.reasons.reason import Reason
 from trunkline.scenarios.check_url import advised_check
-from trunkline.scenarios.extras import AVOID_UNSTEADY, OWN_REDIRECTS
 from trunkline.scenarios.pool_plan import PoolPlan, Server
-from trunkline.scenarios.scenario import DEFAULT_INTERVAL, Integer, Scenario, build_document
+from trunkline.scenarios.scenario import Integer, Scenario, build_document
 from trunkline.scenarios.way_in import label_of
 from trunkline.scenarios.within import Within, timing_within
 
@@ -71,16 +70,16 @@ class ServerScenario(Scenario):
     )
     timeout: float | None = Field(None, strict=True, description="seconds after which a check fails; default: 5")
     evaluation_count: Integer | None = Field(
-        None, description="consecutive failures after which a server is down; default: 2"
+        None, description="consecutive failures after which a server is down; default: 3"
     )
     retry_interval: float | None = Field(
-        None, strict=True, description="seconds from a failed check to the next; default: the interval"
+        None, strict=True, description="seconds from a failed check to the next; default: 1"
     )
     judgement: Judgement = Field(Judgement.ANY_OK, description="how many addresses of a pool must be available")
     all_down: Literal["all_addresses", "responding", "last_good", "as_if_up", "servfail", "empty"] | None = Field(
         None,
         description="what is answered when all servers are down. With responding, users are steered among the best "
-        "that still respond. AAAA beside A is always empty; default: all_addresses",
+        "that still respond. AAAA beside A is always empty; default: responding",
     )
 
     prefix: Name | None = Field(
@@ -96,7 +95,7 @@ class ServerScenario(Scenario):
         if not (isinstance(values, Mapping) and isinstance(values.get("check"), str)):
             return values
         try:
-            implied = advised_check(values["check"]) | {"all_down": "responding"}
+            implied = advised_check(values["check"])
         except ValueError:  # the validator of the field reports it
             return values
         if values.get("pools_of"):
@@ -231,11 +230,10 @@ class ServerScenario(Scenario):
                 yield name, replace(plan, servers=servers)
 
     def _monitor(self, name: str) -> Document:
-        fields = self.check_fields() | self._timing() | dict(AVOID_UNSTEADY)
+        fields = self.check_fields() | self._timing()
         if host := self._checked_host():
             fields["host"] = host
         if self.protocol in ("http", "https"):
-            fields |= OWN_REDIRECTS
             fields.setdefault("path", self._fit.copied_path or "/")
         monitor = cast(Monitor, build_document("monitors", name=name, **fields))
         self._require_promise(monitor)
@@ -245,7 +243,7 @@ class ServerScenario(Scenario):
         """The fields of the monitor that decide how soon it detects a failure."""
         given = self._given(*TIMING_FIELDS)
         if self.within is None:
-            return {"interval": max(DEFAULT_INTERVAL, self.timeout or 0.0), **given}
+            return given
         return timing_within(self.within).monitor_fields(given)
 
     def _checked_host(self) -> str | None:

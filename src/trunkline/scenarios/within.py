@@ -36,7 +36,7 @@ class Timing:
         retry_interval = self.retry_interval and min(self.retry_interval, interval)
         fields = asdict(replace(self, interval=interval, timeout=timeout, retry_interval=retry_interval))
         del fields["ttl"]
-        return {**{name: value for name, value in fields.items() if value is not None}, **given}
+        return {**fields, **given}
 
 
 TIMINGS: Mapping[int, Timing] = {

@@ -53,7 +53,7 @@ def test_one_command_creates_both_types_and_one_undo_takes_them_back(run, gtm):
         "www AAAA Telecom 1": "telecom-1",
     }
     assert {body["type"]: body["all_down"] for body in gtm.list("access_domain").body} == {
-        "A": "all_addresses",
+        "A": "responding",
         "AAAA": "empty",
     }
     (address, *_) = gtm.statuses("address", contains="AAAA")
@@ -291,7 +291,7 @@ def test_further_names_and_ipv6_follow_the_advised_options(run, gtm):
 def test_advised_options_that_cannot_apply_are_not_ignored(run, gtm):
     create(run, "www", "--mobile 127.1.1.1")
     assert thresholds(gtm) == {"www check": 500}
-    assert "keeps its all_down" in create(run, "www", f"{MOBILE} --all-down responding").stdout
+    assert "keeps its all_down" in create(run, "www", f"{MOBILE} --all-down last_good").stdout
     for options in ("400 --pools-of www.example.com", f"404 {MOBILE}", f"400 {MOBILE} --protocol tcp"):
         done = run("scenario", "multi-isp", "shop.example.com", "--status-threshold", *options.split())
         assert done.exit_code != 0

@@ -253,7 +253,12 @@ def test_a_plan_says_that_a_new_access_domain_is_not_enabled(run: Run) -> None:
 
 
 def test_plans_and_documents_say_how_long_a_failover_takes(run: Run, gtm: Client) -> None:
-    monitor = gtm.list("monitor").body[0] | {"interval": 10, "timeout": 5, "evaluation_count": 2}
+    monitor = gtm.list("monitor").body[0] | {
+        "interval": 10,
+        "timeout": 5,
+        "evaluation_count": 2,
+        "retry_interval": None,
+    }
     address = gtm.get("address", "server-mobile").body | {"monitors": [monitor["name"]]}
     typed = json.dumps({"monitors": [monitor], "addresses": [address]})
     detected = "failures are detected within 26 s"

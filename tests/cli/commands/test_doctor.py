@@ -81,7 +81,7 @@ def test_gaps_are_closed_or_accepted_until_none_is_left(
     last_backup.touch()
     request.addfinalizer(last_backup.unlink)
 
-    for id in ("address_without_monitor:b", "slow_failover:gtm.example.com/A", "unsteady_servers_kept:web"):
+    for id in ("address_without_monitor:b", "slow_failover:gtm.example.com/A"):
         for command in gaps(run)[id]:
             ended = run(*shlex.split(command)[1:])
             assert ended.exit_code == 0, ended.output

@@ -55,7 +55,7 @@ def test_text_is_that_of_a_whole_section():
         "lines": [{"name": "office", "networks": ["192.0.2.0/24"]}],
     }
     bodies = sections_of((entry.document for entry in read_data(fields)), short=True)
-    assert sections_to_yaml(fields) == "\n".join(
+    assert sections_to_yaml(sections_of(entry.document for entry in read_data(fields))) == "\n".join(
         to_yaml({name: list(map(_with_short_references, document))}) for name, document in bodies.items()
     )
 

@@ -205,7 +205,7 @@ def test_a_carrier_with_only_a_standby_gets_a_server_back(do, gtm):
 
 
 def test_a_new_server_is_warned_only_of_what_is_new_and_is_told_its_present_share(do, gtm):
-    gtm.apply({"settings": [{"name": "global", "by_line": True}]})
+    gtm.apply({"places": [{"name": line, "lines": [line]} for line in ("mobile", "telecom", "unicom")]})
     add = f"server add new {NEW} --beside unicom-1 --dry-run"
     assert "warning" not in do(f"{add} --share 10")
     assert "no location on oversea" in do(f"{add} --line oversea")

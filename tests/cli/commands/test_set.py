@@ -11,6 +11,7 @@ from tests.cli.conftest import Run
 from trunkline.cli.commands.set_fields import read_assignments
 from trunkline.client import Client
 from trunkline.documents.config import Config
+from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.settings import Settings
 from trunkline.impact.changes.safeguards import lost_safeguards
 
@@ -57,15 +58,16 @@ def test_bad_assignments_are_refused_without_their_values(assignments: list[str]
         ({"alert_groups": ["a"]}, {}, ["no_alerts"]),
         ({"alert_groups": ["a"]}, {"alert_groups": ["a"], "alert_events": []}, ["no_alerts"]),
         ({"alert_groups": ["a"]}, {"alert_groups": ["b"]}, []),
-        ({"sign_in": SIGN_IN, "by_line": True}, {}, ["no_sign_in", "no_by_line"]),
+        ({"sign_in": SIGN_IN}, {"by_line": False}, ["no_sign_in", "no_by_line"]),
         ({"sign_in": SIGN_IN}, {"sign_in": {"issuer": "https://other.example.com"}}, ["no_sign_in"]),
         ({"rate_limit": {"responses_per_second": 5}}, {"rate_limit": {"all_per_second": 5}}, ["no_rate_limit"]),
         ({"rate_limit": {"all_per_second": 5}}, {"rate_limit": {"all_per_second": 9}}, []),
-        ({}, {"sign_in": SIGN_IN, "by_line": True}, []),
+        ({"by_line": False}, {"sign_in": SIGN_IN}, []),
     ],
 )
 def test_lost_settings_are_harm(before: dict[str, Any], after: dict[str, Any], effects: list[str]) -> None:
-    lost = lost_safeguards(Config.of([Settings.model_validate(before)]), Config.of([Settings.model_validate(after)]))
+    agent = Location(name="agent", lines=("mobile",))
+    lost = lost_safeguards(*(Config.of([Settings.model_validate(fields), agent]) for fields in (before, after)))
     assert [safeguard.effect for safeguard in lost] == effects
 
 

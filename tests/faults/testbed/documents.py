@@ -78,6 +78,8 @@ def _common(endpoints: Mapping[str, str]) -> Documents:
         "interval": INTERVAL,
         "timeout": TIMEOUT,
         "evaluation_count": EVALUATION_COUNT,
+        "retry_interval": None,
+        "avoid_unsteady": False,  # every fault is followed by further failovers
     }
     return {
         "zones": [{"name": "example.com", "records": records}],

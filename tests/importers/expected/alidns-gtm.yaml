@@ -5,13 +5,15 @@ zones:
     data: [ns1.example.net.]
 
 monitors:
-- {name: Web-IPv4, protocol: https, ip_version: IPv4, host: gtm.example.com, path: /health, status_threshold: 400}
-- {name: Ping-IPv4, protocol: ping, ip_version: IPv4, interval: 15.0, timeout: 2.0, evaluation_count: 3,
-  failure_rate: 80, packets: 20, loss_rate: 30}
+- {name: Web-IPv4, protocol: https, ip_version: IPv4, interval: 60.0, evaluation_count: 2, retry_interval: null,
+  avoid_unsteady: false, host: gtm.example.com, path: /health, status_threshold: 400, follow_redirects: false}
+- {name: Ping-IPv4, protocol: ping, ip_version: IPv4, interval: 15.0, timeout: 2.0, retry_interval: null,
+  avoid_unsteady: false, failure_rate: 80, packets: 20, loss_rate: 30}
 
 addresses:
 - name: server-mobile (addr-1)
   endpoint: 192.0.2.1
+  judgement: any_ok
   monitors:
   - {monitor: Web-IPv4, port: 443}
   - Ping-IPv4
@@ -41,6 +43,9 @@ access_domains:
   ttl: 30
   enabled: true
   policy: source_nearest
+  parent_lines: false
+  all_down: all_addresses
+  fail_over_alone: false
   pools:
   - pool: Mobile
     lines: [mobile, cn_region_shaanxi]

@@ -5,32 +5,36 @@ zones:
     data: [ns1.example.net.]
 
 monitors:
-- {name: tcp-1ac1fe66, protocol: tcp, interval: 30.0, evaluation_count: 1}
+- {name: tcp-1ac1fe66, protocol: tcp, interval: 30.0, evaluation_count: 1, retry_interval: null, avoid_unsteady: false}
 - name: web-2b7593ea
   protocol: https
   interval: 30.0
   evaluation_count: 1
+  retry_interval: null
+  avoid_unsteady: false
   pattern: '(?is)status: ok'
   host: www.example.com
   path: /health
   status_codes: [100-599]
+  follow_redirects: false
   sni: false
 - name: bigip-f92ea7aa
   protocol: https
   interval: 30.0
   evaluation_count: 1
+  retry_interval: null
+  avoid_unsteady: false
   status_codes: [100-599]
+  follow_redirects: false
 
 addresses:
 - name: 198.51.100.1-3284c815
   endpoint: 198.51.100.1
-  judgement: all_ok
   monitors:
   - {monitor: tcp-1ac1fe66, port: 443}
   - {monitor: web-2b7593ea, port: 443}
 - name: 198.51.100.2-5b1f2d26
   endpoint: 198.51.100.2
-  judgement: all_ok
   monitors:
   - {monitor: tcp-1ac1fe66, port: 443}
   - {monitor: web-2b7593ea, port: 443}
@@ -75,8 +79,10 @@ access_domains:
 - name: www.example.com
   enabled: true
   policy: source_nearest
+  parent_lines: false
   all_down: records
   all_down_records: [192.0.2.1, 198.51.100.1, 198.51.100.2]
+  fail_over_alone: false
   pools:
   - pool: telecom-b8fe1c97
     lines: [default]
@@ -89,10 +95,16 @@ access_domains:
 - name: standby.example.com
   enabled: true
   policy: sequence
+  parent_lines: false
+  all_down: all_addresses
+  fail_over_alone: false
   pools: [unicom-f820ceea, telecom-b8fe1c97, sorry fallback-60de6a56]
 - name: static.example.com
   enabled: true
   policy: weight
+  parent_lines: false
+  all_down: all_addresses
+  fail_over_alone: false
   pools:
   - unicom-f820ceea
   - {pool: cdn-0658e85a, weight: 4}
@@ -101,12 +113,17 @@ access_domains:
   ttl: 30
   enabled: true
   policy: sequence
+  parent_lines: false
+  all_down: all_addresses
+  fail_over_alone: false
   pools: [telecom6-b1ca708c]
 - name: web.example.com
   enabled: true
   policy: source_nearest
+  parent_lines: false
   all_down: records
   all_down_records: [192.0.2.1, 198.51.100.1, 198.51.100.2]
+  fail_over_alone: false
   pools:
   - pool: telecom-b8fe1c97
     lines: [default]

@@ -43,16 +43,21 @@ monitors:
 - name: https www.example.com-da87b461
   protocol: https
   interval: 30.0
+  evaluation_count: 2
+  retry_interval: null
+  avoid_unsteady: false
   port: 443
   host: www.example.com
   path: /health
   status_codes: [200]
+  follow_redirects: false
 - name: https download.example.com-ee480ce7
   protocol: https
   port: 443
   host: download.example.com
   path: /_dns
   status_codes: [200]
+  follow_redirects: false
 
 addresses:
 - name: 192.0.2.3-559086c9
@@ -97,6 +102,9 @@ access_domains:
 - name: www.example.com
   enabled: true
   policy: source_nearest
+  parent_lines: false
+  all_down: all_addresses
+  fail_over_alone: false
   pools:
   - pool: 192.0.2.3-9feb841b
     lines: [subnets-of-office-7f773831]
@@ -108,6 +116,9 @@ access_domains:
   ttl: 300
   enabled: true
   policy: source_nearest
+  parent_lines: false
+  all_down: all_addresses
+  fail_over_alone: false
   pools:
   - pool: 192.0.2.42-d43a38b8
     lines: [os_namerica_us_ca]

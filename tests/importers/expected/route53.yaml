@@ -23,37 +23,42 @@ zones:
 monitors:
 - name: https app.example.com 443 health-064dc0f3
   protocol: https
-  interval: 10.0
   timeout: 8.0
-  evaluation_count: 3
+  retry_interval: null
   recovery_count: 3
+  avoid_unsteady: false
   failure_rate: 82
   port: 443
   host: app.example.com
   path: /health
   status_codes: [200-399]
+  follow_redirects: false
   body_text: ok
 - name: http 80-95fa23e2
   protocol: http
   interval: 30.0
   timeout: 6.0
-  evaluation_count: 3
+  retry_interval: null
   recovery_count: 3
+  avoid_unsteady: false
   failure_rate: 82
   port: 80
   status_codes: [200-399]
+  follow_redirects: false
 - name: http 80-44ad21da
   protocol: http
   ip_version: IPv4
   interval: 30.0
   timeout: 6.0
-  evaluation_count: 3
+  retry_interval: null
   recovery_count: 3
+  avoid_unsteady: false
   failure_rate: 82
   port: 80
   status_codes: [200-399]
-- {name: tcp 5432-527e55db, protocol: tcp, interval: 30.0, timeout: 10.0, evaluation_count: 3, recovery_count: 3,
-  failure_rate: 82, port: 5432}
+  follow_redirects: false
+- {name: tcp 5432-527e55db, protocol: tcp, interval: 30.0, timeout: 10.0, retry_interval: null, recovery_count: 3,
+  avoid_unsteady: false, failure_rate: 82, port: 5432}
 
 addresses:
 - {name: 198.51.100.1-3e8fd276, endpoint: 198.51.100.1}
@@ -72,7 +77,6 @@ addresses:
   monitors: [http 80-95fa23e2]
 - name: 192.0.2.7-bba8f750
   endpoint: 192.0.2.7
-  judgement: all_ok
   monitors:
   - {monitor: http 80-44ad21da, endpoint: seven.example.net}
   - {monitor: tcp 5432-527e55db, endpoint: 192.0.2.99}
@@ -132,7 +136,9 @@ access_domains:
 - name: app.example.com
   enabled: true
   policy: sequence
+  parent_lines: false
   all_down: as_if_up
+  fail_over_alone: false
   pools: [192.0.2.3-ab3a7f16, 198.51.100.3-b2eed7de]
 - name: api.example.com
   enabled: true
@@ -141,7 +147,9 @@ access_domains:
 - name: many.example.com
   enabled: true
   policy: sequence
+  parent_lines: false
   all_down: as_if_up
+  fail_over_alone: false
   pools: ['192.0.2.6, 192.0.2.7-ac9134a1']
 - name: near.example.com
   enabled: true
@@ -151,7 +159,9 @@ access_domains:
 - name: alias.example.com
   enabled: true
   policy: sequence
+  parent_lines: false
   all_down: as_if_up
+  fail_over_alone: false
   pools: [192.0.2.3-ab3a7f16, 198.51.100.3-b2eed7de]
 - name: office.example.com
   enabled: true

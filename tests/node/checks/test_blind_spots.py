@@ -125,7 +125,7 @@ async def test_the_problem_has_effect_cause_and_remedy_and_each_further_address_
 
 @pytest.mark.parametrize(
     ("settings", "effect"),
-    [(Settings(), ""), (BY_LINE, ", so a failure of left, right for mobile would not be noticed")],
+    [(Settings(by_line=False), ""), (BY_LINE, ", so a failure of left, right for mobile would not be noticed")],
 )
 async def test_an_agent_that_stops_is_a_problem_soon_after_its_reports_expire(settings, effect):
     watched = Watched(settings)

@@ -15,7 +15,6 @@ from tests.support.waiting import wait_until
 from trunkline.control import agents
 from trunkline.control.diagnostics.explain import explain, explain_at
 from trunkline.control.diagnostics.simulate import Failing, simulate
-from trunkline.control.documents.scenario import remaining_steps
 from trunkline.documents.line import CustomLine
 from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.node_documents import BrakeRelease, FoundLines
@@ -25,7 +24,6 @@ from trunkline.impact.analyses import object_problems_of
 from trunkline.node.loops.location_lines import LocationLines
 from trunkline.node.loops.loop import Now
 from trunkline.results.checks import TaskState
-from trunkline.scenarios.presets import read_scenario
 from trunkline.steering.ranking import MIN_GAIN_DURATION
 
 pytestmark = pytest.mark.anyio
@@ -117,19 +115,16 @@ async def test_a_failure_that_the_brake_holds_after_the_first_line_has_moved_is_
         assert "mobile now get right" in incident.effect
 
 
-async def test_plan_and_scenarios_show_what_the_setting_would_do(tmp_path):
+async def test_a_plan_shows_what_the_setting_would_do(tmp_path):
     harness = await started(tmp_path, by_line=False)
-    scenario = read_scenario("multi_isp", {"name": "new.example.com", "mobile": ["192.0.2.8"], "unicom": ["192.0.2.9"]})
     async with harness.running():
         await all_up(harness)
         assert (await simulate(harness.node, Failing(cuts=["left:mobile"]))).ignored_cuts == ("left",)
-        assert any("by_line" in step for step in remaining_steps(harness.node.stored, scenario, ()))
         report(harness, "left", "m", TaskState.ALERT)
         (change,) = (await plan(harness.node, [Settings(by_line=True)])).answers
         assert (change.line, {*change.after}, harness.query(ONE, MOBILE)) == ("mobile", RIGHT, LEFT)
         await harness.put(Settings(by_line=True))
         await wait_until(lambda: harness.query(ONE, MOBILE) == RIGHT)
-        assert not any("by_line" in step for step in remaining_steps(harness.node.stored, scenario, ()))
 
 
 async def test_simulated_cuts(tmp_path):

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import marshal
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from functools import lru_cache
-from typing import Annotated, Any
+from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 import yaml
@@ -19,6 +19,9 @@ from trunkline.client import Json, sections_of
 from trunkline.documents.kind_names import KINDS_WITH_SECRETS, SECTION_OF
 from trunkline.documents.reading.secrecy import HIDDEN
 from trunkline.runtime.memory import gc_paused
+
+if TYPE_CHECKING:
+    from trunkline.documents.document import Document
 
 WithSecrets = Annotated[
     bool | None,
@@ -63,6 +66,12 @@ def sections_to_yaml(sections: Json) -> str:
             items = "".join(_list_items(section, bodies))
             texts.append(f"{section}:\n{items}")
     return "\n".join(texts)
+
+
+def documents_to_yaml(documents: Iterable[Document]) -> str:
+    """The text of a YAML file with these objects."""
+    sections = sections_of(documents, short=True)
+    return "\n".join(f"{section}:\n{''.join(map(_list_item, bodies))}" for section, bodies in sections.items())
 
 
 def _list_items(section: str, bodies: list[Json]) -> Iterator[str]:

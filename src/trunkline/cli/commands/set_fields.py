@@ -60,7 +60,7 @@ def set_fields(
     Values are written as in YAML. A dot leads to a nested field. A list is replaced as a whole. To change a server
     for all its names, use `trunkline server`.
 
-    For example: trunkline set settings global by_line=true --dry-run
+    For example: trunkline set settings global dns.nsid=true --dry-run
     """
     client = session.client
     kind = read_kind(kind)

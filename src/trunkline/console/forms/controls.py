@@ -143,7 +143,9 @@ class Controls:
 
     def _set(self, name: str, value: Json) -> None:
         """Stores the value of an input. An empty value removes the field, so that its default applies."""
-        if value in ("", None):
+        if value in ("", None) and name == "retry_interval":
+            self._values[name] = None  # no retries, which is not the default
+        elif value in ("", None):
             self._values.pop(name, None)
         else:
             self._values[name] = value

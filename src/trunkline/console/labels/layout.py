@@ -13,7 +13,7 @@ from trunkline.documents.monitors.tls import TLS_FIELDS
 from trunkline.documents.values.endpoint import endpoint_type, normalize_endpoint
 from trunkline.policies import all_policies
 from trunkline.reasons.reason import JUDGEMENT
-from trunkline.scenarios.extras import ADVISED_THRESHOLD, AVOID_UNSTEADY, OWN_REDIRECTS
+from trunkline.scenarios.check_url import ADVISED_THRESHOLD
 from trunkline.scenarios.within import TIMINGS, USUAL_CHOICE
 
 Values = Mapping[str, Json]
@@ -358,8 +358,6 @@ DEFAULTS: Mapping[str, Values] = {
         "protocol": "http",
         "status_threshold": ADVISED_THRESHOLD,
         **TIMINGS[USUAL_CHOICE].monitor_fields(),
-        **OWN_REDIRECTS,
-        **AVOID_UNSTEADY,
     },
 }
 """The initial values in the form of a new document, for fields whose own default is less useful."""

@@ -15,7 +15,6 @@ from trunkline.documents.monitors.monitor import Monitor
 from trunkline.errors import DocumentError, Problem
 from trunkline.reasons.reason import reason_of
 from trunkline.scenarios.check_url import USUAL_PORTS, advised_check
-from trunkline.scenarios.extras import AVOID_UNSTEADY, OWN_REDIRECTS
 from trunkline.scenarios.notes import price
 from trunkline.scenarios.within import TIMINGS, USUAL_CHOICE, Timing
 
@@ -137,7 +136,7 @@ class CheckInputs:
         """The fields of the monitor; empty if the user wants none. Raises DocumentError."""
         if not self._protocol.value:
             return {}
-        values = {"protocol": self._protocol.value, **self.timing.monitor_fields(), **AVOID_UNSTEADY}
+        values = {"protocol": self._protocol.value, **self.timing.monitor_fields()}
         if self._port.visible:
             values["port"] = read_number(self._port.value)
         if self._url.visible:
@@ -146,7 +145,7 @@ class CheckInputs:
 
     def _web_fields(self) -> dict[str, Json]:
         try:
-            values = {**advised_check(self._url.value), **OWN_REDIRECTS}
+            values = advised_check(self._url.value)
         except ValueError as error:
             raise DocumentError([Problem("", "check", reason_of(error))]) from None
         if self._trust.visible:

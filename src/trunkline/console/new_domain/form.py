@@ -148,8 +148,6 @@ class NewDomainForm:
         self._set_keeps_check(False)
         check = self._check.monitor_fields()
         ttl = {"ttl": self._check.timing.ttl} if self._check.has_choice else {}
-        if "status_threshold" in check:
-            domain["all_down"] = "responding"
         return await self._scenario_inputs.draft(ttl | domain, check) | new_zone
 
     def _set_keeps_check(self, keeps_check: bool) -> None:

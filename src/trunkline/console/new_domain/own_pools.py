@@ -22,8 +22,6 @@ from trunkline.scenarios.within import TIMINGS, USUAL_CHOICE
 
 KIND = "access_domain"
 
-ADVISED: Mapping[str, Json] = {"all_down": "responding"}
-
 
 class OwnPools:
     """The inputs for policy and pools. `values` is the content of the form."""
@@ -33,7 +31,6 @@ class OwnPools:
         self._suggested_ttl = TIMINGS[USUAL_CHOICE].ttl
         self.values: dict[str, Json] = {"enabled": False, "policy": "source_nearest", "type": "A"}
         self.values["ttl"] = self._suggested_ttl
-        self.values |= ADVISED
         self._related = RelatedDocuments(ctx.state, Draft())
         create = partial(create_related, ctx, ctx.state, self._related, self.values)
         with ui.element("div") as self.box:
@@ -61,6 +58,10 @@ class OwnPools:
         document = parse_document(KIND, {**self.values, "name": domain["name"]})
         if await self._exists(DocumentId.of(document)):
             raise field_error("name", self._ctx.t("This name is already in use."))
+        if getattr(document, "leaves_all_down_open", False) and await self._exists(
+            DocumentId(KIND, f"{document.name}/A")
+        ):
+            document = document.model_copy(update={"all_down": "empty"})
         created: list[Document] = [document]
         addresses = self.unmonitored_addresses()
         if addresses and check:

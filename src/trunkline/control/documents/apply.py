@@ -17,6 +17,7 @@ from trunkline.control.lookup import keys_to_change, references
 from trunkline.control.roles import name_documents
 from trunkline.control.teams.assignment import as_stored, with_teams
 from trunkline.control.teams.scope import Scope
+from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
 from trunkline.documents.editing.unused import left_unused
@@ -120,9 +121,26 @@ def draft_of(documents: Sequence[Document], present: Config, warnings: Sequence[
     Placeholders are replaced with the stored secrets. Zones keep the stored records that came from transfers and from
     dynamic updates. Raises DocumentError for a placeholder that has no stored secret.
     """
-    with_secrets = with_stored_secrets(map(as_stored, documents), present)
+    with_secrets = with_stored_secrets(map(as_stored, _with_all_down(documents, present)), present)
     all_warnings = (*warnings, *unused_records(with_secrets, present))
     return Draft(put=with_stored_records(with_secrets, present), warnings=all_warnings, as_sent=documents)
+
+
+def _with_all_down(documents: Sequence[Document], present: Config) -> Sequence[Document]:
+    """AAAA beside A gets an empty answer by default, which makes clients use IPv4 while only IPv6 is down."""
+    domains = [document for document in documents if type(document) is AccessDomain]
+    open_names = {domain.name for domain in domains if domain.leaves_all_down_open}
+    if not open_names:
+        return documents
+    with_ipv4 = {name for name in open_names if f"{name}/A" in present.access_domains}
+    with_ipv4.update(domain.name for domain in domains if domain.type == "A")
+
+    def completed(document: Document) -> Document:
+        if type(document) is AccessDomain and document.leaves_all_down_open and document.name in with_ipv4:
+            return document.model_copy(update={"all_down": "empty"})
+        return document
+
+    return [*map(completed, documents)]
 
 
 async def parse_large_zones(documents: Sequence[Document], present: Config) -> Sequence[Document]:

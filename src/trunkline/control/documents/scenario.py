@@ -19,7 +19,6 @@ from trunkline.documents.values.dns_name import parse_name, with_parents
 from trunkline.documents.zones.move_rules import listed_nameservers
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import DocumentError, Problem
-from trunkline.health.by_line import locations_by_line
 from trunkline.impact.gaps.name_servers import public_address
 from trunkline.impact.problems.unwatched_names import where_asked
 from trunkline.reasons.reason import Reason
@@ -99,9 +98,7 @@ def set_up(scenario: Scenario, teams: Sequence[str] = ()) -> ConfigChange:
 def remaining_steps(config: Config, scenario: Scenario, created: Sequence[Document]) -> tuple[str, ...]:
     """What the operator still has to do after these objects of the scenario were created."""
     zone, is_new_zone = _zone(config, scenario, created)
-    suggests_by_line = not config.settings.by_line
-    lines = locations_by_line({*config.locations, *config.found_lines}, config) if suggests_by_line else ()
-    return next_steps(scenario, zone, is_new_zone=is_new_zone, lines=dict(lines))
+    return next_steps(scenario, zone, is_new_zone=is_new_zone)
 
 
 def records_to_add(config: Config, scenario: Scenario, created: Sequence[Document]) -> tuple[str, ...]:

@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from http import HTTPStatus
-from typing import Annotated, ClassVar, Final, Literal, Self
+from typing import Annotated, Any, ClassVar, Final, Literal, Self
 
 from pydantic import AfterValidator, Field, StringConstraints, field_validator, model_validator
 
@@ -60,6 +60,9 @@ HEADER_VARIABLES = "TRUNKLINE_HEADER_"
 an operator could send a node's other variables, which may be secret, to any server."""
 
 _VARIABLE = re.compile(HEADER_VARIABLES + "[A-Za-z0-9_]+")
+_REDIRECT_IN_PATTERN = re.compile(r"(?<!\d)30[12378\[\\.]|location", re.IGNORECASE)
+"""A status such as 302, 30[12] or 30\\d, or the header Location."""
+
 _HEADER_NAME = re.compile(r"[!#$%&'*+.^_`|~0-9A-Za-z-]+")
 _RESERVED_HEADERS = {
     "host": "header_host",
@@ -125,9 +128,13 @@ class WebMonitor(PatternMonitor):
         max_length=100,
         description="the only status codes that pass, such as [200, 300-399], in place of status_threshold",
     )
-    follow_redirects: bool = Field(False, description="follow up to five redirects and check the last response")
+    follow_redirects: bool = Field(
+        True,
+        description="follow up to five redirects and check the last response. The default is false if status_codes or "
+        "pattern asks for a redirect",
+    )
     same_host_only: bool = Field(
-        False, description="with follow_redirects: follow only redirects to the same host, at the checked server"
+        True, description="with follow_redirects: follow only redirects to the same host, at the checked server"
     )
     body_text: Annotated[str | None, CONTENT, HARMLESS] = Field(
         None, min_length=1, description="text that the first 64 KiB of the body must contain; at most 65,536 characters"
@@ -138,6 +145,25 @@ class WebMonitor(PatternMonitor):
     load_header: Annotated[ResponseHeaderName | None, HARMLESS] = Field(
         None, description="response header in which the server states its utilisation, as 0.83 or 83%"
     )
+
+    @model_validator(mode="after")
+    def _expected_redirect_is_not_followed(self) -> Self:
+        if "follow_redirects" not in self.model_fields_set and self._expects_redirect:
+            self.__dict__["follow_redirects"] = False
+        return self
+
+    @property
+    def _expects_redirect(self) -> bool:
+        """Whether the check is about the redirect itself. The page behind it might then fail on every server."""
+        is_in_pattern = self.pattern and _REDIRECT_IN_PATTERN.search(self.pattern)
+        return bool(is_in_pattern) or any(is_listed(status, self.status_codes) for status in REDIRECTS)
+
+    def without_defaults(self) -> dict[str, Any]:
+        """See Part.without_defaults."""
+        data = super().without_defaults()
+        if self._expects_redirect:
+            data["follow_redirects"] = self.follow_redirects
+        return data
 
     @property
     def utilisation_header(self) -> str | None:

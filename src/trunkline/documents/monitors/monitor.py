@@ -51,17 +51,23 @@ class Monitor(TeamObject):
         None,
         description="the only IP version to check over. Default: that of the address, or any address of a domain name",
     )
-    interval: float = Field(60, strict=True, ge=1, le=86_400, description="seconds from one check to the next")
+    interval: float = Field(
+        10.0,
+        strict=True,
+        ge=1,
+        le=86_400,
+        description="seconds from one check to the next. The default grows with a longer timeout or retry_interval",
+    )
     timeout: float = Field(5, strict=True, ge=0.05, le=60, description="seconds; a later reply counts as a failure")
     evaluation_count: int = Field(
-        2, strict=True, ge=1, le=100, description="consecutive failures after which a server is down"
+        3, strict=True, ge=1, le=100, description="consecutive failures after which a server is down"
     )
     retry_interval: float | None = Field(
-        None,
+        1.0,
         strict=True,
         ge=0.1,
         le=86_400,
-        description="seconds from a failed check to the next, until the server is down. Default: the usual interval",
+        description="seconds from a failed check to the next, until the server is down; null: the usual interval",
     )
     recovery_count: int = Field(
         1, strict=True, ge=1, le=100, description="consecutive successes after which it is up again"
@@ -70,7 +76,7 @@ class Monitor(TeamObject):
         0, strict=True, ge=0, le=86_400, description="seconds of successful checks before it is up again"
     )
     avoid_unsteady: bool = Field(
-        False, strict=True, description="users also leave a server that fails many checks, but too few consecutive ones"
+        True, strict=True, description="users also leave a server that fails many checks, but too few consecutive ones"
     )
     failure_rate: int = Field(
         50, strict=True, ge=0, le=100, description="percentage of locations that must find it down; 0: one is enough"
@@ -89,6 +95,11 @@ class Monitor(TeamObject):
         """A key that is equal for two monitors if they send the same request and evaluate the reply in the same way,
         whatever their names, intervals and locations."""
         return self.model_dump_json(exclude=_SCHEDULING_FIELDS, exclude_defaults=True)
+
+    @property
+    def retry_pause(self) -> float | None:
+        """The `retry_interval`, if it is shorter than the usual one."""
+        return self.retry_interval if self.retry_interval and self.retry_interval < self.interval else None
 
     @property
     def guarded_fields(self) -> dict[str, Secrecy]:
@@ -163,6 +174,12 @@ class Monitor(TeamObject):
             return build(data)
         model = cls.model_for(data)
         return _refuse_protocol(data) if model is Monitor else model.model_validate(data)
+
+    @model_validator(mode="after")
+    def _default_interval_grows(self) -> Self:
+        if "interval" not in self.model_fields_set:
+            self.__dict__["interval"] = max(self.interval, self.timeout, self.retry_interval or 0.0)
+        return self
 
     @model_validator(mode="after")
     def _timeout_is_within_interval(self) -> Self:

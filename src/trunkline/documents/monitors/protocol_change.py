@@ -28,4 +28,4 @@ def fields_for_protocol(monitor: Monitor, patch: Mapping[str, Any]) -> tuple[dic
             kept["port"] = monitor.port_for(None)
         elif monitor.port == monitor.default_port:
             kept.pop("port", None)
-    return kept, tuple(name for name in settings if name not in kept and name not in patch)
+    return kept, tuple(name for name, value in settings.items() if value and name not in kept and name not in patch)

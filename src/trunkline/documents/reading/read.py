@@ -176,6 +176,8 @@ def _unchanged(raw: RawDocument, known: Known) -> ParsedDocument | None:
     name = raw.data.get("name")
     key = f"{name}/{raw.data.get('type', 'A')}" if model is AccessDomain else name
     document = known.get((model.kind, key)) if isinstance(key, str) else None
+    if model is AccessDomain and raw.data.get("type") == "AAAA" and "all_down" not in raw.data:
+        return None  # see AccessDomain.leaves_all_down_open
     if document and repr(raw.data) in (repr(document.for_any_release()), repr(document.without_defaults())):
         return ParsedDocument(document, raw.locate)
     return None

@@ -151,9 +151,6 @@ def _warnings_of_access_domain(
 def _warnings_of_steering(domain: SteeringSettings, config: Config) -> FieldProblems:
     yield from _warnings_of_members("pools", domain, domain.pools)
     pools = [config.pools[ref.pool] for ref in domain.pools]
-    policies = [domain.policy] + [pool.policy for pool in pools]
-    if domain.parent_lines and not any(find_policy(name).uses_lines for name in policies):
-        yield FieldProblem("parent_lines", Reason("parent_lines_ignored", policies=policies_with("by_line")))
     if domain.all_down_records and domain.all_down != "records":
         yield FieldProblem("all_down_records", Reason("all_down_records_ignored", all_down=domain.all_down))
     if domain.sticky:

@@ -46,6 +46,8 @@ def lost_safeguards(before: Config, after: Config, present: Present | None = Non
         for name in signed:
             yield from _of_signing(name, config, before, present.parent_has_ds if present else {})
         yield from _of_settings(config.settings, after.settings)
+        if config.settings.by_line and before.has_agent_on_carrier and after.has_agent_on_carrier:
+            yield Safeguard("no_by_line"), Reason("by_line_lost")
         yield from _of_locations(reporting, config, before, present.location if present else "")
         for name in zones:
             yield from _of_zone(config.zones[name])
@@ -107,8 +109,6 @@ def _of_settings(settings: Settings, after: Settings) -> _Listed:
         yield Safeguard("no_alerts"), Reason("recipients_lost", groups=settings.alert_groups, field=field)
     if issuer := settings.sign_in.issuer:
         yield Safeguard("no_sign_in", issuer), Reason("sign_in_moved" if after.sign_in.issuer else "sign_in_lost")
-    if settings.by_line:
-        yield Safeguard("no_by_line"), Reason("by_line_lost")
     for rate in ("responses_per_second", "all_per_second"):
         if getattr(settings.rate_limit, rate):
             yield Safeguard("no_rate_limit", rate), Reason("rate_limit_lost", fields=(f"rate_limit.{rate}",))

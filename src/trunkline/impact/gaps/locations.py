@@ -9,7 +9,6 @@ from itertools import count
 from trunkline.documents.config import Config
 from trunkline.documents.line_names import code_of_line
 from trunkline.documents.monitors.monitor import Location, Monitor
-from trunkline.documents.settings import Settings
 from trunkline.health.assignment import runs_at
 from trunkline.health.by_line import category_of, deciding_locations, lines_of_location, locations_by_line, stand_ins
 from trunkline.health.health_state import ReportsByTask
@@ -181,20 +180,10 @@ def carrier_without_node(installation: Installation) -> Findings:
             yield Finding(carrier, summary, Reason("close_carrier_without_node"), [NeededMember("node", name)])
 
 
-def by_line_off(installation: Installation) -> Findings:
-    """Agents on carriers, whose results count for all clients alike."""
-    config = installation.config
-    lines = {line for agent in installation.agents for line in lines_of_location(agent, config)}
-    carriers = tuple(sorted(set(filter(None, map(_carrier_of, lines)))))
-    if carriers and not config.settings.by_line:
-        change = FieldChange(Settings.kind, "global", {"by_line": True})
-        yield Finding("", Reason("gap_by_line_off", lines=carriers), Reason("close_by_line_off"), [change])
-
-
 def location_without_line(installation: Installation) -> Findings:
     """Agents on no line while lines matter, and locations that are not on the carrier that they name."""
     config = installation.config
-    do_lines_matter = config.settings.by_line or bool(_carriers_in_use(installation))
+    do_lines_matter = (config.settings.by_line and config.has_agent_on_carrier) or bool(_carriers_in_use(installation))
     for name in sorted(config.location_documents):
         carrier = _missing_carrier(name, installation)
         is_on_no_line = name in installation.agents and not lines_of_location(name, config)

@@ -145,7 +145,8 @@ def no_backup(installation: Installation) -> Findings:
 def old_line_table(installation: Installation) -> Findings:
     """Old layers of the line table, if answers depend on it."""
     has_sites = any(find_policy(settings.policy).by_distance for settings in installation.domains)
-    if not (installation.lines or has_sites or installation.config.settings.by_line):
+    config = installation.config
+    if not (installation.lines or has_sites or (config.settings.by_line and config.has_agent_on_carrier)):
         return
     for layer in installation.layers:
         if layer.age > MAX_TABLE_DAYS:

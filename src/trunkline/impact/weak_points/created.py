@@ -80,7 +80,8 @@ def _find_created(before: Present, after: Present, keys: Collection[str], create
     """Adds the new weak points to `created`. The answers before the change are searched only as far as necessary."""
     # Without health by line, every further line or server adds a path that nothing watches. That is not worth a
     # warning.
-    has_paths = before.state.compiled.config.settings.by_line
+    config = before.state.compiled.config
+    has_paths = config.settings.by_line and config.has_agent_on_carrier
     kinds: list[FailureKind] = ["server", "path", "pool"] if has_paths else ["server", "pool"]
     # That a name has only one pool is evident, but a change that removes its last standby pool is worth a warning.
     new = Search(replace(after, counted=NO_QUERIES), lists_evident=True)

@@ -34,18 +34,6 @@ TEXTS = {
         "teams use the name {given} for different servers | write {names: or }",
         "多个团队用 {given} 指代不同的服务器 | 请写成 {names: 或 }",
     ),
-    "wider_line_skipped": Text(
-        "when nothing on {line} is available, its clients get the line default and skip {name} on their wider line | "
-        "set parent_lines: true in the access domain",
-        "{line} 上没有可用成员时，其客户端会改用默认线路，跳过上级线路上的 {name} | "
-        "请在接入域名中设置 parent_lines: true",
-    ),
-    "one_monitor_suffices": Text(
-        "it stays in answers while any one of its {count} checks passes, so each further check hides failures | "
-        "set judgement: all_ok",
-        "{count} 项检查中只要有一项正常，该地址就仍在解析结果中，"
-        "因此多加的检查反而会掩盖故障 | 请设置 judgement: all_ok",
-    ),
     "silence_passes": Text(
         "no reply counts as up, so a server that hangs or is powered off stays in answers | "
         "set send and expect, or use another protocol",
@@ -187,11 +175,6 @@ TEXTS = {
         "add an IPv6 server on these lines, or disable this access domain",
         "{lines:、} 只有 IPv4 的地址池，这些用户会优先使用其他线路的 IPv6 地址 | "
         "请在这些线路上添加 IPv6 服务器，或停用此接入域名",
-    ),
-    "parent_lines_ignored": Text(
-        "neither its policy nor that of any pool uses lines | "
-        "use the policy {policies: or }, or leave parent_lines out",
-        "接入域名的策略和各地址池的策略都不使用线路 | 请选择策略 {policies: 或 }，或删去 parent_lines",
     ),
     "all_down_records_ignored": Text(
         "they are not used, because all_down is {all_down} | use all_down records, or leave them out",

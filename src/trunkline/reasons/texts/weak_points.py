@@ -28,8 +28,8 @@ TEXTS = {
         "{name} 已强制上线，仍会出现在解析结果中 | 请取消强制状态",
     ),
     "unnoticed_by_line_off": Text(
-        "nothing would notice, because health by line is off | run an agent on the line, and set by_line",
-        "未按线路判断健康状态，无法发现故障 | 请在该线路运行探针，并开启 by_line",
+        "nothing would notice, because health by line is off | run an agent on the line, and leave by_line on",
+        "未按线路判断健康状态，无法发现故障 | 请在该线路运行探针，并保持 by_line 开启",
     ),
     "unnoticed_too_few_locations": Text(
         "too few checks on {line} would notice | run all monitors of the address on that line, or change its judgement",
