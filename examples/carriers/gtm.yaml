@@ -18,7 +18,6 @@ monitors:
     protocol: http
     port: 8080
     host: www.example.com
-    status_threshold: 400
     interval: 1            # seconds
     timeout: 0.5
     evaluation_count: 2    # consecutive failures
