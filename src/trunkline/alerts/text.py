@@ -174,7 +174,7 @@ def _with_outcome(shown: Sequence[Alert], alerts: Sequence[Alert]) -> Sequence[A
 def _without_repeats(alerts: Sequence[Alert]) -> Iterator[Alert]:
     """What concerns the users of an incident is said only in its first paragraph."""
     headlines = set()
-    told = set()
+    told: set[tuple[str, Reason]] = set()
     for alert in alerts:
         sentences = _sentences(alert)
         news = [sentence for sentence in sentences if (alert.incident_id, sentence) not in told]

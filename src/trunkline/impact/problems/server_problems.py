@@ -576,7 +576,7 @@ def _details(problem: ObjectProblem, config: Config) -> Reason:
 
 def _replacements(problems: Sequence[ObjectProblem]) -> list[str]:
     """The names of the servers that clients get instead: those that all affected names have, if there are any."""
-    replacements = []
+    replacements: list[str] = []
     for problem in problems:
         counts: Counter[str] = Counter()
         for change in problem.changes:

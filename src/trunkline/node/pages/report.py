@@ -90,8 +90,9 @@ class PageReport(Loop):
         if lost != self.lost:
             changed |= _objects_of([*lost.pages, *self.lost.pages, *{*lost.all} ^ {*self.lost.all}])
             self.lost = lost
-        sizes = map(len, (faults.faults, faults.ending, faults.results, faults.obstacles))
-        inputs = ref(state), *sizes, sum(map(faults.is_outdated, faults.unused_at)) if rows else 0
+        sizes = len(faults.faults), len(faults.ending), len(faults.results), len(faults.obstacles)
+        outdated_count = sum(map(faults.is_outdated, faults.unused_at)) if rows else 0
+        inputs = ref(state), sizes, outdated_count
         if changed:
             self._on_change(changed)
         elif inputs == self._worded_from:
