@@ -27,5 +27,7 @@ if [ -d /run/systemd/system ]; then
     systemctl daemon-reload
     # The new version takes over from the running one without a lost query.
     systemctl --quiet is-active trunkline && systemctl reload trunkline || true
+    # A reload does not start what the service wants. This fails if the timer is masked.
+    systemctl --quiet is-active trunkline && systemctl start trunkline-backup.timer 2>/dev/null || true
     systemctl try-restart trunkline-agent || true
 fi

@@ -7,13 +7,16 @@ from typing import Any
 
 import pytest
 
-from trunkline.alerts.subscriptions import why_no_alerts, why_no_recipient
+from trunkline.alerts.recipients import node_recipients, recipients
+from trunkline.alerts.subscriptions import why_no_alerts
 from trunkline.cli.commands.set_fields import read_assignments
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
-from trunkline.documents.contact_group import Channel, ContactGroup
+from trunkline.documents.contact_group import Channel, ContactGroup, Event
 from trunkline.documents.document import Document
 from trunkline.documents.settings import Settings
+from trunkline.documents.team import Team
+from trunkline.health.events import users_of
 from trunkline.node.loops.alert_watch import FAILING_CHANNELS, AlertWatch
 from trunkline.node.loops.loop import Now
 
@@ -36,21 +39,31 @@ async def problems_of(watch: AlertWatch) -> list[str]:
     return [finding.reason.parts[0] for finding in outcome.findings]
 
 
+SPARE = ContactGroup(name="spare", channels=(ROBOT,))
+TEAM = Team(name="shop", names=("www.example.com",))
+
+
 @pytest.mark.parametrize(
-    ("documents", "change"),
+    ("documents", "groups"),
     [
-        ([], None),
-        ([OPS], "alert_groups=[ops]"),
-        ([OPS, SUBSCRIBED], None),
-        ([OPS, Settings(alert_groups=("ops",), alert_events=())], "alert_events=null"),
-        ([OPS, domain("instance_config")], None),
-        ([OPS, domain("global")], "alert_groups=[ops]"),
-        ([OPS, SUBSCRIBED, ContactGroup(name="spare", channels=(ROBOT,))], None),
+        ([], ()),
+        ([OPS, SPARE], ("ops", "spare")),
+        ([OPS, SPARE, Settings()], ("ops", "spare")),
+        ([OPS, SPARE, SUBSCRIBED], ("ops",)),
+        ([OPS, Settings(alert_groups=())], ()),
+        ([OPS, SPARE, domain("instance_config")], ("spare",)),
+        ([OPS, domain("global")], ("ops",)),
+        ([OPS, TEAM, domain("instance_config")], ("ops",)),
+        ([OPS, TEAM, SPARE.model_copy(update={"team": "shop"})], ("ops",)),
     ],
 )
-def test_an_unused_contact_is_a_problem_if_nobody_gets_alerts(documents: list[Document], change: str | None) -> None:
-    reason = why_no_recipient(config_of(*documents))
-    assert (reason and dict(reason.parameters)["change"]) == change
+def test_who_gets_all_alerts(documents: list[Document], groups: tuple[str, ...]) -> None:
+    config = Config()
+    for document in documents:  # each step may inherit the result of the one before
+        config = config.changed([document], (), 1)
+        node_recipients(Event.NODE_PROBLEM, config)
+    assert node_recipients(Event.NODE_PROBLEM, config) == groups
+    assert recipients(Event.ADDR_ALERT, ("address", "unused"), users_of((), config), config) == groups
 
 
 @pytest.mark.parametrize("name", ["night watch", "值班", "007", "true", "a, b"])

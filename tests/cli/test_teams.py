@@ -43,7 +43,7 @@ def file_of(team: str, *ips: str) -> str:
 
 def test_two_teams_work_side_by_side(run: Run, gtm: Client) -> None:
     teams = [{"name": team, "names": [f"{team}.example.com"]} for team in ("shop", "video")]
-    zone = {"name": "example.com", "records": [records("@", "NS", "ns1.example.net.")]}
+    zone = {"name": "example.com", "records": [records("@", "NS", "ns1.example.net.")], "watch_delegation": False}
     Path("platform.yaml").write_text(json.dumps({"teams": teams, "zones": [zone]}))
     Path("shop.yaml").write_text(file_of("shop", "192.0.2.1"))
     Path("video.yaml").write_text(file_of("video", "192.0.2.1", "192.0.2.2"))
@@ -62,7 +62,8 @@ def test_two_teams_work_side_by_side(run: Run, gtm: Client) -> None:
         run_as(team, "apply", f"{team}.yaml", "--team", team, "--prune")
     assert "the team shop loses the records shop.example.com MX" in run("plan", "platform.yaml").output
     assert run("plan", "platform.yaml", "--team", "", "--detailed-exitcode").exit_code == 0
-    assert "video" not in run("export", "--team", "shop").stdout
+    part = run("export", "--team", "shop").stdout
+    assert ("video" in part, "watch_delegation" in part) == (False, False)
 
     run_as("shop", "drain", "shop-1", "--reason", "patches", "--at", "2090-01-01T02:00Z", "--for", "2h", "--yes")
     overlapping = "--at", "2090-01-01T03:00Z", "--for", "2h", "--refuse-harm"

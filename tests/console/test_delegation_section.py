@@ -20,11 +20,10 @@ def test_a_watched_zone_shows_its_last_result(open_page: Open, console: Tutorial
     name = f"{t.language}.example.org"
     with node.client() as client:
         client.put(zone(name, records("ns1", "A", node.host)))
-        assert "watch_delegation" not in client.get("zone", name).body
     page = open_page(f"/zones/{name}", locale=t.language)
     section = page.locator(".delegation")
     section.get_by_label(t("Server of the parent zone")).fill(f"{node.host}:{node.dns}")  # it answers for the parent
-    section.get_by_role("switch", name=t("Watch the delegation")).click()
+    expect(section.get_by_role("switch", name=t("Watch the delegation"))).to_be_checked()
     button(page, t("Review and apply")).click()
     agree(page, t)
     sentence = {"en": f"the parent delegates to ns1.{name}", "zh": f"父域委派给 ns1.{name}"}[t.language]

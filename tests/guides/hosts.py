@@ -33,8 +33,6 @@ access_domains:
   - {{name: {NAME}, type: A, enabled: true, pools: [servers]}}
 contact_groups:
   - {{name: on call, channels: [{{url: "json://{SECOND}/alert"}}]}}
-settings:
-  - {{name: global, alert_groups: [on call]}}
 """
 """Only the agent checks the first server, so each change of the answer shows that its reports arrive."""
 

@@ -43,12 +43,6 @@ NOT_RUN = (
         instead="the test runs it on such a host, with a script in place of systemd",
     ),
     NotRun(
-        ("systemctl enable --now trunkline-backup.timer",),
-        needs="a running systemd",
-        checked_by="make test-systemd",
-        instead="systemd starts the timer in a container, and its backup appears",
-    ),
-    NotRun(
         ("trunkline login --url https://gtm.example.com:8443", "trunkline logout --url https://gtm.example.com:8443"),
         needs="an identity provider and a browser",
         checked_by="tests/console/test_sign_in.py",

@@ -129,7 +129,7 @@ def keyed(*names):
 @pytest.mark.parametrize(
     ("before", "after", "lost", "warnings"),
     [
-        ({"watch_delegation": True}, {}, ["no_watch"], []),
+        ({}, {"watch_delegation": False}, ["no_watch"], []),
         (keyed("certbot"), {}, ["no_updates"], []),
         (keyed("certbot", "dhcp"), keyed("dhcp"), [], ["update_keys_lost"]),
         ({"secondaries": "192.0.2.53"}, {}, ["no_secondaries"], []),

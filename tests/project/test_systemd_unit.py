@@ -82,3 +82,8 @@ def test_systemd_accepts_it(tmp_path: Path, unit: Path, drop_in: str) -> None:
         shutil.copy(UNIT.with_name(drop_in), folder)
     done = subprocess.run(["systemd-analyze", "verify", "--man=no", str(copy)], capture_output=True, text=True)
     assert (done.returncode, done.stdout + done.stderr) == (0, "")
+
+
+def test_the_service_starts_the_daily_backup() -> None:
+    lines = (Path(__file__).parents[2] / "packaging/trunkline.service").read_text().splitlines()
+    assert any(line.startswith("Wants=") and "trunkline-backup.timer" in line.split() for line in lines)

@@ -7,6 +7,7 @@ from typing import Any
 
 import pytest
 
+from tests.support import given
 from trunkline.checks.agent_protocol import decode_assignments, encode_assignments
 from trunkline.client import sections_of
 from trunkline.documents.editing.differences import body_changes
@@ -15,12 +16,14 @@ from trunkline.documents.reading.newer import read_known_fields
 from trunkline.health.assignment import Assignment
 from trunkline.health.observation import Task
 from trunkline.store.document_codec import document_of, edit_of
+from trunkline.store.zone_text import zone_of
 
 MINIMAL: dict[str, dict[str, Any]] = {
     "monitor": {"name": "web", "protocol": "http"},
     "address": {"name": "a", "endpoint": "192.0.2.1"},
     "access_domain": {"name": "gtm.example.com"},
     "settings": {"name": "global"},
+    "zone": {"name": "example.com"},
 }
 
 FIELDS = pytest.mark.parametrize(
@@ -36,6 +39,7 @@ FIELDS = pytest.mark.parametrize(
         ("access_domain", "parent_lines", False, True),
         ("access_domain", "all_down", "all_addresses", "responding"),
         ("access_domain", "fail_over_alone", False, True),
+        ("zone", "watch_delegation", False, True),
         ("settings", "by_line", False, True),
     ],
 )
@@ -74,3 +78,17 @@ def test_agent_reads_the_monitors_of_both_releases() -> None:
     message = json.loads(encode_assignments("here", stored).model_dump_json())
     assert decode_assignments(message) == (stored, [])
     assert decode_assignments(message | {"monitors": [MINIMAL["monitor"]]}) == (stored, [])
+
+
+@pytest.mark.parametrize(("groups", "stored"), [((), "absent"), (None, None), (("ops",), ["ops"])])
+def test_stored_settings_without_alert_groups_alert_nobody(groups: Any, stored: Any) -> None:
+    body = edit_of(KINDS["settings"].model_validate({"alert_groups": groups})).body
+    assert body is not None
+    assert body.get("alert_groups", "absent") == stored
+    assert document_of("settings", "global", body).alert_groups == groups  # type: ignore[attr-defined]
+
+
+@pytest.mark.parametrize("is_watched", [False, True])
+def test_large_zone_keeps_its_watch(is_watched: bool) -> None:
+    zone = given.zone(watch_delegation=is_watched)
+    assert zone_of(edit_of(zone).body or {}, earlier=given.zone()).watch_delegation is is_watched

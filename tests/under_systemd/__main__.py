@@ -113,7 +113,6 @@ def restore(backup: Path, site: Site) -> None:
     *commands, _join, doctor = recipe()
     for command in commands:
         join_invited(site["ns1"].run(command.text), site)
-    site["ns1"].run("systemctl enable --now trunkline-backup.timer")
     site["ns1"].wait_for(doctor.text)
 
 

@@ -9,7 +9,6 @@ from trunkline.documents.access_domain import AccessDomain, SharedSettings
 from trunkline.documents.config import Config, Key
 from trunkline.documents.contact_group import Event
 from trunkline.documents.pool import Address
-from trunkline.documents.settings import Settings
 from trunkline.health.events import Users, users_of
 
 DNS_NAME = "name"
@@ -24,10 +23,10 @@ def recipients(event: Event, subject: Key, users: Users, config: Config) -> tupl
     away the alerts about a shared object. The team that owns the subject is always alerted; see `_owner_groups`.
     """
     owner = _team_of(subject, config)
-    deciding_settings: list[SharedSettings | Settings] = [*_with_own_groups(users.settings)]
-    if len(deciding_settings) < len(users.settings) or owner not in users.settings_by_team:
-        deciding_settings.insert(0, config.settings)
-    groups = _subscribed(event, deciding_settings)
+    with_own_groups = _with_own_groups(users.settings)
+    is_global = len(with_own_groups) < len(users.settings) or owner not in users.settings_by_team
+    groups = [*config.alert_groups] if is_global and event in config.settings.alert_events else []
+    groups += _subscribed(event, with_own_groups)
     if owner:
         groups += _owner_groups(event, owner, users.settings, config)
     return tuple(dict.fromkeys(groups))
@@ -35,7 +34,7 @@ def recipients(event: Event, subject: Key, users: Users, config: Config) -> tupl
 
 def node_recipients(event: Event, config: Config) -> tuple[str, ...]:
     """The names of the contact groups that are alerted of a node's own problems: those of the global settings."""
-    return tuple(dict.fromkeys(config.settings.alert_groups)) if config.settings.alerts_of(event) else ()
+    return tuple(dict.fromkeys(config.alert_groups)) if config.settings.alerts_of(event) else ()
 
 
 def page_recipients(event: Event, keys: Collection[str], checked: Collection[str], config: Config) -> list[str]:
@@ -100,7 +99,7 @@ def _with_own_groups(all_settings: Iterable[SharedSettings]) -> list[SharedSetti
     return [settings for settings in all_settings if settings.alert_mode == "instance_config"]
 
 
-def _subscribed(event: Event, all_settings: Iterable[SharedSettings | Settings]) -> list[str]:
+def _subscribed(event: Event, all_settings: Iterable[SharedSettings]) -> list[str]:
     return [group for settings in all_settings if event in settings.alert_events for group in settings.alert_groups]
 
 

@@ -16,22 +16,9 @@ def why_no_alerts(group: str, config: Config) -> Reason | None:
     return Reason("contact_without_alerts", name=group, change=_subscription(group, config))
 
 
-def why_no_recipient(config: Config) -> Reason | None:
-    """A reason if the settings send alerts to no contact, although a contact group is unused.
-
-    It is no problem if all groups belong to access domains, because then nothing shows that a recipient was forgotten.
-    """
-    if not config.contact_groups or (config.settings.alert_groups and config.settings.alert_events):
-        return None
-    candidates = config.settings.alert_groups or sorted(config.contact_groups)
-    alerted_groups = _alerted_groups(config)
-    unused = next((name for name in candidates if name not in alerted_groups), None)
-    return Reason("no_recipient", name=unused, change=_subscription(unused, config)) if unused else None
-
-
 def _alerted_groups(config: Config) -> set[str]:
     """The groups that get any alerts. It reads all access domains."""
-    groups = set(config.settings.alert_groups if config.settings.alert_events else ())
+    groups = set(config.alert_groups if config.settings.alert_events else ())
     groups.update(name for name, group in config.contact_groups.items() if group.team)
     for domain in config.access_domains.values():
         if domain.alert_mode == "instance_config" and domain.alert_events:
@@ -41,7 +28,7 @@ def _alerted_groups(config: Config) -> set[str]:
 
 def _subscription(group: str, config: Config) -> str:
     """The argument of `trunkline set` that sends alerts to this group too."""
-    groups = config.settings.alert_groups
+    groups = config.alert_groups
     if group in groups:
         return "alert_events=null"
     return f"alert_groups=[{', '.join(map(_yaml_text, (*groups, group)))}]"

@@ -75,6 +75,8 @@ class DocumentClient(HttpConnection):
         body = document.model_dump(mode="json")
         if getattr(document, "leaves_all_down_open", False):
             del body["all_down"]
+        if getattr(document, "leaves_enabled_open", False):
+            del body["enabled"]
         return self._change("PUT", path, why, expected, json=body)
 
     def put_zone_file(
@@ -332,10 +334,17 @@ def sections_of(documents: Iterable[Document], *, is_part: bool = False, short: 
                 body.pop("all_down", None)
             elif document.type == "AAAA":
                 body["all_down"] = document.all_down
+            if not document.leaves_enabled_open:
+                body["enabled"] = document.enabled
         else:
             body = fields_of(document)
-        if is_part and document.kind == "zone" and "records" in document.model_fields_set:
-            body.setdefault("records", [])
+            if body.get("alert_groups", ()) is None:  # a node of the previous release refuses null
+                del body["alert_groups"]
+        if is_part and document.kind == "zone":
+            if "records" in document.model_fields_set:
+                body.setdefault("records", [])
+            if "watch_delegation" not in document.model_fields_set:  # the zone's settings may belong to others
+                body.pop("watch_delegation", None)
         sections[SECTION_OF[document.kind]].append(body)
     return {section: bodies for section, bodies in sections.items() if bodies}
 

@@ -13,7 +13,7 @@ from functools import partial
 from nicegui import ui
 
 from trunkline.client import Client, Json
-from trunkline.console.console_state import stored_document
+from trunkline.console.console_state import ConsoleState, stored_document
 from trunkline.console.drafts.draft import values_of
 from trunkline.console.forms.document import edit_document
 from trunkline.console.i18n import LANGUAGES, Translator
@@ -58,8 +58,14 @@ class Contacts:
             titles = t("Name"), t("Sent to"), t("For all access domains"), ""
             empty_text = t("No contacts yet. Add one below to receive alerts.")
             self._rows = DataTable(titles, self._cells, empty_text, self._draw_inputs)
+            note = Text(
+                "p", t("A contact that an access domain names gets only the alerts of that access domain."), "quiet"
+            )
             self._results = SendResults(t)
         ctx.on_update(lambda state: self._rows.show(state.of_kind(ContactGroup)))
+        ctx.on_update(
+            lambda state: note.set_visibility(bool(state.of_kind(ContactGroup)) and _listed_groups(state) is None)
+        )
 
     def _cells(self, group: ContactGroup) -> tuple[str | Cell, ...]:
         channels = "\n".join(
@@ -70,7 +76,11 @@ class Contacts:
 
     def _is_alerted(self, name: str) -> bool:
         """Whether the group receives the alerts of all access domains."""
-        return any(name in settings.alert_groups for settings in self._ctx.state.of_kind(Settings).values())
+        listed = _listed_groups(self._ctx.state)
+        if listed is not None:
+            return name in listed
+        group = self._ctx.state.of_kind(ContactGroup).get(name)
+        return group is not None and not group.team
 
     def _draw_inputs(self, name: str) -> Callable[[ContactGroup], object]:
         t = self._t
@@ -103,6 +113,17 @@ class Contacts:
             await self._ctx.try_call(remove_contact, self._ctx.client, name)
 
 
+def _listed_groups(state: ConsoleState) -> Sequence[str] | None:
+    """The `alert_groups` of the settings; None for the default."""
+    return next((settings.alert_groups for settings in state.of_kind(Settings).values()), None)
+
+
+def _default_groups(client: Client) -> list[str]:
+    """The shared groups that no access domain names."""
+    shared = [body["name"] for body in client.list("contact_group").body if not body.get("team")]
+    return [name for name in shared if not client.references("contact_group", name).referrers]
+
+
 async def edit_group(ctx: PageContext, name: str = "") -> None:
     """Opens the form for the named contact group, or for a new group if `name` is empty. A new group without a team
     receives all alerts."""
@@ -122,7 +143,7 @@ async def edit_group(ctx: PageContext, name: str = "") -> None:
         }
 
     saved = await edit_document(ctx, ContactGroup, name, t("New contact"), draw)
-    if isinstance(saved, ContactGroup) and not name and not saved.team:
+    if isinstance(saved, ContactGroup) and not name and not saved.team and _listed_groups(ctx.state) is not None:
         await ctx.try_call(set_alerted, ctx.client, saved.name, alerted=True)
 
 
@@ -336,13 +357,13 @@ def set_alerted(client: Client, name: str, alerted: bool, new: Json = None) -> A
     def write() -> ApplyResult:
         fetched = client.list("settings")
         settings = stored_document(Settings, fetched.body[0]) if fetched.body else Settings()
-        groups = [group for group in settings.alert_groups if group != name]
-        if alerted:
-            groups.append(name)
-        sections = {
-            "contact_groups": [new] if new else [],
-            "settings": [values_of(settings) | {"alert_groups": groups}],
-        }
+        sections = {"contact_groups": [new] if new else []}
+        if settings.alert_groups is not None or not alerted:  # the default includes a new group
+            former = _default_groups(client) if settings.alert_groups is None else settings.alert_groups
+            groups = [group for group in former if group != name]
+            if alerted:
+                groups.append(name)
+            sections["settings"] = [values_of(settings) | {"alert_groups": groups}]
         documents = [entry.document for entry in read_data(sections)]
         return client.apply(documents, why=reason, expected=fetched.revision)
 

@@ -208,7 +208,7 @@ def _direct_referrers(config: Config, kind: str, name: str) -> Iterator[Key]:
             yield from (("monitor", monitor.name) for monitor in config.monitors.values() if name in monitor.places)
         case "contact_group":
             yield from (("access_domain", domain.key) for domain in domains if name in domain.alert_groups)
-            if name in config.settings.alert_groups:
+            if name in (config.settings.alert_groups or ()):
                 yield "settings", config.settings.key
 
 

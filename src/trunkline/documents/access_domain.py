@@ -50,7 +50,9 @@ class SteeringSettings(Part):
     )
     ttl: Annotated[int, Field(strict=True, ge=1, le=86_400)] = Field(60, description="seconds; the TTL of every answer")
     enabled: bool = Field(
-        False, description="true: it answers in place of the zone's records of the same name and type"
+        False,
+        description="true: it answers in place of the zone's records of the same name and type. Without this field, a "
+        "stored access domain keeps its value",
     )
     policy: PolicyName = Field(DEFAULT_POLICY, description=f"how answers are chosen from its pools: {POLICIES}")
     sequence_mode: SequenceMode = Field("preemptive", description=SEQUENCE_MODE)
@@ -156,6 +158,11 @@ class AccessDomain(SteeringSettings, Document):
     def leaves_all_down_open(self) -> bool:
         """Whether the node chooses `all_down` at the write, because the default depends on the name's other type."""
         return self.type == "AAAA" and "all_down" not in self.model_fields_set
+
+    @property
+    def leaves_enabled_open(self) -> bool:
+        """Whether `enabled` was left out, so that a write keeps the stored value."""
+        return not self.enabled and "enabled" not in self.model_fields_set
 
     def named(self, name: str, public_names: tuple[str, ...] = ()) -> AccessDomain:
         """A copy with other names, which must be valid. Unlike `model_copy`, it keeps the cached `settings`."""

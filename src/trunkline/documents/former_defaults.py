@@ -15,7 +15,8 @@ FORMER_DEFAULTS: Mapping[str, Mapping[str, Any]] = {
     "WebMonitor": {"follow_redirects": False, "same_host_only": False},
     "Address": {"judgement": "any_ok"},
     "SteeringSettings": {"parent_lines": False, "all_down": "all_addresses", "fail_over_alone": False},
-    "Settings": {"by_line": False},
+    "Settings": {"by_line": False, "alert_groups": []},
+    "Zone": {"watch_delegation": False},
 }
 """By the name of the class of a document, or of one of its bases: top-level fields, with their values as JSON data."""
 

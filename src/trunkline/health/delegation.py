@@ -70,6 +70,11 @@ class Observation:
         """Whether the check is complete and has found no fault."""
         return not self.faults and self.obstacle is None
 
+    @property
+    def works(self) -> bool:
+        """Whether the check is complete, and resolvers can resolve the zone."""
+        return self.obstacle is None and all(fault.code != BROKEN for fault in self.faults)
+
 
 class DelegationProblem(NamedTuple):
     """All confirmed faults with the same code. `keys` has their keys, and `since` is when the oldest was confirmed."""
@@ -96,6 +101,10 @@ class DelegationState:
     incomplete_since: float = 0.0
     obstacle: Reason | None = None
     """Why the last check was incomplete."""
+    has_worked: bool = False
+    """Whether resolvers could ever resolve the zone. Until then, nothing is lost if they cannot."""
+    was_in_order: bool = False
+    """Whether a check has ever found no fault. Until then, lesser faults are steps of a move."""
 
     def next_check(self, zone: str) -> float:
         """When the next check of the zone is due.
@@ -152,3 +161,11 @@ def after_check(
         else:
             del faults[key]
     return replace(state, faults=faults, contradictions=contradictions)
+
+
+def after_check_in_use(before: DelegationState | None, observation: Observation, now: float) -> DelegationState:
+    """Like `after_check`, for a delegation that works or has worked."""
+    was_in_order = observation.in_order or (before is not None and before.was_in_order)
+    faults = [fault for fault in observation.faults if was_in_order or fault.code == BROKEN]
+    state = after_check(before, replace(observation, faults=faults), now)
+    return replace(state, in_order=observation.in_order, has_worked=True, was_in_order=was_in_order)

@@ -283,7 +283,6 @@ MOVE_OVERDUE = ProblemType("move_overdue", kinds.NODE, shared=True)
 CHANNEL_FAILS = ProblemType("channel_fails", kinds.ALERTS, alert_delay=60.0)
 """The last message to a channel was not delivered. The other channels are told after three failed attempts."""
 
-NO_RECIPIENT = ProblemType("no_recipient", kinds.ALERTS, shared=True, has_alert=False)
 """There are contact groups, but the settings send alerts to none."""
 
 # Other parts

@@ -38,7 +38,9 @@ def sharing_domains(
     domains = []
     for name, typed in public_names.items():
         for domain in models:
-            fields = domain.settings.without_defaults() | {"type": domain.type, "enabled": scenario.enable}
+            fields = domain.settings.without_defaults() | {"type": domain.type, "enabled": True}
+            if not scenario.enable:
+                del fields["enabled"]
             domains.append(build_document("access_domains", name=name, public_names=typed, **fields))
     return tuple(domains)
 

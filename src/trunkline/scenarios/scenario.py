@@ -275,7 +275,9 @@ class Scenario(Part):
         return [{"name": name, "type": type_, "data": data} for (name, type_), data in addresses.items()]
 
     def _access_domain(self, record_type: RecordType) -> Document:
-        fields = {"name": self.name, "type": record_type, "ttl": self.answer_ttl, "enabled": self.enable}
+        fields = {"name": self.name, "type": record_type, "ttl": self.answer_ttl}
+        if self.enable:
+            fields["enabled"] = True
         fields["public_names"] = self._fit.public_names
         return build_document("access_domains", **fields, **self.access_domain_fields(record_type))
 

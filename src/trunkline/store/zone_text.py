@@ -10,6 +10,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import pairwise
 from typing import Any, Final, NamedTuple
 
+from trunkline.documents.former_defaults import former_defaults
 from trunkline.documents.zones.records import text_of
 from trunkline.documents.zones.zone import RECORD_FIELDS, RecordSet, Zone
 from trunkline.store.contract import Body
@@ -45,6 +46,10 @@ _cached_chunks: dict[tuple[str, str], Sequence[_Chunk]] = {}
 def zone_text(zone: Zone) -> str:
     """The JSON text of a zone, equal to what `encode` writes for its body."""
     settings = zone.model_dump(mode="json", exclude_defaults=True, exclude={*RECORD_FIELDS})
+    for name, absent in former_defaults(Zone).items():
+        settings[name] = getattr(zone, name)
+        if settings[name] == absent:
+            del settings[name]
     record_fields = [field for field in RECORD_FIELDS if getattr(zone, field)]
     pieces = ["{"]  # joined only once, because the text may have many megabytes
     for field in sorted([*settings, *record_fields]):
@@ -70,7 +75,7 @@ def zone_of(body: Body, earlier: Zone) -> Zone:
     reusable = {text_of(record_set): record_set for record_set in unmatched_record_sets}
     settings = {field: value for field, value in fields.items() if field not in RECORD_FIELDS}
     records = {field: _record_sets(fields[field], reusable) for field in RECORD_FIELDS if field in fields}
-    zone = Zone.model_validate(settings).compact()
+    zone = Zone.model_validate(Zone.with_former_defaults(settings)).compact()
     return zone.model_copy(update=records).with_known_records(earlier)
 
 

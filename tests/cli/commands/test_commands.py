@@ -314,3 +314,27 @@ def test_secrets_are_printed_only_on_request_and_survive_an_export(run: Run) -> 
     run("delete", "monitor", "web")
     refused = run("apply", "hidden.yaml")
     assert (refused.exit_code, "--with-secrets" in refused.stderr) == (3, True)
+
+
+def test_a_file_without_enabled_keeps_the_stored_value(run: Run, gtm: Client) -> None:
+    minimal = {"name": "new.example.com", "pools": ["Mobile"]}
+
+    def apply_file(**fields: bool) -> None:
+        Path("name.yaml").write_text(json.dumps({"access_domains": [minimal | fields]}))
+        assert run("apply", "name.yaml", "--yes").exit_code == 0
+
+    def is_enabled() -> bool:
+        return bool(gtm.get("access_domain", "new.example.com/A").body["enabled"])
+
+    apply_file()
+    assert not is_enabled()
+    assert run("enable", "new.example.com").exit_code == 0
+    revision = gtm.documents().revision
+    apply_file()
+    gtm.apply({"access_domains": [minimal]})
+    gtm.request("PUT", "/v1/access_domains/new.example.com/A", json=minimal)
+    gtm.put(read_texts([("name.yaml", Path("name.yaml").read_text())])[0].document)
+    assert (is_enabled(), gtm.documents().revision) == (True, revision)
+    apply_file(enabled=False)
+    assert not is_enabled()
+    assert "enabled: false" in run("export").stdout

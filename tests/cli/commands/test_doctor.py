@@ -40,7 +40,8 @@ class Parent:
 def parent(gtm: Client) -> Iterator[Parent]:
     parent = Parent()
     with name_server(parent.respond) as address:
-        gtm.put(given.zone("example.com", given.records("ns1", "A", "127.0.0.1"), parent_server=address))
+        glue = given.records("ns1", "A", "127.0.0.1")
+        gtm.put(given.zone("example.com", glue, parent_server=address, watch_delegation=False))
         yield parent
     for acceptance in gtm.doctor(full=False).accepted:  # later tests share the node
         gtm.reopen_gap(acceptance.id)

@@ -11,6 +11,7 @@ from tests.cli.conftest import Run
 from trunkline.cli.commands.set_fields import read_assignments
 from trunkline.client import Client
 from trunkline.documents.config import Config
+from trunkline.documents.contact_group import ContactGroup
 from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.settings import Settings
 from trunkline.impact.changes.safeguards import lost_safeguards
@@ -55,7 +56,8 @@ def test_bad_assignments_are_refused_without_their_values(assignments: list[str]
 @pytest.mark.parametrize(
     ("before", "after", "effects"),
     [
-        ({"alert_groups": ["a"]}, {}, ["no_alerts"]),
+        ({"alert_groups": ["a"]}, {}, []),
+        ({}, {"alert_groups": []}, ["no_alerts"]),
         ({"alert_groups": ["a"]}, {"alert_groups": ["a"], "alert_events": []}, ["no_alerts"]),
         ({"alert_groups": ["a"]}, {"alert_groups": ["b"]}, []),
         ({"sign_in": SIGN_IN}, {"by_line": False}, ["no_sign_in", "no_by_line"]),
@@ -66,8 +68,8 @@ def test_bad_assignments_are_refused_without_their_values(assignments: list[str]
     ],
 )
 def test_lost_settings_are_harm(before: dict[str, Any], after: dict[str, Any], effects: list[str]) -> None:
-    agent = Location(name="agent", lines=("mobile",))
-    lost = lost_safeguards(*(Config.of([Settings.model_validate(fields), agent]) for fields in (before, after)))
+    others = Location(name="agent", lines=("mobile",)), ContactGroup.model_validate(GROUP | {"name": "a"})
+    lost = lost_safeguards(*(Config.of([Settings.model_validate(fields), *others]) for fields in (before, after)))
     assert [safeguard.effect for safeguard in lost] == effects
 
 
@@ -101,21 +103,20 @@ def test_a_secret_stays_and_is_not_printed(run: Run, gtm: Client) -> None:
 
 
 def test_a_script_can_refuse_every_way_to_lose_a_setting(run: Run, gtm: Client) -> None:
-    earlier = gtm.apply({"contact_groups": [GROUP]}).revision
+    earlier = gtm.apply({"contact_groups": [GROUP], "settings": [{"alert_groups": []}]}).revision
     revision = gtm.patch("settings", "global", {"alert_groups": ["ops"]}).revision
     warning = "warning: the settings will send no more alerts to ops"
     for command in (
-        "set settings global alert_groups=null",
+        "set settings global alert_groups=[]",
         "apply -",
-        "delete settings global",
         f"undo {revision}",
         f"rollback {earlier}",
     ):
-        result = run(*command.split(), "--refuse-harm", "--yes", typed="settings: [{by_line: true}]")
+        result = run(*command.split(), "--refuse-harm", "--yes", typed="settings: [{alert_groups: []}]")
         assert (result.exit_code, warning in result.stderr, gtm.documents().revision) == (14, True, revision), command
 
     assert run("set", "settings", "global", "by_line=true", "--refuse-harm").exit_code == 0
-    result = run("apply", "-", "--yes", typed="settings: [{by_line: true}]")
+    result = run("apply", "-", "--yes", typed="settings: [{alert_groups: []}]")
     assert (result.exit_code, warning in result.stderr) == (0, True)
 
 

@@ -46,7 +46,7 @@ def parent(tmp_path: Path) -> Iterator[Knot]:
 
 
 def shop(parent: Knot, **fields: Any) -> Zone:
-    settings = {"watch_delegation": True, "parent_server": parent.address} | fields
+    settings = {"parent_server": parent.address} | fields
     return given.zone(ZONE, given.records("ns1", "A", NODE), **settings)
 
 
@@ -169,12 +169,13 @@ async def test_a_wrong_ds_record_is_one_critical_alert_across_a_restart(tmp_path
 async def test_one_of_two_nodes_alerts_and_switching_off_claims_no_repair(
     tmp_path_factory: pytest.TempPathFactory, parent: Knot
 ) -> None:
-    parent.load(NS, GLUE, LAME_GLUE)
     async with Webhook().serving() as hook:
         sender = await alerting(tmp_path_factory.mktemp("sender"), parent, hook, "zh")
         other = await alerting(tmp_path_factory.mktemp("other"), parent, hook)
         other.node.join(StandingBy())
         async with watching(sender, parent) as first, watching(other, parent, address="127.0.0.3") as second:
+            assert await first.check(1) == await second.check(1) == []
+            parent.load(NS, GLUE, LAME_GLUE)
             assert await second.check() == [("delegation", "warning")]
             await wait_until(lambda: other.store.read_log("alert", limit=1))
             assert await first.check() == [("delegation", "warning")]
@@ -188,12 +189,42 @@ async def test_one_of_two_nodes_alerts_and_switching_off_claims_no_repair(
 async def test_a_silent_parent_is_reported_after_an_hour(
     tmp_path: Path, parent: Knot, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("trunkline.control.dns_client.QUERY_TIMEOUT", 0.05)
-    parent.stop()
     async with Webhook().serving() as hook, watching(await alerting(tmp_path, parent, hook), parent) as watcher:
+        assert await watcher.check(1) == []
+        monkeypatch.setattr("trunkline.control.dns_client.QUERY_TIMEOUT", 0.05)
+        parent.stop()
         assert await watcher.check(6) == []
         assert await watcher.check(1) == [("delegation", "warning")]
         assert await next_message(hook) == ("warning", f"the delegation of {ZONE} cannot be checked")
+
+
+async def test_a_minimal_zone_is_watched_once_its_delegation_has_worked(tmp_path: Path, parent: Knot) -> None:
+    async with Webhook().serving() as hook:
+        harness = resolving_at(parent, tmp_path)
+        await harness.put(shop(parent), ContactGroup(name="ops", channels=(Channel(url=hook.url),)))
+        async with watching(harness, parent) as watcher:
+            for before_the_move in ((), OTHER_PROVIDER):
+                parent.load(*before_the_move)
+                assert await watcher.check(7) == []
+                assert (watcher.watch.status(ZONE).in_order, harness.engine.counters().queries.get("udp", 0)) == (
+                    False,
+                    0,
+                )
+            for during_the_move in ((NS,), (NS, GLUE, *OTHER_PROVIDER)):
+                parent.load(*during_the_move)
+                assert await watcher.check() == []
+            await watcher.step(1)  # saves the result
+        parent.load()  # the domain has expired
+        async with watching(harness.restarted(), parent, now=watcher.now) as watcher:
+            assert await watcher.check() == [("broken_delegation", "critical")]
+            assert await next_message(hook) == ("failure", f"the delegation of {ZONE} is broken")
+
+
+async def test_a_name_for_examples_causes_no_query(tmp_path: Path, parent: Knot) -> None:
+    harness = resolving_at(parent, tmp_path)
+    await harness.put(given.zone("gtm.example.com"))
+    async with watching(harness, parent) as watcher:
+        assert await watcher.step(INTERVAL) is None  # no check is ever due
 
 
 async def test_only_watched_zones_are_checked_and_only_when_due_or_changed(tmp_path: Path, parent: Knot) -> None:

@@ -181,6 +181,15 @@ def test_daily_backups_are_bounded_and_only_a_good_one_displaces_another(state: 
     assert save_daily_backup(state, folder, date(1970, 1, 1), keep=1).path.exists()  # the clock is wrong
 
 
+def test_a_node_that_lost_its_state_does_not_replace_the_backup_of_the_day(state: Path, tmp_path: Path) -> None:
+    folder = tmp_path / "daily"
+    first = save_daily_backup(state, folder, date(2030, 1, 1), keep=2)
+    with closing(sqlite3.connect(first.path)) as connection, connection:  # as if the node had been further
+        connection.execute("UPDATE writes SET revision = 1000 WHERE revision = ?", (first.revision,))
+    save_daily_backup(state, folder, date(2030, 1, 1), keep=2)
+    assert {path.stem for path in folder.iterdir()} == {"revision-1000-of-2030-01-01", "trunkline-2030-01-01"}
+
+
 @pytest.mark.needs_root
 def test_root_leaves_files_to_the_owner_of_the_folder(backup: Path, tmp_path: Path) -> None:
     state = tmp_path / "service"

@@ -80,6 +80,8 @@ def _list_items(section: str, bodies: list[Json]) -> Iterator[str]:
     from trunkline.documents.reading.newer import read_if_known
 
     model = SECTIONS.get(section)
+    if section == "zones":  # a team's part has no settings, so it must not get those of an earlier release
+        bodies = [body if "ttl" in body else {**body, "watch_delegation": True} for body in bodies]
     documents = [read_if_known(model, body) if model else None for body in bodies]
     short_bodies = iter(sections_of(filter(None, documents), short=True).get(section, ()))
     for document, body in zip(documents, bodies, strict=True):

@@ -23,6 +23,10 @@ WORDS = {
     "Only for another node, which copies the whole configuration with its secrets.": "仅供另一个节点使用，该节点会复制全部配置（含敏感信息）。",
     "Tokens": "令牌",
     "Choose a role.": "请选择角色。",
+    "Empty: all shared contacts that no access domain names.": "留空表示未被接入域名指定的全部共享联系人。",
+    "A contact that an access domain names gets only the alerts of that access domain.": (
+        "被接入域名指定的联系人只接收该接入域名的告警。"
+    ),
     "New token": "新建令牌",
     "Tokens give access to the API, the command line and this console.": "令牌用于访问 API、命令行和本控制台。",
     "Created": "创建时间",

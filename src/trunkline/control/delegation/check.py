@@ -75,6 +75,16 @@ async def observe_delegation(config: Config, zone: Zone, lookup: Lookup) -> Obse
     return _judge(zone, at_parent, servers)
 
 
+async def observe_elsewhere(zone: Zone, lookup: Lookup) -> Observation | None:
+    """Queries only the parent. Returns why it does not delegate the zone to its own name servers; None if it does."""
+    at_parent = await _query_parent(zone, keys=None, lookup=lookup)
+    own_servers = set(listed_nameservers(zone)).difference(zone.move.nameservers if zone.move else ())
+    if own_servers & at_parent.nameservers:
+        return None
+    problems = () if at_parent.nameservers else at_parent.problems  # glue and DS records are for other servers
+    return _judge(zone, replace(at_parent, problems=problems), servers=())
+
+
 async def delegated_elsewhere(zone: Zone, lookup: Lookup) -> tuple[str, ...]:
     """If the parent delegates only to name servers that are not in the zone's own NS records, returns those name
     servers. Otherwise the result is empty."""

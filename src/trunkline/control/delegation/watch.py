@@ -1,7 +1,9 @@
 """Repeats the check of the delegation for the zones with `watch_delegation`, and reports what it finds as problems.
 
-A zone whose signing has ended is watched without that field, as long as its keys are kept, but only for a DS record at
-its parent. Such a record is an outage that no health check sees.
+Until a delegation has worked, its faults are no problems, and name servers are queried only if the parent lists them.
+
+A zone whose signing has ended is watched in any case, as long as its keys are kept, for a DS record at its parent.
+Such a record is an outage that no health check sees.
 
 Every node checks by itself, so each has a recent result. Only one node sends the alerts.
 """
@@ -16,15 +18,15 @@ from pathlib import Path
 from typing import NamedTuple
 
 from trunkline.control.delegation.aliases import AliasTraces
-from trunkline.control.delegation.check import addresses_in_zone, observe_delegation
+from trunkline.control.delegation.check import addresses_in_zone, observe_delegation, observe_elsewhere
 from trunkline.control.delegation.parent_zone import parents_have_ds
 from trunkline.control.dns_client import DnsClient
-from trunkline.documents.values.dns_name import parse_name
+from trunkline.documents.values.dns_name import parse_name, with_parents
 from trunkline.documents.zones.dnssec_records import hosted_ds
 from trunkline.documents.zones.keys import ZoneKeys
 from trunkline.documents.zones.move_rules import listed_nameservers
 from trunkline.documents.zones.zone import Zone
-from trunkline.health.delegation import BROKEN, DelegationState, Fault, Observation, after_check
+from trunkline.health.delegation import BROKEN, DelegationState, Fault, Observation, after_check, after_check_in_use
 from trunkline.node.disk.delegations_file import DELEGATIONS, read_delegations, write_delegations
 from trunkline.node.loops.loop import Loop, Now, Outcome, Trigger
 from trunkline.node.problems import Finding
@@ -44,6 +46,9 @@ SAVE_DELAY = 1.0
 
 MAX_OBSERVATION_AGE = 86_400
 """Seconds for which `trunkline doctor --quick` and Home use the result of a check."""
+
+EXAMPLE_DOMAINS = frozenset({"example", "example.com", "example.net", "example.org"})
+"""Reserved for documentation by RFC 2606."""
 
 
 class _Observed(NamedTuple):
@@ -112,7 +117,7 @@ class DelegationWatch(Loop):
     def status(self, zone: str) -> WatchedDelegation | None:
         """The last result for a zone; None if it is not watched, or has not been checked yet."""
         stored = self._documents.config.zones.get(zone)
-        state = self._states.get(zone) if stored and stored.watch_delegation else None
+        state = self._states.get(zone) if stored and _is_watched(stored) else None
         return WatchedDelegation(state.checked, state.in_order, str(state.reason), state.reason) if state else None
 
     async def step(self, now: Now) -> Outcome:
@@ -156,15 +161,15 @@ class DelegationWatch(Loop):
             return
         zones = {name: zone for name, zone in config.zones.items() if not zone.awaits_transfer}
         formerly_signed = {name for name in config.zone_keys if name in zones and not zones[name].dnssec}
-        watched = {name: zone for name, zone in zones.items() if zone.watch_delegation or name in formerly_signed}
+        watched = {name: zone for name, zone in zones.items() if _is_watched(zone) or name in formerly_signed}
         for name in watched.keys() & self._watched.keys():
             zone = watched[name]
             former = self._watched[name]
-            needs_no_query = not zone.watch_delegation and hosted_ds(name, config) is not None
+            needs_no_query = name in formerly_signed and hosted_ds(name, config) is not None
             if needs_no_query or zone.watch_delegation != former.watch_delegation or not _checks_alike(zone, former):
                 self._changed.add(name)
         for name in (self._watched.keys() - watched.keys()) & zones.keys():
-            if zones[name].dnssec and not self._watched[name].watch_delegation:  # it is signed again, which repairs it
+            if zones[name].dnssec and not _is_watched(self._watched[name]):  # it is signed again, which repairs it
                 self._states.pop(name, None)
         self._all_zones = config.zones
         self._all_keys = config.zone_keys
@@ -179,13 +184,28 @@ class DelegationWatch(Loop):
     async def _check(self, name: str, now: float) -> None:
         self._changed.discard(name)
         zone = self._watched[name]
-        if zone.watch_delegation:
+        before = self._states.get(name)
+        has_worked = before is not None and before.has_worked
+        is_watched = _is_watched(zone)
+        observation = await self._observe_elsewhere(zone) if is_watched and not has_worked else None
+        if is_watched and observation is None:
             observation = await self._observe(zone, CHECK_TIMEOUT)
-            self._states[name] = after_check(self._states.get(name), observation, now)
+            if has_worked or observation.works:
+                self._states[name] = after_check_in_use(before, observation, now)
+                return
+        if observation is None or (name in self._all_keys and not zone.dnssec):
+            state = after_check(before, await self._observe_ds(zone), now, confirmations=1)
         else:
-            observation = await self._observe_ds(zone)
-            state = after_check(self._states.get(name), observation, now, confirmations=1)
-            self._states[name] = replace(state, incomplete_checks=0)  # nobody has said that the parent can be reached
+            state = after_check(None, replace(observation, faults=()), now)
+        # Nobody has said that the parent can be reached, or that it should delegate the zone yet.
+        self._states[name] = replace(state, in_order=False, incomplete_checks=0)
+
+    async def _observe_elsewhere(self, zone: Zone) -> Observation | None:
+        try:
+            async with asyncio.timeout(CHECK_TIMEOUT):
+                return await observe_elsewhere(zone, self._dns_client.for_zone(zone))
+        except TimeoutError:
+            return _timed_out(CHECK_TIMEOUT)
 
     async def _observe_ds(self, zone: Zone) -> Observation:
         """One result is enough: a lost packet does not make a DS record appear."""
@@ -203,10 +223,20 @@ class DelegationWatch(Loop):
             async with asyncio.timeout(seconds):
                 observation = await observe_delegation(self._documents.config, zone, lookup)
         except TimeoutError:
-            reason = Reason("no_answer", seconds=seconds)
-            observation = Observation(reason, obstacle=reason, has_nameservers=False)
+            observation = _timed_out(seconds)
         self._observed[zone.name] = _Observed(time.monotonic(), zone, observation)
         return observation
+
+
+def _is_watched(zone: Zone) -> bool:
+    """Nobody can delegate a name for examples, so no query is sent for it, unless it has a parent of its own."""
+    is_example = not EXAMPLE_DOMAINS.isdisjoint(with_parents(zone.name))
+    return zone.watch_delegation and (zone.parent_server is not None or not is_example)
+
+
+def _timed_out(seconds: float) -> Observation:
+    reason = Reason("no_answer", seconds=seconds)
+    return Observation(reason, obstacle=reason, has_nameservers=False)
 
 
 def _checks_alike(zone: Zone, other: Zone) -> bool:

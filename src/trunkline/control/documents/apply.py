@@ -121,7 +121,8 @@ def draft_of(documents: Sequence[Document], present: Config, warnings: Sequence[
     Placeholders are replaced with the stored secrets. Zones keep the stored records that came from transfers and from
     dynamic updates. Raises DocumentError for a placeholder that has no stored secret.
     """
-    with_secrets = with_stored_secrets(map(as_stored, _with_all_down(documents, present)), present)
+    completed = (_with_stored_enabled(document, present) for document in _with_all_down(documents, present))
+    with_secrets = with_stored_secrets(map(as_stored, completed), present)
     all_warnings = (*warnings, *unused_records(with_secrets, present))
     return Draft(put=with_stored_records(with_secrets, present), warnings=all_warnings, as_sent=documents)
 
@@ -141,6 +142,15 @@ def _with_all_down(documents: Sequence[Document], present: Config) -> Sequence[D
         return document
 
     return [*map(completed, documents)]
+
+
+def _with_stored_enabled(document: Document, present: Config) -> Document:
+    """A file that does not mention `enabled` must not switch off a name that has gone live since."""
+    if type(document) is AccessDomain and document.leaves_enabled_open:
+        stored = present.access_domains.get(document.key)
+        if stored and stored.enabled:
+            return document.model_copy(update={"enabled": True})
+    return document
 
 
 async def parse_large_zones(documents: Sequence[Document], present: Config) -> Sequence[Document]:

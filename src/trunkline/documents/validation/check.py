@@ -178,7 +178,7 @@ def _public_name_problems(domain: AccessDomain, config: Config) -> FieldProblems
 def _settings_problems(settings: Settings, config: Config) -> FieldProblems:
     if settings.alerts.time_zone and not settings.alerts.zone:
         yield FieldProblem("alerts.time_zone", Reason("unknown_time_zone", name=settings.alerts.time_zone))
-    yield from _missing_references("alert_groups", "contact_group", settings.alert_groups, config.contact_groups)
+    yield from _missing_references("alert_groups", "contact_group", settings.alert_groups or (), config.contact_groups)
     yield from settings.sign_in.problems()
     for index, rule in enumerate(settings.sign_in.groups):
         if rule.team and rule.team not in config.teams:

@@ -91,5 +91,5 @@ def _references(document: Document) -> Iterator[tuple[str, Key]]:
         for index, pool_ref in enumerate(document.pools):
             yield f"pools.{index}.pool", (Pool.kind, pool_ref.pool)
     if isinstance(document, AccessDomain | Settings):
-        for index, group in enumerate(document.alert_groups):
+        for index, group in enumerate(document.alert_groups or ()):
             yield f"alert_groups.{index}", (ContactGroup.kind, group)

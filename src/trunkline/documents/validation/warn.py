@@ -127,7 +127,7 @@ def _warnings_of_settings(settings: Settings, config: Config) -> FieldProblems:
             yield FieldProblem(f"rollout.first.{index}", Reason("first_node_missing", name=name))
     if settings.brake.per_cent is None and settings.brake.window != DEFAULT_SETTINGS.brake.window:
         yield FieldProblem("brake.window", Reason("window_ignored"))
-    if settings.alert_groups and settings.alert_events and not settings.alerts_of(Event.NODE_PROBLEM):
+    if settings.alert_events and not settings.alerts_of(Event.NODE_PROBLEM) and config.alert_groups:
         yield FieldProblem("alert_events", Reason("node_alerts_left_out"))
 
 

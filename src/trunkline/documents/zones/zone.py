@@ -78,7 +78,9 @@ class Zone(Document):
         description="the other provider, while a signed zone moves; `trunkline zone dnssec NAME` shows the next step",
     )
     watch_delegation: bool = Field(
-        False, description="repeat `trunkline zone check` every ten minutes, and alert if it keeps finding a fault"
+        True,
+        description="repeat `trunkline zone check` every ten minutes, and alert if it keeps finding a fault after the "
+        "delegation has been right",
     )
     parent_server: ServerAddress | None = Field(
         None,

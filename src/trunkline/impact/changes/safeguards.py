@@ -45,6 +45,7 @@ def lost_safeguards(before: Config, after: Config, present: Present | None = Non
     def listed(config: Config) -> _Listed:
         for name in signed:
             yield from _of_signing(name, config, before, present.parent_has_ds if present else {})
+        yield from _of_alerts(config, after.settings)
         yield from _of_settings(config.settings, after.settings)
         if config.settings.by_line and before.has_agent_on_carrier and after.has_agent_on_carrier:
             yield Safeguard("no_by_line"), Reason("by_line_lost")
@@ -103,10 +104,13 @@ def _of_signing(name: str, config: Config, before: Config, parent_has_ds: Mappin
         yield Safeguard("no_validation", f"{name}/DS"), Reason("validation_lost", zone=name)
 
 
+def _of_alerts(config: Config, after: Settings) -> _Listed:
+    if config.alert_groups and config.settings.alert_events:
+        emptied_field = next((field for field in ("alert_groups", "alert_events") if getattr(after, field) == ()), None)
+        yield Safeguard("no_alerts"), Reason("recipients_lost", groups=config.alert_groups, field=emptied_field)
+
+
 def _of_settings(settings: Settings, after: Settings) -> _Listed:
-    if settings.alert_groups and settings.alert_events:
-        field = "alert_events" if after.alert_groups else "alert_groups"
-        yield Safeguard("no_alerts"), Reason("recipients_lost", groups=settings.alert_groups, field=field)
     if issuer := settings.sign_in.issuer:
         yield Safeguard("no_sign_in", issuer), Reason("sign_in_moved" if after.sign_in.issuer else "sign_in_lost")
     for rate in ("responses_per_second", "all_per_second"):

@@ -45,18 +45,14 @@ def no_alerts(installation: Installation) -> Findings:
     """Settings with which no alert is sent."""
     config = installation.config
     settings = config.settings
-    if settings.alert_groups and settings.alert_events:
+    if config.alert_groups and settings.alert_events:
         return
     commands = []
-    fields: dict[str, object] = {} if settings.alert_events else {"alert_events": None}
-    if not settings.alert_groups:
-        shared_groups = [name for name, group in config.contact_groups.items() if not group.team]
-        group = min(shared_groups, default=None)
-        if group is None:
-            group = free_name("ops", config.contact_groups.keys()) if "ops" in config.contact_groups else "ops"
-            commands.append(apply_command("contact_groups", name=group, channels=[{"url": "URL"}]))
-        fields["alert_groups"] = [group]
-    commands.append(set_command(Settings.kind, "global", **fields))
+    if not (config.alert_groups or config.default_alert_groups):
+        group = free_name("ops", config.contact_groups.keys()) if "ops" in config.contact_groups else "ops"
+        commands.append(apply_command("contact_groups", name=group, channels=[{"url": "URL"}]))
+    if emptied_fields := [field for field in ("alert_groups", "alert_events") if getattr(settings, field) == ()]:
+        commands.append(set_command(Settings.kind, "global", **dict.fromkeys(emptied_fields)))
     yield Finding("", Reason("gap_no_alerts"), Reason("close_no_alerts"), commands)
 
 

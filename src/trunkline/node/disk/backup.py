@@ -5,7 +5,8 @@ from __future__ import annotations
 import hashlib
 import os
 import shutil
-from contextlib import suppress
+import sqlite3
+from contextlib import closing, suppress
 from dataclasses import dataclass
 from datetime import date
 from pathlib import Path
@@ -22,7 +23,9 @@ from trunkline.runtime.member_file import read_member
 from trunkline.store.contract import Revision
 from trunkline.store.sqlite.backup import back_up, draft_of
 from trunkline.store.sqlite.backup_extras import Origin, PackedLineTable, read_extras
+from trunkline.store.sqlite.damage import connect_read_only
 from trunkline.store.sqlite.errors import translate_errors
+from trunkline.store.sqlite.history import last_revision
 
 STORE = "store.sqlite"
 LINES = "lines"
@@ -82,15 +85,30 @@ def save_daily_backup(state: Path, folder: Path, day: date, keep: int) -> SavedB
     """Writes the backup of a day into a folder, and leaves `keep` such files in it. Raises StoreUnreadable.
 
     A day has one file, so that repeated runs cannot displace earlier days. Nothing is deleted if the backup fails.
+    A node that has lost its state does not replace the day's file either: that file is set aside.
     """
     with translate_errors(folder):
         folder.mkdir(mode=0o700, parents=True, exist_ok=True)
-    saved = save_backup(state, folder / f"trunkline-{day}.sqlite", replace=True)
+    target = folder / f"trunkline-{day}.sqlite"
+    saved_revision = _revision_in(target)
+    if saved_revision > _revision_in(state / STORE) > 0:
+        with translate_errors(folder):
+            target.rename(folder / f"revision-{saved_revision}-of-{day}.sqlite")
+    saved = save_backup(state, target, replace=True)
     others = sorted((path for path in folder.glob(DAILY_FILES) if path != saved.path), reverse=True)
     with translate_errors(folder):
         for path in others[keep - 1 :]:
             path.unlink()
     return saved
+
+
+def _revision_in(store: Path) -> Revision:
+    """The revision of a store or a backup; 0 if it cannot be read."""
+    try:
+        with closing(connect_read_only(store)) as connection:
+            return last_revision(connection)
+    except (sqlite3.Error, OSError):
+        return 0
 
 
 def origin_of(state: Path) -> Origin:

@@ -1,4 +1,4 @@
-"""Reports what keeps alerts from reaching people: channels that fail, and settings without a recipient."""
+"""Reports the channels that fail, and so keep alerts from reaching people."""
 
 from __future__ import annotations
 
@@ -9,16 +9,14 @@ from hashlib import sha256
 from pathlib import Path
 
 from trunkline.alerts.channels import destination_of
-from trunkline.alerts.subscriptions import why_no_recipient
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import Channel, ContactGroup
 from trunkline.node.loops.loop import Loop, Now, Outcome, Trigger
 from trunkline.node.problems import Finding
 from trunkline.reasons.reason import Reason
-from trunkline.results.problem_types import CHANNEL_FAILS, NO_RECIPIENT
+from trunkline.results.problem_types import CHANNEL_FAILS
 from trunkline.runtime.disk import write_whole
 from trunkline.runtime.logs import log
-from trunkline.runtime.threads import off_loop
 
 FAILING_CHANNELS = "failing-channels.json"
 """The file in the state folder. A channel may not be used again for weeks, so its failure must survive a restart."""
@@ -59,9 +57,6 @@ class AlertWatch(Loop):
             reason = Reason(first.code, **dict(first.parameters), more=len(others) or None)
             groups = {name for name, group in config.contact_groups.items() if _has_any(group, failing)}
             findings.append(Finding(CHANNEL_FAILS, reason, failing.keys(), objects={ContactGroup.kind: groups}))
-        domain_count = len(config.access_domains) if config.contact_groups else 0
-        if no_recipient := await off_loop(lambda: why_no_recipient(config), domain_count):
-            findings.append(Finding(NO_RECIPIENT, no_recipient))
         return Outcome(findings=findings)
 
     def _failing(self, config: Config) -> dict[str, Reason]:

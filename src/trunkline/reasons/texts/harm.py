@@ -72,8 +72,8 @@ TEXTS = {
         + _CORRECT_ZH,
     ),
     "recipients_lost": Text(
-        "the settings will send no more alerts to {groups:, }: {field} becomes empty",
-        "全局设置将不再向 {groups:、} 发送告警：{field} 将变为空",
+        "the settings will send no more alerts to {groups:, }, nor to another group[: {field} becomes empty]",
+        "全局设置将不再向 {groups:、} 或其他联系人组发送告警[：{field} 将变为空]",
     ),
     "sign_in_lost": Text(
         "sign-in will be off, and all users who have signed in will be logged out: sign_in.issuer becomes empty",

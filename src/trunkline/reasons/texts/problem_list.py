@@ -152,11 +152,6 @@ TEXTS = {
         "告警无法送达联系人 {name}[ 的第 {number} 个渠道]‹：›{error}[；另有 {more} 个渠道也发送失败] | "
         "修复后，请在同一节点上运行 `trunkline alerts test {name}`",
     ),
-    "no_recipient": Text(
-        "alerts have no recipient in the settings, although the contact group {name} exists | "
-        "run `trunkline set settings global {change}`",
-        "虽然存在联系人 {name}，但全局设置不向任何人发送告警 | 请运行 `trunkline set settings global {change}`",
-    ),
     "contact_without_alerts": Text(
         "{name} gets only tests: neither the settings nor an access domain send alerts to it | "
         "run `trunkline set settings global {change}`",
