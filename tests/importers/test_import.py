@@ -53,6 +53,8 @@ def test_servers_get_a_monitor_where_the_provider_has_none():
     assert {(monitor["protocol"], monitor["port"]) for monitor in monitors} == {("https", 8443)}
     assert {monitor["host"] for monitor in monitors} == {domain["name"] for domain in sections["access_domains"]}
     assert all(len(address["monitors"]) == 1 for address in sections["addresses"])
+    written = {field for body in (*monitors, *sections["access_domains"]) for field in body}
+    assert not written & {"interval", "follow_redirects", "parent_lines", "fail_over_alone"}
 
 
 @pytest.mark.parametrize(

@@ -132,6 +132,8 @@ def test_the_second_plan_is_empty(node, tmp_path):
     assert _plan(node, tmp_path, CONFIG)[1] is None
     assert _addresses(node, "202.96.128.86") == {"127.44.2.3"}  # China Telecom
     assert _addresses(node, "8.8.8.8") == {"198.51.100.1"}
+    domain = _request(node, "/v1/access_domains/www.example.com/A")
+    assert (domain["all_down"], domain["parent_lines"], domain["fail_over_alone"]) == ("all_addresses", False, False)
 
 
 def test_changes_and_deletions(node, tmp_path):

@@ -308,7 +308,7 @@ MONITOR = Layout(
         Field(
             "same_host_only",
             "Follow only redirects to the same host",
-            applies=lambda values: bool(values.get("follow_redirects")),
+            applies=lambda values: bool(values.get("follow_redirects", True)),
         ),
         Field("tls", "Use TLS"),
         Field("verify", "Fail if the certificate is not trusted", applies=_uses_tls),
