@@ -11,6 +11,7 @@ import pytest
 
 from tests.support.processes import CLIENTS, GTM
 from tests.support.releases import ROOT, command_line_of, node_of, source_of
+from trunkline.documents.former_defaults import FORMER_DEFAULTS
 from trunkline.replication.schema import PREVIOUS_RELEASE
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("tutorial", "files")]
@@ -81,12 +82,17 @@ def answers(node, name):
 
 
 def stored(gtm):
-    """All objects. Of the times that depend on the clock, it says only whether they are set."""
+    """All objects. Of the times that depend on the clock, it says only whether they are set.
 
-    def without_times(body):
-        return body | {field: bool(body[field]) for field in ("since", "expires") if field in body}
+    The previous release does not send a value that was its default, so fields whose default has changed are left out.
+    """
+    changed_defaults = {field for fields in FORMER_DEFAULTS.values() for field in fields}
 
-    return json.loads(json.dumps(gtm.documents().body), object_hook=without_times)
+    def comparable(body):
+        times = {field: bool(body[field]) for field in ("since", "expires") if field in body}
+        return {field: value for field, value in body.items() if field not in changed_defaults} | times
+
+    return json.loads(json.dumps(gtm.documents().body), object_hook=comparable)
 
 
 def effects_of_script(trunkline, node, gtm):
