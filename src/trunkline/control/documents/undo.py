@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Sequence
 from functools import partial
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 from trunkline.control.documents.authors import as_restorable
 from trunkline.control.documents.change import ConfigChange, Draft
@@ -17,12 +17,11 @@ from trunkline.control.teams.former_owners import FormerOwners
 from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
 from trunkline.documents.drains.overlapping_drains import drains_of, with_only
+from trunkline.documents.editing.merge import merge
 from trunkline.documents.editing.rename import RENAMABLE, RENAMED_ALONG
 from trunkline.documents.kind_names import OPERATIONS, SECTION_OF
-from trunkline.documents.kinds import KINDS
 from trunkline.documents.maintenance import Maintenance
 from trunkline.documents.pool import Address, Override, Pool
-from trunkline.documents.reading.read import read_document
 from trunkline.documents.settings import DEFAULT_SETTINGS, Settings
 from trunkline.documents.silence import Silence
 from trunkline.documents.team import NameOwners, TeamObject
@@ -32,10 +31,7 @@ from trunkline.errors import DocumentError, NotFound, Problem
 from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason
 from trunkline.store.contract import Revision, StoredChange, Write
-from trunkline.store.document_codec import body_of, document_of
-from trunkline.store.json_object import encode
-
-Fields = Mapping[str, Any]
+from trunkline.store.document_codec import document_of
 
 
 class _Versions(NamedTuple):
@@ -49,7 +45,7 @@ class _Versions(NamedTuple):
 async def undo(node: Node, revision: Revision) -> ConfigChange:
     """Reverts the changes of that write. Raises NotFound if it is not in the history.
 
-    The undo keeps later changes to other fields and to other records of a zone. It is refused with DocumentError if
+    The undo keeps later changes to other fields, members and record sets. It is refused with DocumentError if
     later writes changed the same fields, if later writes need what this write created, or if nothing is left to undo.
     """
     await wait_for_unknown_revision(node, revision)
@@ -225,72 +221,7 @@ def _merge(key: Key, versions: _Versions, present: Config) -> Document:
     is_handed_over = isinstance(after, TeamObject) and isinstance(now, TeamObject) and after.team != now.team
     if before is None or after is None or is_handed_over:
         raise DocumentError([Problem(source, "", changed_later)])
-    revert = _revert_settings if kind == Settings.kind else _revert_fields
-    fields, conflicts = revert(body_of(before), body_of(after), body_of(now))
-    if conflicts:
-        raise DocumentError([Problem(source, field, changed_later) for field in conflicts])
-    return read_document(KINDS[kind], fields, lambda path: source)
-
-
-def _revert_fields(before: Fields, after: Fields, now: Fields) -> tuple[Fields, list[str]]:
-    """Reverts the fields that the write changed. Returns all fields, and the names of the conflicting fields, which a
-    later write has set to a third value."""
-    fields = dict(now)
-    conflicts = []
-    for name in {**before, **after}:
-        if before.get(name) in (after.get(name), now.get(name)):
-            continue  # the write did not change this field, or it already has its old value again
-        if now.get(name) == after.get(name):  # no later write has changed this field
-            fields.pop(name, None)
-            if name in before:
-                fields[name] = before[name]
-            continue
-        records = None
-        if name == "records":
-            records = _revert_records(before.get(name, ()), after.get(name, ()), now.get(name, ()))
-        if records is None:
-            conflicts.append(name)
-        else:
-            fields[name] = records
-    return fields, conflicts
-
-
-def _revert_settings(before: Fields, after: Fields, now: Fields) -> tuple[Fields, list[str]]:
-    """Like `_revert_fields`, but each field in a group of settings, such as `dns.nsid`, counts on its own."""
-    reverted, conflicting_names = _revert_fields(before, after, now)
-    fields = dict(reverted)
-    conflicts = []
-    for name in conflicting_names:
-        groups = [version.get(name, {}) for version in (before, after, now)]
-        if all(isinstance(group, Mapping) for group in groups):
-            fields[name], inner_conflicts = _revert_fields(*groups)
-            conflicts += [f"{name}.{inner}" for inner in inner_conflicts]
-        else:
-            conflicts.append(name)
-    return fields, conflicts
-
-
-def _revert_records(before: Sequence[Fields], after: Sequence[Fields], now: Sequence[Fields]) -> list[Fields] | None:
-    """The present records without the changes of the write; None if later writes changed the same record sets."""
-    old = _by_text(before)
-    new = _by_text(after)
-    present = _by_text(now)
-    added = {text: record for text, record in new.items() if text not in old}
-    removed = [record for text, record in old.items() if text not in new and text not in present]
-    added_later = [record for text, record in present.items() if text not in new and text not in old]
-
-    changed_sets = {_name_and_type(record) for record in (*removed, *added.values())}
-    if any(_name_and_type(record) in changed_sets for record in added_later):
-        return None
-    if removed and not added.keys() <= present.keys():  # the write replaced records, and a replacement is gone
-        return None
-    remaining = [record for text, record in present.items() if text not in added]
-    return remaining + removed
-
-
-def _by_text(records: Iterable[Fields]) -> dict[str, Fields]:
-    return {encode(record): record for record in records}
-
-
-def _name_and_type(record: Fields) -> tuple[object, object]:
-    return record.get("name"), record.get("type")
+    merged = merge(after, before, now)
+    if merged.mine is None or not merged.is_clean:
+        raise DocumentError([Problem(source, conflict.field, changed_later) for conflict in merged.conflicts])
+    return merged.mine
