@@ -66,7 +66,7 @@ def test_later_changes_of_other_records_stay(gtm: Client) -> None:
     first = write(www=2, new=6)
     second = write(www=2, new=6, mail=3)
     write(www=2, new=6, mail=4)
-    assert "records: it was changed again later" in refusal(gtm, second)
+    assert "mail.example.com A: it was changed again later" in refusal(gtm, second)
     gtm.undo(first)
     documents = {
         record["name"]: record["data"]

@@ -81,7 +81,7 @@ def test_a_server_with_one_failing_monitor_is_on_home_and_its_form_can_take_it_o
             monitor("shop", protocol="http", port=free_port(), **common),
         ]
     )
-    client.patch("address", "server-unicom", {"monitors": ["port", "shop"]})
+    client.patch("address", "server-unicom", {"monitors": ["port", "shop"], "judgement": "any_ok"})
     problem = visit("/").locator(".problem-list > li")
     expect(problem).to_contain_text(re.compile(f"{t('Failing server')}.*server-unicom.*shop.*{t('at least one')}"))
     expect(problem).to_contain_text({"en": "still get ", "zh": "仍然解析到 "}[t.language] + "server-unicom")

@@ -20,11 +20,14 @@ from trunkline.console.drafts.draft import (
     with_members,
 )
 from trunkline.documents.document import Document
+from trunkline.documents.field_change import FieldChange
 from trunkline.documents.pool import Override, Pool
 from trunkline.errors import DocumentError
 
 POOL = Pool(name="Mobile", policy="sequence")
 ID = ("pool", "Mobile")
+THEIRS = Pool(name="Mobile", policy="round_robin", remark="theirs")
+CONFLICT = {ID: (FieldChange("policy", "round_robin", "weight"),)}
 
 orders = st.lists(st.text(min_size=1, max_size=3), min_size=1, max_size=6, unique=True)
 
@@ -93,9 +96,10 @@ def test_writes_of_others_to_other_documents_are_no_conflict() -> None:
     assert draft.conflicts(world(POOL, changed(POOL, name="Telecom"), revision=9)) == {}
 
 
-def test_writes_of_others_to_a_drafted_document_are_a_conflict_with_its_fields() -> None:
+def test_only_another_value_of_a_drafted_field_or_a_deletion_is_a_conflict() -> None:
     draft = Draft().with_document(world(POOL), changed(POOL, policy="weight"))
-    assert draft.conflicts(world(changed(POOL, remark="theirs"))) == {ID: ("remark",)}
+    assert draft.conflicts(world(changed(POOL, remark="theirs"))) == {}
+    assert draft.conflicts(world(THEIRS)) == CONFLICT
     assert draft.conflicts(world()) == {ID: ()}
 
 
@@ -107,9 +111,14 @@ def test_keeping_own_changes_overwrites_only_the_own_fields() -> None:
     assert again.changes[ID].after == changed(POOL, remark="theirs", policy="weight")
 
 
+def test_using_their_version_keeps_the_own_changes_of_other_fields() -> None:
+    draft = Draft().with_document(world(POOL), changed(POOL, policy="weight", enabled=False))
+    assert draft.rebased_on(world(THEIRS), keeps_mine=False).documents() == [changed(THEIRS, enabled=False)]
+
+
 def test_equal_writes_of_others_end_the_draft() -> None:
     draft = Draft().with_document(world(POOL), changed(POOL, policy="weight"))
-    assert not draft.rebased_on(world(changed(POOL, policy="weight"))).changes
+    assert not draft.following(world(changed(POOL, policy="weight"))).changes
 
 
 def test_keeping_own_changes_restores_a_deleted_document() -> None:
@@ -129,8 +138,8 @@ def test_changes_that_exclude_each_other_are_not_combined() -> None:
     draft = Draft().with_document(
         world(parse_document("monitor", web)), parse_document("monitor", web | {"timeout": 9})
     )
-    with pytest.raises(DocumentError, match="monitor web"):
-        draft.rebased_on(world(parse_document("monitor", web | {"interval": 6})))
+    conflicts = draft.conflicts(world(parse_document("monitor", web | {"interval": 6})))
+    assert conflicts == {("monitor", "web"): (FieldChange("interval", 6, 10), FieldChange("timeout", 5, 9))}
 
 
 def test_a_draft_that_was_saved_with_some_fields_only_is_restored() -> None:
@@ -143,19 +152,18 @@ def test_an_invalid_document_in_a_saved_draft_is_left_out() -> None:
     assert Draft.from_json(saved).documents() == [Pool(name="two")]
 
 
-def test_writes_since_a_form_was_opened_are_a_conflict() -> None:
+def test_writes_since_a_form_was_opened_are_merged() -> None:
     begun = Draft().original(world(POOL), ID)
     theirs = changed(POOL, remark="theirs")
     draft = Draft().with_change(DocumentEdit(begun, changed(POOL, policy="weight")))
-    assert draft.conflicts(world(theirs)) == {ID: ("remark",)}
-    assert draft.rebased_on(world(theirs)).changes[ID].after == changed(theirs, policy="weight")
+    assert draft.following(world(theirs)).changes[ID].after == changed(theirs, policy="weight")
 
 
 def test_a_restored_draft_is_unchanged_and_has_conflicts_with_later_writes() -> None:
     draft = Draft().with_document(world(POOL), changed(POOL, policy="weight"))
     again = Draft.from_json(json.loads(json.dumps(draft.to_json())))
     assert again == draft
-    assert again.conflicts(world(changed(POOL, remark="theirs"))) == {ID: ("remark",)}
+    assert again.conflicts(world(THEIRS)) == CONFLICT
     assert Draft().to_json() is None
     assert Draft.from_json(None) == Draft()
 
@@ -164,8 +172,8 @@ def test_applied_documents_leave_the_draft_and_conflicts_remain() -> None:
     other = changed(POOL, name="Telecom")
     draft = Draft().with_document(world(POOL, other), changed(POOL, policy="weight"))
     draft = draft.with_document(world(POOL, other), changed(other, policy="weight"))
-    now = world(changed(POOL, policy="weight"), changed(other, remark="theirs"))
-    assert draft.without_applied(now).conflicts(now) == {("pool", "Telecom"): ("remark",)}
+    now = world(changed(POOL, policy="weight"), changed(other, policy="round_robin"))
+    assert draft.following(now) == draft.without(ID)
 
 
 def test_changes_that_were_added_during_a_write_stay_in_the_draft() -> None:

@@ -162,9 +162,9 @@ def test_concurrent_edits_of_a_pool_conflict_and_lose_no_change(open_page: Open,
     agree(ann)
     expect(ann.get_by_text("Applied as revision")).to_be_visible()
     agree(bob)
-    expect(bob.get_by_text("Another user changed this")).to_be_visible()
     expect(bob.get_by_role("region", name="Draft")).to_contain_text(
-        "Changed by another user in the meantime: Pool Mobile: Remark changed"
+        f"{client.me().name} has changed Pool Mobile in the meantime: "
+        "remark is now as ann says, and yours is as bob says"
     )
     assert client.get("pool", "Mobile").body["remark"] == "as ann says"
     bob.get_by_role("button", name="Keep my changes").click()
@@ -174,7 +174,7 @@ def test_concurrent_edits_of_a_pool_conflict_and_lose_no_change(open_page: Open,
     assert client.get("pool", "Mobile").body["remark"] == "as bob says"
 
 
-def test_writes_of_others_while_a_form_is_open_are_a_conflict(open_page: Open, client: Client) -> None:
+def test_writes_of_others_while_a_form_is_open_are_kept(open_page: Open, client: Client) -> None:
     page = open_page(CANVAS)
     choose(page, "Pools", "Global").get_by_role("button", name="Edit …").click()
     form = page.get_by_role("dialog", name="Edit Global")
@@ -183,9 +183,6 @@ def test_writes_of_others_while_a_form_is_open_are_a_conflict(open_page: Open, c
     client.patch("pool", "Global", {"enabled": False})
     expect(card(page, "Pools", "Global")).to_contain_text("Disabled")
     form.get_by_role("button", name="Save to draft").click()
-    expect(page.get_by_text("Changed by another user in the meantime: Pool Global: was disabled")).to_be_visible()
-    expect(page.get_by_role("button", name="Review and apply")).to_have_count(0)
-    page.get_by_role("button", name="Keep my changes").click()
     page.get_by_role("button", name="Review and apply").dblclick()
     expect(plan(page)).to_have_count(1)
     agree(page)

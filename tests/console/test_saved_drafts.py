@@ -40,7 +40,7 @@ def test_changes_of_others_to_drafted_records_are_conflicts() -> None:
     now = body({**OTHER, "data": ["192.0.2.5"]}, {"name": "new", "type": "A", "data": ["192.0.2.4"]})
     now["records"] = [record for record in now["records"] if record["name"] != WWW["name"]]
     again, clashes = ZoneDraft.of(Zone.model_validate(now), 9).with_saved_changes(drafted())
-    assert sorted(clashes) == ["new A", "other A", "www A"]
+    assert [clash.field for clash in clashes] == ["new.example.com A", "other.example.com A", "www.example.com A"]
     assert marks(again) == {"new A": "changed", "www A": "new", "other A": "deleted"}
 
 
@@ -76,9 +76,7 @@ def test_drafts_remain_after_a_reload_and_a_restart_of_the_console(
     with running_console(node, tmp_path) as url:
         Console(url).go(page, "/")
         page.get_by_role("link", name="gtm.example.com/A").click()
-        expect(
-            page.get_by_text("Changed by another user in the meantime: Access domain gtm.example.com/A")
-        ).to_be_visible()
+        expect(page.get_by_text("Draft, not applied yet: Access domain gtm.example.com/A")).to_be_visible()
         page.get_by_role("button", name="Discard").click()
         expect(page.get_by_role("button", name="Discard")).to_be_hidden()  # leaving at once could lose the click
         Console(url).go(page, "/zones/example.com")

@@ -163,19 +163,19 @@ def test_a_setting_is_refused_at_its_field_and_concurrent_changes_conflict(
 ) -> None:
     page = open_page("/settings?part=general")
     other = open_page("/settings?part=general")
-    for one in (page, other):
+    for one, seconds in ((page, "20"), (other, "30")):
         one.get_by_text("DNS server", exact=True).click()
         one.get_by_label("TCP idle timeout (seconds)").fill("0")
         one.get_by_text("DNS server", exact=True).click()  # the error must unfold it again
         one.get_by_role("button", name="Preview").click()
         expect(one.get_by_role("alert").filter(has_text="1 or more")).to_be_visible()
-        one.get_by_label("TCP idle timeout (seconds)").fill("20")
-        one.get_by_role("button", name="Preview").click()
-        expect(one.get_by_role("dialog").get_by_role("heading", name="Preview changes")).to_be_visible()
-        one.get_by_label("Reason (saved in the history)").fill("slow clients")
-        one.get_by_role("button", name="Apply").click()
-        expect(one.get_by_role("dialog")).to_have_count(0)
-    expect(other.get_by_role("alert").filter(has_text="Another user changed this")).to_be_visible()
+        one.get_by_label("TCP idle timeout (seconds)").fill(seconds)
+    page.get_by_role("button", name="Preview").click()
+    page.get_by_label("Reason (saved in the history)").fill("slow clients")
+    page.get_by_role("button", name="Apply").click()
+    expect(page.get_by_text("Applied as revision")).to_be_visible()
+    other.get_by_role("button", name="Preview").click()
+    expect(other.get_by_role("alert").filter(has_text="is now 20, and yours is 30")).to_be_visible()
     expect(page.get_by_label("TCP idle timeout (seconds)")).to_have_value("20")
     expect(page.locator("summary", has_text="DNS server")).to_contain_text("1 not at the default")
     with api(console) as admin:

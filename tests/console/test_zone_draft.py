@@ -78,6 +78,17 @@ def test_rows_are_added_changed_deleted_and_restored() -> None:
 
 
 @pytest.mark.parametrize(
+    ("is_deleted", "expected"),
+    [(False, ("60", "192.0.2.1\n192.0.2.2\n192.0.2.3")), (True, ("", "192.0.2.2\n192.0.2.3"))],
+)
+def test_a_second_row_for_a_name_and_type_joins_the_first(is_deleted: bool, expected: tuple[str, str]) -> None:
+    before, number = (draft().with_row(2, None) if is_deleted else draft()).with_new_row(RecordInput())
+    after, target = before.with_saved_row(number, RecordInput("WWW.example.com.", "a", "", "192.0.2.2\n192.0.2.3"))
+    assert (target, after.changes) == (2, 1)
+    assert (after.row(2).shown.ttl, after.row(2).shown.data) == expected
+
+
+@pytest.mark.parametrize(
     ("field", "location"),
     [
         ("records.0.data.1", (3, "data")),

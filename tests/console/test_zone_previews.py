@@ -13,9 +13,11 @@ from tests.console.console_server import TutorialConsole
 from tests.console.steps import serious
 from tests.console.translated_steps import CLIENT, agree, button, in_both_languages, preview, toast
 from tests.support.given import address, override, pool, records, zone
-from trunkline.console.drafts.summary import past_change, planned_change
+from trunkline.console.console_state import DocumentId
+from trunkline.console.drafts.summary import conflict_text, planned_change
 from trunkline.console.i18n import Translator
 from trunkline.documents.document import Document
+from trunkline.documents.field_change import FieldChange
 
 
 @in_both_languages
@@ -77,15 +79,6 @@ def test_an_import_deletes_records_only_if_the_user_chooses_that(
     assert answers == [{"192.0.2.1"}, {"192.0.2.2"}, {"192.0.2.2"}]
 
 
-@in_both_languages
-def test_the_bar_says_that_a_pool_will_be_disabled(open_page: Open, t: Translator) -> None:
-    page = open_page("/pools/Telecom", locale=t.language)
-    button(page, t("Disable")).click()
-    button(preview(page, t), t("Back")).click()
-    text = {"en": "Pool Telecom: will be disabled", "zh": "地址池 Telecom：将被停用"}[t.language]
-    expect(page.get_by_role("region", name=t("Draft"))).to_contain_text(text)
-
-
 @pytest.mark.parametrize(
     ("before", "after", "text"),
     [
@@ -99,6 +92,10 @@ def test_a_draft_is_described_by_its_effect(before: Document | None, after: Docu
     assert planned_change(Translator(), before, after) == text
 
 
-def test_changes_of_others_are_described_as_done() -> None:
-    assert past_change(Translator(), "pool", "P", pool("P"), pool("P", enabled=False)) == "Pool P: was disabled"
-    assert past_change(Translator(), "pool", "P", pool("P"), None) == "Pool P: was deleted"
+def test_a_conflict_is_described_with_its_author_and_both_values() -> None:
+    id = DocumentId("pool", "P")
+    weight = FieldChange("addresses.a.weight", 8, 7)
+    assert conflict_text(Translator(), id, [weight], "bob") == (
+        "bob has changed Pool P in the meantime: address a weight is now 8, and yours is 7."
+    )
+    assert conflict_text(Translator(), id, [], "bob") == "bob has deleted Pool P in the meantime."

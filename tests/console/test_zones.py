@@ -112,14 +112,13 @@ def test_concurrent_edits_of_a_zone_conflict_and_keep_the_input(open_page: Open,
     field(one, "Value").fill("127.0.0.2")
     one.get_by_role("button", name="Save").click()
     apply(one)
-    expect(other.get_by_text("Another user has changed this zone")).to_be_visible()
     expect(field(other, "Value")).to_have_value("127.0.0.3")
     other.get_by_role("button", name="Save").click()
     expect(other.get_by_text("Changes in the draft: 1")).to_be_visible()
+    expect(other.get_by_text("ns1.example.com A is now 127.0.0.2, and yours is 127.0.0.3")).to_be_visible()
     expect(other.get_by_role("button", name="Review and apply")).to_be_hidden()
     assert console.tutorial.node.ask("192.0.2.99", "ns1.example.com") == {"127.0.0.2"}
     other.get_by_role("button", name="Keep my changes").click()
-    expect(other.get_by_text("your draft would replace it: ns1 A")).to_be_visible()
     other.get_by_role("button", name="Review and apply").click()
     expect(other.get_by_role("dialog")).to_contain_text("127.0.0.2 → 127.0.0.3")
     with console.tutorial.node.client() as client:

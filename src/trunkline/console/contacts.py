@@ -13,9 +13,10 @@ from functools import partial
 from nicegui import ui
 
 from trunkline.client import Client, Json
-from trunkline.console.console_state import ConsoleState, stored_document
-from trunkline.console.drafts.draft import values_of
-from trunkline.console.forms.document import edit_document
+from trunkline.console.console_state import ConsoleState, DocumentId
+from trunkline.console.drafts.draft import DocumentEdit, Draft, parse_document, values_of
+from trunkline.console.drafts.writing import write_draft
+from trunkline.console.forms.document import delete_document, edit_document
 from trunkline.console.i18n import LANGUAGES, Translator
 from trunkline.console.labels.setting_labels import EVENTS
 from trunkline.console.page import PageContext
@@ -24,24 +25,17 @@ from trunkline.console.parts.fields import Fields
 from trunkline.console.parts.markup import Markup, MarkupElement, facts, html_tag, item, span, with_note
 from trunkline.console.parts.state import State, chip
 from trunkline.console.parts.widgets import Text, named, on_page, row_button, title_row
-from trunkline.console.previews.confirm import confirm_by_name
 from trunkline.console.teams import draw_team_choice, with_team
 from trunkline.documents.contact_group import Channel, ContactGroup, Severity
-from trunkline.documents.reading.read import read_data
-from trunkline.documents.settings import Settings
+from trunkline.documents.settings import DEFAULT_SETTINGS, Settings
 from trunkline.documents.values.alert_services import CHATS, MAIL, WEBHOOK, channel_url, describe
-from trunkline.errors import Conflict
 from trunkline.reasons.reason import Reason
-from trunkline.results.documents import ApplyResult
 from trunkline.results.logs import DeliveryResult
 
 NEW_CHANNEL = Channel.model_construct()
 
 SENT = State("ok", "check_circle", "Sent")
 FAILED = State("down", "cancel", "Failed")
-
-MAX_WRITE_ATTEMPTS = 3
-"""How often a write is attempted if it conflicts with writes of other documents."""
 
 
 class Contacts:
@@ -86,7 +80,7 @@ class Contacts:
         t = self._t
         with ui.element("td").classes("receives") as receives:
             receives.props["data-title"] = t("For all access domains")
-            switch = ui.switch(on_change=on_page(lambda event: self._switch(name, event.value))).props("dense")
+            switch = ui.switch(on_change=on_page(lambda event: self._switch(name, event.sender))).props("dense")
             named(switch, t("{name} receives alerts for all access domains", name=name))
         with ui.element("td").classes("number"):
             row_button(t("Test {name}", name=name), partial(self._test, name), t("Test"))
@@ -94,23 +88,24 @@ class Contacts:
             row_button(t("Delete {name}", name=name), partial(self._delete, name), t("Delete"))
         return lambda group: switch.set_value(self._is_alerted(name)).set_enabled(not group.team)
 
-    async def _switch(self, name: str, alerted: bool) -> None:
+    async def _switch(self, name: str, switch: ui.switch) -> None:
         """Saves the new position of a group's switch.
 
         This method is also called when an update of the page moves the switch. In that case the node already has the
         new value, so nothing is written.
         """
+        alerted = switch.value
         if alerted != self._is_alerted(name):
-            await self._ctx.try_call(set_alerted, self._ctx.client, name, alerted)
+            ctx = self._ctx
+            reason = Reason("change_contact_alerted" if alerted else "change_contact_not_alerted", name=name)
+            if not await write_draft(ctx, await _alerting(ctx, name, alerted=alerted), str(reason), ctx.t("Save")):
+                switch.set_value(not alerted)
 
     async def _test(self, name: str) -> None:
         await self._results.follow(self._ctx.call(self._ctx.client.test_contact_group, name))
 
     async def _delete(self, name: str) -> None:
-        t = self._t
-        warning = t("It no longer receives alerts.")
-        if await confirm_by_name(t, t("Delete {name}", name=name), warning, name, t("Delete")):
-            await self._ctx.try_call(remove_contact, self._ctx.client, name)
+        await delete_document(self._ctx, ContactGroup.kind, name, self._t("It no longer receives alerts."))
 
 
 def _listed_groups(state: ConsoleState) -> Sequence[str] | None:
@@ -142,9 +137,8 @@ async def edit_group(ctx: PageContext, name: str = "") -> None:
             **read_team(),
         }
 
-    saved = await edit_document(ctx, ContactGroup, name, t("New contact"), draw)
-    if isinstance(saved, ContactGroup) and not name and not saved.team and _listed_groups(ctx.state) is not None:
-        await ctx.try_call(set_alerted, ctx.client, saved.name, alerted=True)
+    complete = None if name else partial(with_all_alerts, ctx)
+    await edit_document(ctx, ContactGroup, name, t("New contact"), draw, complete=complete)
 
 
 @dataclass(frozen=True, slots=True)
@@ -341,41 +335,24 @@ class SendResults(MarkupElement):
         )
 
 
-def set_alerted(client: Client, name: str, alerted: bool, new: Json = None) -> ApplyResult:
-    """Sets whether a contact group receives all alerts, or only the alerts of access domains that name the group.
-
-    `new` is the JSON of a new group, which is then saved in the same write. If another write changes documents
-    meanwhile, this function tries again.
-    """
-    if new:
-        reason = str(Reason("change_new_contact"))
-    elif alerted:
-        reason = str(Reason("change_contact_alerted", name=name))
-    else:
-        reason = str(Reason("change_contact_not_alerted", name=name))
-
-    def write() -> ApplyResult:
-        fetched = client.list("settings")
-        settings = stored_document(Settings, fetched.body[0]) if fetched.body else Settings()
-        sections = {"contact_groups": [new] if new else []}
-        if settings.alert_groups is not None or not alerted:  # the default includes a new group
-            former = _default_groups(client) if settings.alert_groups is None else settings.alert_groups
-            groups = [group for group in former if group != name]
-            if alerted:
-                groups.append(name)
-            sections["settings"] = [values_of(settings) | {"alert_groups": groups}]
-        documents = [entry.document for entry in read_data(sections)]
-        return client.apply(documents, why=reason, expected=fetched.revision)
-
-    for _ in range(MAX_WRITE_ATTEMPTS - 1):
-        with suppress(Conflict):
-            return write()
-    return write()  # the last attempt may raise Conflict
+async def with_all_alerts(ctx: PageContext, draft: Draft) -> Draft:
+    """Lets the draft's new contact group receive the alerts of all access domains. Only a shared group can."""
+    (group,) = draft.documents()
+    if isinstance(group, ContactGroup) and not group.team:
+        return draft | await _alerting(ctx, group.name, alerted=True)
+    return draft
 
 
-def remove_contact(client: Client, name: str) -> ApplyResult:
-    """Deletes a contact group. If access domains still name the group, changes nothing and raises StillReferenced."""
-    referring_kinds = {referrer.kind for referrer in client.references("contact_group", name).referrers}
-    if referring_kinds == {"settings"}:  # only the list of groups that receive all alerts names it
-        set_alerted(client, name, alerted=False)
-    return client.delete("contact_group", name)
+async def _alerting(ctx: PageContext, name: str, *, alerted: bool) -> Draft:
+    """The change of the settings after which the group receives all alerts, or only those of access domains that name
+    it."""
+    id = DocumentId.of(DEFAULT_SETTINGS)
+    settings = (await ctx.read_documents([id])).of_kind(Settings)[id.key]
+    former = settings.alert_groups
+    if former is None and alerted:  # the default includes a new group
+        return Draft()
+    listed = await ctx.call(_default_groups, ctx.client) if former is None else former
+    groups = [group for group in listed if group != name]
+    if alerted:
+        groups.append(name)
+    return Draft.of(DocumentEdit(settings, parse_document(id.kind, values_of(settings) | {"alert_groups": groups})))

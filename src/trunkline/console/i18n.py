@@ -86,8 +86,8 @@ REASONS: Mapping[str, Mapping[str, str]] = {"en": ENGLISH_REASONS, "zh": CHINESE
 _MARKED_REASONS = {language: marked_templates(language) for language in REASONS}
 
 _OVERTAKEN = frozenset(
-    {"document_exists", "document_changed", "document_deleted", "store_changed", "revision_changed", "changed_by"}
-    | {"draft_outdated", "conflicts_with_newer_write"}
+    {"document_exists", "document_changed", "document_deleted", "store_changed", "revision_changed"}
+    | {"preview_outdated", "conflicts_with_newer_write"}
 )
 """The conflicts in which another write came first. The others have their own remedies."""
 

@@ -20,8 +20,11 @@ from trunkline.console.console_state import (
     DocumentId,
     ObjectStatus,
     row_key,
+    stored_document,
     stored_documents,
 )
+from trunkline.documents.kinds import KINDS
+from trunkline.documents.settings import DEFAULT_SETTINGS
 from trunkline.errors import NotFound
 from trunkline.results.documents import HistoryEntry
 from trunkline.results.logs import LoggedStatus, LoggedTable
@@ -114,16 +117,23 @@ class NodeReader:
         documents = dict(state.documents)
         rows: dict[DocumentId, ObjectStatus] = {}
         revision = state.revision
-        zones = keys_by_kind.pop("zone", ())
+        single_ids = [
+            DocumentId(kind, key)
+            for kind in keys_by_kind.keys() - STATUS_TYPES.keys()
+            for key in keys_by_kind.pop(kind)
+        ]
         for kind, keys in keys_by_kind.items():
             for first in range(0, len(keys), MAX_KEYS_PER_REQUEST):
                 fetched = self._client.dependencies(kind, keys[first : first + MAX_KEYS_PER_REQUEST])
                 documents |= stored_documents(fetched.body.documents)
                 rows |= _rows_by_id(fetched.body.status)
                 revision = fetched.revision
-        for zone in zones:  # the API route for dependencies does not return zones
+        for id in single_ids:  # the API route for dependencies does not return these kinds
+            documents.pop(id, None)
+            if id.kind == DEFAULT_SETTINGS.kind:  # they are stored only after their first change
+                documents[id] = DEFAULT_SETTINGS
             with suppress(NotFound):
-                documents |= stored_documents({"zones": [self._client.get("zone", zone).body]})
+                documents[id] = stored_document(KINDS[id.kind], self._client.get(*id).body)
         return replace(state, revision=revision, documents=documents, rows=rows)
 
     def _read_once(self, read_at: float, cache_key: object, read: Callable[[], T]) -> T:

@@ -98,7 +98,7 @@ async def _review_and_apply(ctx: PageContext, change: FieldChange, examined: int
     with suppress(NotFound):  # settings exist only after their first change
         revision = (await ctx.call(ctx.client.get, change.kind, change.name)).revision
     if revision > examined:
-        raise Conflict(Reason("draft_outdated", revision=revision))
+        raise Conflict(Reason("preview_outdated"))
     arguments = change.kind, change.name, change.values
     plan = await ctx.call(ctx.client.plan_patch, *arguments)
     return await confirm_write(ctx, plan, ctx.client.patch, *arguments, expected=revision)

@@ -118,6 +118,8 @@ class Plan(_Warned):
 
     `price` says what checks would cost the servers. Only the plan of giving a name its own checks has it.
 
+    `digest` identifies the changed objects in their present versions, for the parameter `previewed` of a write.
+
     `warnings` report valid but unusual settings in the changed objects. `warning_reasons` has these warnings as data.
     """
 
@@ -133,6 +135,7 @@ class Plan(_Warned):
     answers_after_rollout: tuple[AnswerChange, ...] = ()
     price: Price = field(default_factory=Price)
     server_of: Mapping[str, str] = field(default_factory=dict)
+    digest: str = ""
     warning_reasons: tuple[Reason, ...] = field(default=(), init=False)
 
     def __post_init__(self) -> None:

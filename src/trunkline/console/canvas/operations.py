@@ -13,7 +13,6 @@ from trunkline.console.drafts.bulk import delete_used_pool
 from trunkline.console.drafts.draft import (
     REFERENCES,
     USER_KINDS,
-    Draft,
     members,
     move_by,
     values_of,
@@ -125,10 +124,8 @@ class OperationButtons:
 
     async def _enable(self, ids: Sequence[DocumentId], enabled: bool) -> None:
         documents = [document for document in map(self._session.document, ids) if document]
-        for document in documents:
-            self._session.change_document(document.model_copy(update={"enabled": enabled}))
         if documents:
-            await self._session.review()
+            await self._session.review(*(document.model_copy(update={"enabled": enabled}) for document in documents))
 
     def _move(self, owner: Document, id: DocumentId, steps: int) -> None:
         reordered = move_by(members(owner), id, steps)
@@ -141,7 +138,7 @@ class OperationButtons:
         plan = await ctx.call(ctx.client.plan_deletion, *target)
         wider_plan = await ctx.call(ctx.client.plan_deletion, *target, with_unused=True)
         if chosen := await confirm_deletion(self._t, name, plan, wider_plan):
-            with as_previewed(chosen.harm):
+            with as_previewed(chosen):
                 await ctx.write(ctx.client.delete, *target, with_unused=chosen is wider_plan)
             deleted = (DocumentId(change.kind, change.key) for change in chosen.documents)
             self._session.replace_draft(self._session.draft.without(*deleted))
@@ -166,7 +163,7 @@ class OperationButtons:
                 return
         plan = await ctx.call(ctx.client.plan_deletion, *id)
         if await confirm_deletion(t, id.key, plan):
-            with as_previewed(plan.harm):
+            with as_previewed(plan):
                 await ctx.write(ctx.client.delete, *id)
             self._session.replace_draft(self._session.draft.without(id))
 
@@ -284,11 +281,8 @@ class FormButtons:
         return host or ""
 
     def _add_to_draft(self, saved: SavedForm | None) -> None:
-        """Adds the changes of a saved form to the draft. If the form has applied them itself, clears the draft."""
-        if saved is None:
-            return
-        if saved.applied is not None:
-            self._session.replace_draft(Draft())
+        """Adds the changes of a saved form to the draft. Does nothing if the form has applied them itself."""
+        if saved is None or saved.applied is not None:
             return
         for change in saved.changes.changes.values():
             self._session.add_change(change)

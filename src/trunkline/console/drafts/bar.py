@@ -43,7 +43,8 @@ class DraftStatus:
     """Describes the conflicting changes of other users."""
     has_changes: bool
     is_outdated: bool
-    """Whether the draft is based on a version that the node no longer has, so that it cannot be applied as it is."""
+    """Whether the draft has conflicts, so that it cannot be applied as it is."""
+    may_keep_mine: bool = True
 
 
 class DraftBar:
@@ -66,7 +67,7 @@ class DraftBar:
         self._bar.set_visibility(bool(status.summary or status.conflict))
         self._summary.set_text(status.summary)
         self._conflict.set_text(status.conflict)
-        self._keep_mine.set_visibility(status.is_outdated)
+        self._keep_mine.set_visibility(status.is_outdated and status.may_keep_mine)
         self._use_theirs.set_visibility(status.is_outdated and self._actions.use_theirs is not None)
         self._discard.set_visibility(status.has_changes)
         self._review.set_visibility(status.has_changes and not status.is_outdated)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 from dataclasses import dataclass, field
+from functools import partial
 
 from nicegui import ui
 
@@ -13,7 +14,7 @@ from trunkline.console.page import PageContext
 from trunkline.console.parts.chips import Chips
 from trunkline.console.parts.fields import MAX_OFFERED_NAMES, Fields, fill_in, read_number
 from trunkline.console.parts.widgets import Text
-from trunkline.console.previews.confirm import confirm_plan
+from trunkline.console.previews.confirm import Proposal, confirm_proposals
 from trunkline.errors import DocumentError, Problem
 from trunkline.reasons.reason import Reason
 from trunkline.results.status import PoolStatus
@@ -40,12 +41,16 @@ async def review_edit(ctx: PageContext, selection: Selection, **changes: Json) -
 
     Only the access domains in the preview are changed, even if others match the filters by the time of the write.
     """
-    target = {"keys": selection.keys, "without": selection.without, "by_name": True}
-    plan = await ctx.call(ctx.client.plan_edit, target | changes, **selection.filters)
-    keys = [change.key for change in plan.documents if change.kind == "access_domain"]
-    edit = {"keys": keys, **changes}
-    applied = await confirm_plan(ctx.t, plan, lambda reason: ctx.write(ctx.client.edit_many, edit, why=reason))
+    applied = await confirm_proposals(ctx, partial(plan_edit, ctx, selection, changes))
     return None if applied is None else True
+
+
+async def plan_edit(ctx: PageContext, selection: Selection, changes: Mapping[str, Json]) -> Proposal:
+    """The proposal to change the selected access domains. Raises TrunklineError."""
+    target = {"keys": selection.keys, "without": selection.without, "by_name": True}
+    plan = await ctx.call(ctx.client.plan_edit, {**target, **changes}, **selection.filters)
+    keys = [change.key for change in plan.documents if change.kind == "access_domain"]
+    return Proposal.of_call(ctx, plan, partial(ctx.client.edit_many, {"keys": keys, **changes}))
 
 
 async def change_ttl(ctx: PageContext, selection: Selection) -> bool | None:

@@ -12,6 +12,8 @@ from trunkline.client import Json
 from trunkline.console.console_state import ConsoleState, DocumentId, stored_document
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.document import Document
+from trunkline.documents.editing.merge import Merge, merge
+from trunkline.documents.field_change import FieldChange
 from trunkline.documents.kinds import KINDS
 from trunkline.documents.pool import Address, Pool
 from trunkline.documents.reading.read import read_document
@@ -39,13 +41,9 @@ class DocumentEdit:
         """Names of the changed top-level fields."""
         return changed_fields(values_of(self.before), values_of(self.after))
 
-    def values_on(self, current: Document | None) -> dict[str, Json]:
-        """The content of `current`, another version of the document, with this change's fields applied on top."""
-        fields = self.fields
-        base = values_of(current or self.after)
-        unchanged = {name: value for name, value in base.items() if name not in fields}
-        changed = {name: value for name, value in values_of(self.after).items() if name in fields}
-        return unchanged | changed
+    def merged_with(self, current: Document | None) -> Merge:
+        """This change together with those that have led to `current`, another version of the document."""
+        return merge(self.before, self.after, current)
 
 
 @dataclass(frozen=True, slots=True)
@@ -86,34 +84,48 @@ class Draft:
         drafted = {id: change.after for id, change in self.changes.items()}
         return replace(state, documents={**state.documents, **drafted})
 
-    def conflicts(self, state: ConsoleState) -> dict[DocumentId, tuple[str, ...]]:
-        """The documents of the draft that other users have changed since they were drafted.
+    @classmethod
+    def of(cls, *changes: DocumentEdit) -> Draft:
+        """A draft of these changes."""
+        return cls({DocumentId.of(change.after): change for change in changes})
 
-        Each has the fields that the other users changed, or an empty tuple if they deleted the document.
-        """
-        conflicts: dict[DocumentId, tuple[str, ...]] = {}
+    def taken_names(self, state: ConsoleState) -> list[DocumentId]:
+        """The new documents whose names the node has already."""
+        return [id for id, change in self.changes.items() if change.before is None and id in state.documents]
+
+    def conflicts(self, state: ConsoleState) -> dict[DocumentId, tuple[FieldChange, ...]]:
+        """The fields to which others have given another value than the draft, by document. A document that they have
+        deleted has no fields."""
+        merges = {id: change.merged_with(state.documents.get(id)) for id, change in self.changes.items()}
+        return {id: merged.conflicts for id, merged in merges.items() if not merged.is_clean}
+
+    def rebased_on(self, state: ConsoleState, *, keeps_mine: bool = True) -> Draft:
+        """These changes on the node's documents. `keeps_mine` decides the conflicts."""
+        changes = []
         for id, change in self.changes.items():
             current = state.documents.get(id)
-            if current != change.before:
-                conflicts[id] = DocumentEdit(change.before, current).fields if current else ()
-        return conflicts
+            merged = change.merged_with(current)
+            if document := merged.mine if keeps_mine else merged.theirs:
+                changes.append(DocumentEdit(current, document))
+        return Draft.of(*changes)
 
-    def rebased_on(self, state: ConsoleState) -> Draft:
-        """A draft with these changes on the node's current documents. Raises DocumentError if a document is invalid
-        in combination with the changes of other users."""
-        draft = Draft()
-        for id, change in self.changes.items():
-            values = change.values_on(state.documents.get(id))
-            draft = draft.with_document(state, parse_document(change.after.kind, values))
+    def following(self, state: ConsoleState) -> Draft:
+        """This draft with the changes of others, and without what the node already has. A document with a conflict
+        stays as it is."""
+        conflicts = self.conflicts(state)
+        draft = self
+        for change in self.without(*conflicts).rebased_on(state).changes.values():
+            draft = draft.with_change(change)
         return draft
 
-    def without_applied(self, state: ConsoleState) -> Draft:
-        """This draft without the documents that the node already has in this form."""
-        return Draft({id: change for id, change in self.changes.items() if state.documents.get(id) != change.after})
-
     def without_changes_of(self, other: Draft) -> Draft:
-        """This draft without the changes that the other draft has in the same form."""
-        return Draft({id: change for id, change in self.changes.items() if other.changes.get(id) != change})
+        """This draft without the changes that the other draft contains."""
+        contained = []
+        for id in self.changes.keys() & other.changes.keys():
+            result = other.changes[id].after
+            if self.changes[id].merged_with(result) == Merge(result, result):
+                contained.append(id)
+        return self.without(*contained)
 
     def to_json(self) -> Json | None:
         """JSON for `from_json`; None for an empty draft."""

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Callable, Collection
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import replace
+from functools import partial
 
 from nicegui import ui
 
@@ -11,14 +13,14 @@ from trunkline.console.console_state import ConsoleState, DocumentId
 from trunkline.console.drafts.bar import DraftActions, DraftBar, DraftStatus
 from trunkline.console.drafts.draft import DocumentEdit, Draft, members
 from trunkline.console.drafts.storage import StoredDraft
-from trunkline.console.drafts.summary import past_change, planned_change
+from trunkline.console.drafts.summary import planned_change
+from trunkline.console.drafts.writing import DraftConflict, describe_conflicts, plan_draft
 from trunkline.console.page import PageContext
 from trunkline.console.parts.formatting import object_path
 from trunkline.console.parts.refresh import DocumentUpdates, RefreshTask
-from trunkline.console.previews.confirm import confirm_plan
+from trunkline.console.previews.confirm import Proposal, confirm_proposals
 from trunkline.documents.document import Document
-from trunkline.errors import Conflict
-from trunkline.reasons.reason import Reason
+from trunkline.documents.field_change import FieldChange
 from trunkline.results.documents import ApplyResult
 
 Update = Callable[[ConsoleState], None]
@@ -42,8 +44,11 @@ class DraftSession:
         self._is_writing = False
         """While the draft is being written, the page is not redrawn, because its buttons would act on the old draft."""
         self._page = ui.context.client
-        actions = DraftActions(self.review, self._discard, self._keep_mine, self._use_theirs)
+        actions = DraftActions(lambda: self.review(), self._discard, self._keep_mine, self._use_theirs)
         self._bar = DraftBar(ctx.t, actions)
+        self._conflicts: Mapping[DocumentId, Sequence[FieldChange]] = {}
+        self._conflict_text = ""
+        self._conflict_reading = RefreshTask(self._describe_conflicts, version={})
         self.tasks: list[RefreshTask] = []
         """Tasks that read the page's other data. They run before the page is sent, and again with each new state."""
 
@@ -53,17 +58,19 @@ class DraftSession:
         await asyncio.gather(*(task.run_once() for task in self.tasks))
 
     def _update_state(self, state: ConsoleState) -> None:
-        """Takes a new state of the node, and drops changes from the draft that the node already has."""
+        """Takes a new state of the node, and merges it into the draft."""
         self.state = state
-        unapplied = self.draft.without_applied(state)
-        if unapplied != self.draft:
-            self.draft = unapplied
-            self._stored.save(unapplied.to_json())
+        merged = self.draft.following(state)
+        if merged != self.draft:
+            self.draft = merged
+            self._stored.save(merged.to_json())
         if not self._is_writing:
             self._redraw()
 
     def _redraw(self) -> None:
-        self._bar.show(self._status())
+        self._conflicts = self.draft.conflicts(self.state)
+        self._conflict_reading.request_for(self._conflicts)
+        self._show_bar()
         for task in self.tasks:
             task.request()
         self._redraw_page()
@@ -94,9 +101,9 @@ class DraftSession:
         """Adds a change from a form.
 
         The change is based on the version that the document had when the form was opened. So if other users have
-        changed the document since then, that shows as a conflict.
+        changed the same fields since then, that shows as a conflict.
         """
-        self.replace_draft(self.draft.with_change(change))
+        self.replace_draft(self.draft.with_change(change).following(self.state))
         self._bar.focus()
 
     def replace_draft(self, draft: Draft) -> None:
@@ -110,79 +117,69 @@ class DraftSession:
         self._redraw()
         self._updates.request()
 
-    async def review(self) -> None:
-        """Shows a preview and applies the draft if the user agrees. A second click during this is ignored."""
+    async def review(self, *documents: Document) -> None:
+        """Shows a preview of the draft as it is now, and applies it if the user agrees. A second click is ignored.
+
+        `documents` are further changes, which are forgotten if the user goes back.
+        """
         if self._is_reviewing:
             return
         self._is_reviewing = True
+        reviewed = self.draft
+        for document in documents:
+            reviewed = reviewed.with_document(self.state, document)
         try:
             with self._page:  # attach dialogs to the page, because the card with the button may no longer exist
-                plan = await self.ctx.call(self.ctx.client.plan, self.draft.documents())
-                await confirm_plan(self.ctx.t, plan, self._write)
+                if reviewed.changes:
+                    await confirm_proposals(self.ctx, partial(self._propose, reviewed, self.draft))
+                else:  # the documents take the draft back
+                    self._discard()
+        except DraftConflict as conflict:  # the bar shows it, and offers both versions
+            self.replace_draft(reviewed | self.draft)
+            await self.ctx.wait_for_revision(conflict.state.revision)
         finally:
             self._is_reviewing = False
             self._bar.focus()
 
-    async def _write(self, reason: str) -> None:
-        written_draft = self.draft
+    async def _propose(self, reviewed: Draft, drafted: Draft) -> Proposal:
+        proposal = await plan_draft(self.ctx, reviewed)
+        return replace(proposal, send=partial(self._send, proposal, drafted))
+
+    async def _send(self, proposal: Proposal, drafted: Draft, reason: str) -> ApplyResult:
         self._is_writing = True
         try:
-            await apply_draft(self.ctx, written_draft, self.state, reason)
+            result = await proposal.send(reason)
         finally:
             self._is_writing = False
             self._redraw()
-        self.replace_draft(self.draft.without_changes_of(written_draft))  # what was added meanwhile stays
+        self.replace_draft(self.draft.without_changes_of(drafted))  # what was added meanwhile stays
+        return result
 
-    def _status(self) -> DraftStatus:
-        conflicts = self.draft.conflicts(self.state)
-        return DraftStatus(
+    def _show_bar(self) -> None:
+        taken = self.draft.taken_names(self.state)
+        status = DraftStatus(
             summary=self._summary(),
-            conflict=self._conflict_text(conflicts),
+            conflict=self._conflict_text if self._conflicts else "",
             has_changes=bool(self.draft.changes),
-            is_outdated=bool(conflicts),
+            is_outdated=bool(self._conflicts),
+            may_keep_mine=not taken,
         )
+        self._bar.show(status)
 
     def _summary(self) -> str:
         t = self.ctx.t
         changes = [planned_change(t, change.before, change.after) for change in self.draft.changes.values()]
         return t("Draft, not applied yet: {what}", what="; ".join(changes)) if changes else ""
 
-    def _conflict_text(self, conflicts: Collection[DocumentId]) -> str:
-        t = self.ctx.t
-        descriptions = []
-        for id in conflicts:
-            original = self.draft.changes[id].before
-            descriptions.append(past_change(t, *id, before=original, current=self.state.documents.get(id)))
-        if not descriptions:
-            return ""
-        return t("Changed by another user in the meantime: {what}", what="; ".join(descriptions))
+    async def _describe_conflicts(self) -> None:
+        self._conflict_text = await describe_conflicts(self.ctx, self._conflicts)
+        self._show_bar()
 
     def _discard(self) -> None:
         self.replace_draft(Draft())
 
     def _keep_mine(self) -> None:
-        self.replace_draft(self.draft.rebased_on(self.state))
+        self.replace_draft(self.draft.rebased_on(self.state).following(self.state))
 
     def _use_theirs(self) -> None:
-        self.replace_draft(self.draft.without(*self.draft.conflicts(self.state)))
-
-
-MAX_ATTEMPTS = 5
-"""The maximum number of attempts to write a draft while other users keep writing other documents."""
-
-
-async def apply_draft(ctx: PageContext, draft: Draft, state: ConsoleState, reason: str) -> ApplyResult:
-    """Writes the draft. Raises Conflict if other users changed the same documents; tries again if they changed only
-    other documents."""
-    for _ in range(MAX_ATTEMPTS):
-        if draft.conflicts(state):
-            break
-        try:
-            return await ctx.write(ctx.client.apply, draft.documents(), why=reason, expected=state.revision)
-        except Conflict:
-            state = await ctx.read_documents(draft.used())
-    # The loops raise at the first conflicting document that has a history, and name its last write.
-    for kind, key in draft.conflicts(state):
-        for write in await ctx.call(ctx.client.history, kind, key, limit=1, changes=1):
-            raise Conflict(Reason("changed_by", by=write.by, name=key, revision=write.revision, why=write.why or None))
-    raise Conflict(Reason("draft_outdated", revision=state.revision))
+        self.replace_draft(self.draft.rebased_on(self.state, keeps_mine=False).following(self.state))

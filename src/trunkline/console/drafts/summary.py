@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 
 from trunkline.client import Json
+from trunkline.console.console_state import DocumentId
 from trunkline.console.drafts.draft import changed_fields, values_of
 from trunkline.console.i18n import Translator
 from trunkline.console.labels.field_names import translated_change
@@ -13,6 +14,9 @@ from trunkline.documents.document import Document
 from trunkline.documents.editing.differences import value_text
 from trunkline.documents.field_change import FieldChange
 from trunkline.documents.pool import Override
+
+MAX_CONFLICTS = 5
+"""The most fields of one document that a conflict lists."""
 
 
 def planned_change(t: Translator, before: Document | None, after: Document) -> str:
@@ -26,13 +30,24 @@ def planned_change(t: Translator, before: Document | None, after: Document) -> s
     return _titled(t, after.kind, after.key, effect)
 
 
-def past_change(t: Translator, kind: str, key: str, before: Document | None, current: Document | None) -> str:
-    """What another user did: `Pool Mobile: was disabled`."""
-    if before and current:
-        effect = past_fields(t, kind, values_of(before), values_of(current))
-    else:
-        effect = t("was created" if current else "was deleted")
-    return _titled(t, kind, key, effect)
+def conflict_text(t: Translator, id: DocumentId, conflicts: Sequence[FieldChange], author: str) -> str:
+    """Who has changed the same fields of a document, and both values of each. Without fields, it was deleted."""
+    title = document_title(t, *id)
+    if not conflicts:
+        return t("{author} has deleted {name} in the meantime.", author=author, name=title)
+    fields = []
+    for conflict in conflicts[:MAX_CONFLICTS]:
+        shown = translated_change(t, id.kind, conflict)
+        theirs, mine = (_side_text(t, value) for value in (shown.before, shown.after))
+        fields.append(t("{field} is now {theirs}, and yours is {mine}", field=shown.field, theirs=theirs, mine=mine))
+    if len(conflicts) > MAX_CONFLICTS:
+        fields.append(t("… and {count} more", count=len(conflicts) - MAX_CONFLICTS))
+    what = t("; ").join(fields)
+    return t("{author} has changed {name} in the meantime: {what}.", author=author, name=title, what=what)
+
+
+def _side_text(t: Translator, value: Json) -> str:
+    return t("present") if value == {} else _value_text(t, value)
 
 
 def _titled(t: Translator, kind: str, key: str, effect: str) -> str:

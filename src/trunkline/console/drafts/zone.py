@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Hashable, Mapping
+from collections.abc import Hashable, Iterable, Mapping
 from dataclasses import asdict, dataclass, replace
 from typing import Any
 
 from trunkline.client import Json
+from trunkline.documents.editing.merge import merge
+from trunkline.documents.field_change import FieldChange
 from trunkline.documents.zones.move import Move
 from trunkline.documents.zones.zone import RecordSet, Zone
 from trunkline.errors import DocumentError, Problem
@@ -119,6 +121,27 @@ class ZoneDraft:
         rows = (replace(row, after=typed) if row.number == number else row for row in self.rows)
         return replace(self, rows=tuple(row for row in rows if row.before or row.after))
 
+    def row_of_same_set(self, number: int, typed: RecordInput) -> RecordRow | None:
+        """The row, other than `number`, that has the name and type of `typed`."""
+        others = (row for row in self.rows if row.number != number and row.shown != RecordInput())
+        same = [row for row in others if self._key(row.shown) == self._key(typed)]
+        return min(same, key=lambda row: row.after is None, default=None)
+
+    def with_saved_row(self, number: int, typed: RecordInput) -> tuple[ZoneDraft, int]:
+        """This draft with the input of a row, and the number of the row that then has it. If another row has the same
+        name and type, the values join that record set."""
+        other = self.row_of_same_set(number, typed)
+        if other is None:
+            return self.with_row(number, typed), number
+        if other.after:
+            values = dict.fromkeys([*other.after.record()["data"], *typed.record()["data"]])
+            typed = replace(other.after, ttl=typed.ttl.strip() or other.after.ttl, data="\n".join(values))
+        return self.with_row(number, None).with_row(other.number, typed), other.number
+
+    def _key(self, typed: RecordInput) -> tuple[str, str]:
+        """What identifies a record set."""
+        return absolute(typed.name.strip(), self.name), typed.type.strip().upper()
+
     def with_row_reset(self, number: int) -> ZoneDraft:
         """This draft with the node's version of the row. A new row disappears."""
         return self.with_row(number, self.row(number).before)
@@ -144,12 +167,8 @@ class ZoneDraft:
         With `is_whole`, all other record sets are deleted. A row whose records are the same in another notation keeps
         its text, and a changed row keeps its position.
         """
-
-        def key(typed: RecordInput) -> tuple[str, str]:
-            return absolute(typed.name.strip(), self.name), typed.type.strip().upper()
-
         imported = [RecordInput.of(record, self.name) for record in zone.records]
-        imported_keys = {key(record) for record in imported}
+        imported_keys = {self._key(record) for record in imported}
         imported_values = _parsed_values(zone)
         row_by_value = {value: number for number, value in _parsed_values(self.zone).items()}
         unchanged_rows = set()
@@ -159,16 +178,16 @@ class ZoneDraft:
             if value in row_by_value:
                 unchanged_rows.add(row_by_value[value])
             else:
-                changed_records[key(record)] = record
+                changed_records[self._key(record)] = record
         rows: list[RecordRow] = []
         for row in self.rows:
             if row.before and row.number in unchanged_rows:
                 rows.append(replace(row, after=row.before))
-            elif not is_whole and key(row.shown) not in imported_keys:
+            elif not is_whole and self._key(row.shown) not in imported_keys:
                 rows.append(row)
             elif row.before:
                 if_not_imported = None if is_whole else row.before  # None deletes the row
-                rows.append(replace(row, after=changed_records.pop(key(row.before), if_not_imported)))
+                rows.append(replace(row, after=changed_records.pop(self._key(row.before), if_not_imported)))
         new_records = enumerate(changed_records.values(), start=self._next_number())
         new_rows = [RecordRow(number, before=None, after=record) for number, record in new_records]
         return replace(self, rows=(*new_rows, *rows))
@@ -183,36 +202,33 @@ class ZoneDraft:
                 rows.append([asdict(record) if record else None for record in (row.before, row.after)])
         return {"fields": fields, "rows": rows} if fields or rows else None
 
-    def with_saved_changes(self, saved: Json | None) -> tuple[ZoneDraft, tuple[str, ...]]:
-        """Applies the changes that `to_json` saved. Returns the new draft, and the conflicts: the names of the record
-        sets and fields that other users have changed too."""
+    def with_saved_changes(self, saved: Json | None) -> tuple[ZoneDraft, tuple[FieldChange, ...]]:
+        """Merges the changes that `to_json` saved into this draft, which has none. Returns the new draft and the
+        conflicts, in which the draft has the saved values."""
         if not saved:
             return self, ()
-        draft = self
-        conflicts = []
-        for saved_row in saved["rows"]:
-            before, after = (RecordInput(**record) if record else None for record in saved_row)
-            record = before or after or RecordInput()
-            row = draft._stored_row(record)
-            current = row.before if row else None
-            if current == after:
-                continue
-            if current != before:
-                conflicts.append(f"{record.name} {record.type}")
-            if row:
-                draft = draft.with_row(row.number, after)
-            elif after:
-                draft, _ = draft.with_new_row(after)
+        base, mine = ([RecordInput(**row[side]) for row in saved["rows"] if row[side]] for side in (0, 1))
+        keys = {self._key(record) for record in (*base, *mine)}
+        theirs = [row.shown for row in self.rows if self._key(row.shown) in keys]
+        merged = merge(*map(self._zone_with, (base, mine, theirs)))
+        assert isinstance(merged.mine, Zone)
+        records = (RecordInput.of(record, self.name) for record in merged.mine.records)
+        unplaced = {self._key(record): record for record in records}
+        rows = [
+            replace(row, after=unplaced.pop(self._key(row.shown), None)) if self._key(row.shown) in keys else row
+            for row in self.rows
+        ]
+        new_rows = [RecordRow(number, None, new) for number, new in enumerate(unplaced.values(), self._next_number())]
+        conflicts = list(merged.conflicts)
         fields = dict(self.fields)
-        for field, (original, typed) in saved["fields"].items():
+        for field, (original, typed) in saved["fields"].items():  # they are texts, which need not be valid
             if fields[field] not in (original, typed):
-                conflicts.append(field)
+                conflicts.append(FieldChange(field, fields[field], typed))
             fields[field] = typed
-        return replace(draft, fields=fields), tuple(conflicts)
+        return replace(self, fields=fields, rows=(*new_rows, *rows)), tuple(conflicts)
 
-    def _stored_row(self, record: RecordInput) -> RecordRow | None:
-        """The row of the node's record set with that name and type."""
-        return next((row for row in self.rows if row.before and _key(row.before) == _key(record)), None)
+    def _zone_with(self, records: Iterable[RecordInput]) -> Zone:
+        return Zone(name=self.name, ttl=self.zone.ttl, records=tuple(RecordSet(**each.record()) for each in records))
 
     @property
     def move(self) -> Move | None:
@@ -327,7 +343,3 @@ def read_servers(text: str) -> list[str]:
     """The addresses in a text with commas or spaces between them."""
     text = text.strip(" ,，、")
     return re.split(r"[\s,，、]+", text) if text else []
-
-
-def _key(typed: RecordInput) -> tuple[str, str]:
-    return typed.name.lower(), typed.type

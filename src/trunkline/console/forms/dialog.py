@@ -13,8 +13,8 @@ from nicegui import ui
 from trunkline.client import Json
 from trunkline.console.console_state import ConsoleState, DocumentId, stored_document
 from trunkline.console.drafts.draft import USER_KINDS, DocumentEdit, Draft, parse_document, values_of
-from trunkline.console.drafts.session import apply_draft
 from trunkline.console.drafts.storage import StoredDraft
+from trunkline.console.drafts.writing import DraftConflict, name_in_use, plan_draft
 from trunkline.console.forms.controls import Controls
 from trunkline.console.forms.related import FormContent, RelatedDocuments, applicable, references
 from trunkline.console.i18n import Translator
@@ -23,11 +23,12 @@ from trunkline.console.page import PageContext
 from trunkline.console.parts.fields import field_error
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.widgets import Text, dialog_result, titled_dialog
-from trunkline.console.previews.confirm import draw_answers, draw_consequences, draw_later_answers
-from trunkline.console.previews.harm import as_previewed, confirm_harm, draw_harm
+from trunkline.console.previews.confirm import Proposal, draw_answers, draw_consequences, draw_later_answers
+from trunkline.console.previews.harm import confirm_harm, draw_harm
 from trunkline.console.shared_pools import names_using
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.document import Document
+from trunkline.documents.editing.merge import merge
 from trunkline.documents.kinds import KINDS
 from trunkline.documents.monitors.host import host_for
 from trunkline.errors import Conflict, NotFound, TrunklineError
@@ -201,7 +202,7 @@ class FormDialog:
         """The change of the form's document, and the new documents that it refers to. Raises DocumentError."""
         document = self._document()
         if self._key is None and self._related.document(DocumentId.of(document)) is not None:
-            raise field_error("name", self._t("This name is already in use."))
+            raise name_in_use(self._t, DocumentId.of(document))
         changes = self._created().with_change(DocumentEdit(self._original, document))
         for change in self._changes_of_other_types(document):
             changes = changes.with_change(change)
@@ -210,7 +211,7 @@ class FormDialog:
     def _changes_of_other_types(self, document: Document) -> Iterator[DocumentEdit]:
         """Users type the same names for A and AAAA, so a change of them or of their failover is made in both."""
         id = DocumentId.of(document)
-        before = self._draft.document(self._state, id)
+        before = self._draft.changes[id].after if id in self._draft.changes else self._original
         if not (isinstance(document, AccessDomain) and isinstance(before, AccessDomain)):
             return
         values = {field: getattr(document, field) for field in ("public_names", "fail_over_alone")}
@@ -220,25 +221,35 @@ class FormDialog:
                 changed = other.model_copy(update=edited)
                 yield DocumentEdit(self._draft.original(self._state, other_id), changed)
 
+    async def _propose(self, *, keeps_mine: bool = False) -> Proposal:
+        """The form together with the draft. Raises TrunklineError. With `keeps_mine`, conflicts raise none."""
+        ctx = self._ctx
+        draft = self._draft | self._changes().changes
+        if self._key and self._new_name:
+            if not self._can_apply:
+                raise field_error("name", self._t("Apply or discard the draft before you change a name."))
+            if draft.changes:
+                raise field_error("name", self._t("Save a new name on its own, before or after the other changes."))
+            arguments = self._kind, self._key, self._new_name
+            plan = await ctx.call(ctx.client.plan_rename, *arguments)
+            return Proposal.of_call(ctx, plan, partial(ctx.client.rename, *arguments))
+        try:
+            return await plan_draft(ctx, draft)
+        except DraftConflict as conflict:
+            if not keeps_mine:
+                raise
+            return await plan_draft(ctx, draft.rebased_on(conflict.state))
+
     async def _plan(self) -> Plan | None:
         """The effects of the form together with the draft; None if the node would refuse it."""
         try:
-            if self._key is None:
-                # Read a document of the same name, if there is one, so that `_changes` can refuse the name.
-                await self._related.read_missing(self._ctx, [DocumentId.of(self._document())])
-            draft = self._draft | self._changes().changes
-            plan = await self._ctx.call(self._ctx.client.plan, draft.documents())
-            if self._key and self._new_name:
-                if not self._can_apply:
-                    raise field_error("name", self._t("Apply or discard the draft before you change a name."))
-                renaming = await self._ctx.call(self._ctx.client.plan_rename, self._kind, self._key, self._new_name)
-                plan = replace(plan, warnings=(*plan.warnings, *renaming.warnings))
+            proposal = await self._propose(keeps_mine=True)
         except TrunklineError as error:
             if self._shows_errors:
                 self._controls.show_error(error)
             return None
         self._controls.fields.clear_errors()
-        return plan
+        return proposal.plan
 
     async def _return_changes(self) -> None:
         self._shows_errors = True
@@ -258,43 +269,40 @@ class FormDialog:
         self._shows_errors = True
         if not await self._controls.finish():
             return
-        if not await self._preview.ensure_seen():
-            return
-        saved = self._changes()
-        if not (saved.changes.changes or self._new_name):  # the user has changed nothing
-            self._close(saved)
-            return
-        plan = await self._plan()  # health may have changed since the preview
-        if plan is None or not await confirm_harm(self._t, plan.harm, self._t("Save")):
-            return
-        ctx = self._ctx
-        why = self._reason_input.value or ""
         try:
-            if saved.changes.changes:
-                with as_previewed(plan.harm):
-                    applied = await apply_draft(ctx, saved.changes, self._state, why)
-            if self._new_name:
-                applied = await ctx.write(ctx.client.rename, self._kind, saved.key, self._new_name, why=why)
+            saved = self._changes()
+            if not (saved.changes.changes or self._new_name):  # the user has changed nothing
+                self._close(saved)
+                return
+            proposal = await self._propose()
+            self._controls.fields.clear_errors()
+            if not self._preview.ensure_seen(proposal.plan):
+                self._rebase(await self._ctx.read_documents(saved.changes.changes))
+            elif await confirm_harm(self._t, proposal.plan.harm, self._t("Save")):
+                applied = await proposal.write(self._reason_input.value or "")
+                self._close(SavedForm(self._new_name or saved.key, saved.changes, applied))
         except Conflict as error:
-            await self._rebase(saved)
+            if isinstance(error, DraftConflict):
+                self._rebase(error.state, keeps_mine=True)
+                self._preview.update_later()
             self._ctx.show_error(error)  # not beside the fields, because the next preview clears errors there
         except TrunklineError as error:
+            self._preview.clear()
             self._controls.show_error(error)
-        else:
-            self._close(SavedForm(self._new_name or saved.key, saved.changes, applied))
 
-    async def _rebase(self, saved: SavedForm) -> None:
-        """After a conflict, reads the document again and shows that version with this form's changes on top."""
-        change = DocumentEdit(self._original, self._document())
-        id = DocumentId(self._kind, saved.key)
-        self._state = await self._ctx.read_documents([id, *id.other_types(), *saved.changes.used()])
-        self._original = self._state.documents.get(id)
-        typed_name = {"name": self._new_name} if self._new_name else {}
-        self._values.clear()
-        self._values.update(change.values_on(self._original), **typed_name)
-        self._controls.draw()
-        self._save_input()
-        await self._preview.show()
+    def _rebase(self, state: ConsoleState, *, keeps_mine: bool = False) -> None:
+        """Shows the changes of others in the inputs. A conflict leaves them as they are, unless it `keeps_mine`."""
+        document = self._document()
+        current = state.documents.get(DocumentId.of(document))
+        merged = merge(self._original, document, current)
+        if keeps_mine:
+            self._state = replace(self._state, documents={**self._state.documents, **state.documents})
+        if self._original not in (None, current) and (merged.is_clean or keeps_mine):
+            self._original = current
+            self._values.clear()
+            self._values.update(values_of(merged.mine))
+            self._controls.draw()
+            self._save_input()
 
 
 PREVIEW_DELAY = 0.5
@@ -309,34 +317,29 @@ class Preview:
         self._plan = plan
         self._input_count = 0
         """How often the user has changed an input. The preview compares it to notice further input."""
-        self._is_current = False
+        self._shown: Plan | None = None
+        """The plan that the user sees, unless there was input since."""
         self._refresh = RefreshTask(self._update)
         self._box = ui.element("div").classes("preview").props("aria-live=polite")
 
     def update_later(self) -> None:
         """Marks the preview as outdated after an input, and updates it when the user pauses."""
         self._input_count += 1
-        self._is_current = False
+        self._shown = None
         self._refresh.request()
 
-    async def ensure_seen(self) -> bool:
-        """Returns True if the form can be saved: the preview is up to date, or no answers change.
-
-        An outdated preview is updated now. If it then shows changed answers, or the form has errors, returns False.
-        """
-        if self._is_current:
+    def ensure_seen(self, plan: Plan) -> bool:
+        """Whether the user has seen the answers that the plan changes. If not, shows them and asks to save again."""
+        if not changes_answers(plan) or (self._shown and _answers_of(self._shown) == _answers_of(plan)):
             return True
-        plan = await self.show()
-        return plan is not None and not changes_answers(plan)
-
-    async def show(self) -> Plan | None:
-        """Updates the preview at once and returns the plan. If answers change, asks the user to save a second time."""
-        plan = await self._plan()
         self._show(plan)
-        if plan is not None and changes_answers(plan):
-            with self._box:
-                Text("p", self._t("Save again to apply this."), "quiet")
-        return plan
+        with self._box:
+            Text("p", self._t("Save again to apply this."), "quiet")
+        return False
+
+    def clear(self) -> None:
+        """Removes the preview of a form that has errors."""
+        self._show(None)
 
     async def _update(self) -> None:
         handled_count = -1
@@ -348,7 +351,7 @@ class Preview:
             self._show(plan)
 
     def _show(self, plan: Plan | None) -> None:
-        self._is_current = plan is not None
+        self._shown = plan
         self._box.clear()
         if plan is not None:
             with self._box:
@@ -361,5 +364,10 @@ class Preview:
 
 def changes_answers(plan: Plan) -> bool:
     """Whether any line gets another answer. A changed TTL alone does not count."""
+    return any(before != after for before, after in _answers_of(plan))
+
+
+def _answers_of(plan: Plan) -> list[tuple[object, object]]:
+    """The records and shares of each answer, before and after the change."""
     rows = (*plan.answers, *plan.answers_after_rollout)
-    return any((row.before, row.shares_before) != (row.after, row.shares_after) for row in rows)
+    return [((row.before, row.shares_before), (row.after, row.shares_after)) for row in rows]

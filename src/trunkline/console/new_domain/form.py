@@ -11,7 +11,7 @@ from nicegui import ui
 from trunkline.client.harm import without_trial
 from trunkline.console.console_state import ConsoleState, DocumentId
 from trunkline.console.drafts.draft import Draft, members
-from trunkline.console.drafts.session import apply_draft
+from trunkline.console.drafts.writing import write_draft
 from trunkline.console.forms.dialog import PREVIEW_DELAY
 from trunkline.console.i18n import Translator
 from trunkline.console.new_domain.check_inputs import CheckInputs
@@ -154,8 +154,8 @@ class NewDomainForm:
         self._keeps_check = keeps_check
         self._check.box.set_visibility(not keeps_check)
 
-    async def _preview(self) -> tuple[Draft, ConsoleState] | None:
-        """Shows what would be created, or the errors. Returns the draft and the existing objects that it uses."""
+    async def _preview(self) -> Draft | None:
+        """Shows what would be created, or the errors. Returns the draft, unless it has errors."""
         try:
             with without_trial():  # the last step has the trial
                 draft = await self._accepted_draft()
@@ -168,7 +168,7 @@ class NewDomainForm:
         self._clear_errors()
         with self._summary.clear():
             self._draw_summary(draft, draft.applied_to(state))
-        return draft, state
+        return draft
 
     def _clear_errors(self) -> None:
         self._fields.clear_errors()
@@ -222,10 +222,11 @@ class NewDomainForm:
             self._shows_errors = True
             if self._scenario == EMPTY and not await self._own_pools.controls.finish():
                 return
-            if previewed := await self._preview():
-                draft, state = previewed
+            if draft := await self._preview():
+                reason = self._t("new access domain, created in the console")
                 try:
-                    await apply_draft(self._ctx, draft, state, self._t("new access domain, created in the console"))
+                    if not await write_draft(self._ctx, draft, reason, self._t("Create")):
+                        return
                 except TrunklineError as error:
                     self._show_error(error)
                 else:

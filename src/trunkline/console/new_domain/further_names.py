@@ -144,8 +144,8 @@ class FurtherNamesForm:
             return
         async with self._creating:
             try:
-                result, draft, state = await self._propose()
-                is_written = await put_into_service(self._ctx, draft, state)
+                result, draft, _ = await self._propose()
+                is_written = await put_into_service(self._ctx, draft)
             except TrunklineError as error:
                 self._fields.show_error(error)
                 self._summary.clear()

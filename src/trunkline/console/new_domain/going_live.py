@@ -4,14 +4,13 @@ from __future__ import annotations
 
 import shlex
 from collections.abc import Sequence
-from functools import partial
 
 from nicegui import ui
 
 from trunkline.console.console_state import ConsoleState, DocumentId
 from trunkline.console.diagnostics.query_form import page_url
 from trunkline.console.drafts.draft import DocumentEdit, Draft
-from trunkline.console.drafts.session import apply_draft
+from trunkline.console.drafts.writing import plan_draft
 from trunkline.console.forms.dialog import open_form
 from trunkline.console.new_domain.hosted_zone import draw_copyable, draw_delegation, hosted_zone, name_servers
 from trunkline.console.page import PageContext
@@ -21,8 +20,7 @@ from trunkline.console.parts.markup import span, with_note
 from trunkline.console.parts.refresh import DocumentUpdates, RefreshTask
 from trunkline.console.parts.state import chip, state_of
 from trunkline.console.parts.widgets import Text, on_page, panel
-from trunkline.console.previews.confirm import confirm_action, confirm_plan, draw_warning
-from trunkline.console.previews.harm import as_previewed
+from trunkline.console.previews.confirm import confirm_action, confirm_proposal, draw_warning
 from trunkline.console.shared_pools import names_without_ipv6
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.monitors.http import WebMonitor
@@ -158,7 +156,7 @@ class GoingLive:
                 return
         stored = {id: state.documents[id] for id in self._ids if id in state.documents}
         draft = Draft({id: DocumentEdit(old, old.model_copy(update={"enabled": True})) for id, old in stored.items()})
-        await put_into_service(ctx, draft, state)
+        await put_into_service(ctx, draft)
 
     async def _read_answers(self) -> None:
         domain = self._domain
@@ -180,16 +178,15 @@ def _failed_checks(*addresses: AddressStatus) -> list[TaskStatus]:
     return [task for address in addresses for task in address.tasks if task.state == "alert"]
 
 
-async def put_into_service(ctx: PageContext, draft: Draft, state: ConsoleState) -> bool:
+async def put_into_service(ctx: PageContext, draft: Draft) -> bool:
     """Writes a draft with enabled access domains. If this causes warnings or replaces answers, shows a preview first.
     Returns whether it was written. Raises TrunklineError."""
-    plan = await ctx.call(ctx.client.plan, draft.documents())
+    proposal = await plan_draft(ctx, draft)
+    plan = proposal.plan
     reason = ctx.t("new access domain, enabled in the console")
-    write = partial(apply_draft, ctx, draft, state)
     if plan.harm or plan.warnings or any(row.before and row.before != row.after for row in plan.answers):
-        return await confirm_plan(ctx.t, plan, write, reason) is not None
-    with as_previewed(None):
-        await write(reason)
+        return await confirm_proposal(ctx, proposal, reason) is not None
+    await proposal.write(reason)
     return True
 
 

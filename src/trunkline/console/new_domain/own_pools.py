@@ -11,11 +11,11 @@ from nicegui import ui
 from trunkline.client import Json
 from trunkline.console.console_state import DocumentId
 from trunkline.console.drafts.draft import DocumentEdit, Draft, parse_document, values_of
+from trunkline.console.drafts.writing import name_in_use
 from trunkline.console.forms.controls import Controls
 from trunkline.console.forms.dialog import create_related
 from trunkline.console.forms.related import FormContent, RelatedDocuments, references
 from trunkline.console.page import PageContext
-from trunkline.console.parts.fields import field_error
 from trunkline.documents.document import Document
 from trunkline.documents.pool import Address
 from trunkline.scenarios.within import TIMINGS, USUAL_CHOICE
@@ -57,7 +57,7 @@ class OwnPools:
         monitor is created too, and checks the new addresses that have no monitor yet. Raises TrunklineError."""
         document = parse_document(KIND, {**self.values, "name": domain["name"]})
         if await self._exists(DocumentId.of(document)):
-            raise field_error("name", self._ctx.t("This name is already in use."))
+            raise name_in_use(self._ctx.t, DocumentId.of(document))
         if getattr(document, "leaves_all_down_open", False) and await self._exists(
             DocumentId(KIND, f"{document.name}/A")
         ):

@@ -13,9 +13,11 @@ from trunkline.console.contacts import (
     SendResults,
     choice_for,
     language_select,
-    set_alerted,
     severity_select,
+    with_all_alerts,
 )
+from trunkline.console.drafts.draft import DocumentEdit, Draft
+from trunkline.console.drafts.writing import write_draft
 from trunkline.console.page import Group, Page, PageContext
 from trunkline.console.parts.fields import Fields
 from trunkline.console.parts.widgets import Text, named, panel
@@ -24,7 +26,7 @@ from trunkline.documents.contact_group import ContactGroup, Severity
 from trunkline.documents.reading.read import read_document
 from trunkline.documents.values.alert_services import MAIL, MailServer, channel_url, mail_url, service_of
 from trunkline.errors import DocumentError, Problem, TrunklineError
-from trunkline.reasons.reason import reason_of
+from trunkline.reasons.reason import Reason, reason_of
 
 URL_FIELD = "channels.0.url"
 
@@ -133,12 +135,10 @@ class ContactForm:
     async def _save(self) -> None:
         try:
             group = self._group()
-            if group.get("team"):  # only shared contacts can receive the alerts of all access domains
-                await self._ctx.write(
-                    self._ctx.client.put, read_document(ContactGroup, group, lambda path: ""), expected=0
-                )
-            else:
-                await self._ctx.write(set_alerted, self._ctx.client, group["name"], alerted=True, new=group)
+            draft = Draft.of(DocumentEdit(None, read_document(ContactGroup, group, lambda path: "")))
+            draft = await with_all_alerts(self._ctx, draft)
+            if not await write_draft(self._ctx, draft, str(Reason("change_new_contact")), self._t("Save contact")):
+                return
         except TrunklineError as error:
             self._fields.show_error(error)
             return

@@ -8,16 +8,19 @@ from dataclasses import replace
 from nicegui import events, ui
 
 from trunkline.client import Fetched, Json
+from trunkline.client.harm import without_trial
 from trunkline.console.console_state import ConsoleState, DocumentId
 from trunkline.console.drafts.bar import DraftActions, DraftBar, DraftStatus
+from trunkline.console.drafts.draft import DocumentEdit, Draft
 from trunkline.console.drafts.storage import StoredDraft
+from trunkline.console.drafts.writing import DraftConflict, describe_conflicts, plan_draft
 from trunkline.console.drafts.zone import SWITCHED_ON, RecordInput, RecordRow, ZoneDraft, absolute
 from trunkline.console.page import Page, PageContext
-from trunkline.console.parts.fields import Fields
+from trunkline.console.parts.fields import Fields, field_error
 from trunkline.console.parts.formatting import MAX_LISTED, object_path
 from trunkline.console.parts.refresh import DocumentUpdates, RefreshTask
 from trunkline.console.parts.widgets import Text, focus, panel, upload_button
-from trunkline.console.previews.confirm import confirm_by_name, confirm_write
+from trunkline.console.previews.confirm import Proposal, confirm_by_name, confirm_proposals
 from trunkline.console.previews.harm import as_previewed
 from trunkline.console.unsaved_input import leave_page
 from trunkline.console.zone.delegation import DelegationSection
@@ -32,13 +35,18 @@ from trunkline.console.zone.sections import (
 )
 from trunkline.console.zone.table import RecordTable, RowActions
 from trunkline.documents.access_domain import ANSWERS_WITH, AccessDomain
+from trunkline.documents.field_change import FieldChange
 from trunkline.documents.reading.decode import decode_text
 from trunkline.documents.reading.read import read_document
+from trunkline.documents.team import Team
 from trunkline.documents.zones.zone import Zone
 from trunkline.documents.zones.zone_file import export_warning_in, read_zone_file
 from trunkline.errors import DocumentError, NotFound, Problem, TrunklineError
-from trunkline.results.documents import Plan
 from trunkline.results.status import DomainStatus
+
+SHOW_FIRST_ERROR = """setTimeout(() => {
+  document.querySelector("main .q-field--error, main .refused:not(:empty)")?.scrollIntoView({block: "center"});
+}, 60)"""
 
 
 async def build(ctx: PageContext) -> None:
@@ -87,8 +95,11 @@ class _ZonePage:
         self._signing = SigningSection(ctx, self._draft.name, signing_actions, on=self._is_signed)
         draft_actions = DraftActions(lambda: self._apply(), self._discard, self._move_to_new_version)
         self._bar = DraftBar(self._t, draft_actions, "below-content")
-        self._conflict = self._conflict_text(conflicts)
-        self._is_outdated = False
+        self._conflicts = conflicts
+        """The fields in which the draft would replace the changes of others."""
+        self._conflict = ""
+        self._is_behind = False
+        """Whether the node has a newer version of the zone than the table."""
         self._show()
 
     def _may_edit_row(self, row: RecordRow) -> bool:
@@ -124,16 +135,16 @@ class _ZonePage:
         draft, _ = unchanged.with_saved_changes(saved)
         self._replace_draft(draft)
 
-    def _conflict_text(self, conflicts: Sequence[str]) -> str:
-        if not conflicts:
-            return ""
-        return self._t(
-            "Another user has changed this, and your draft would replace it: {what}", what=", ".join(conflicts)
-        )
+    async def _show_conflicts(self, conflicts: Sequence[FieldChange]) -> None:
+        id = DocumentId.of(self._draft.zone)
+        self._conflict = await describe_conflicts(self._ctx, {id: conflicts}) if conflicts else ""
+        self._conflicts = tuple(conflicts)
+        self._show_bar()
 
     async def start(self) -> None:
         """Marks the records that share their name with an access domain, and follows later changes."""
         await self._access_domain_updates.follow(self._ctx)
+        await self._show_conflicts(self._conflicts)
         await self._signing.run_once()
         await self._delegation.run_once()
         self._ctx.on_update(self._update)
@@ -168,7 +179,7 @@ class _ZonePage:
         self._signing.request_for(state.revision)
 
     async def _read_current(self) -> None:
-        """Reads the zone, and shows the changes of other users. If this user has a draft, shows a notice instead."""
+        """Reads the zone, and shows the changes of other users. While a row is edited, it leaves the table as it is."""
         try:
             fetched = await self._ctx.get(Zone, self._draft.name)
         except NotFound:
@@ -180,12 +191,14 @@ class _ZonePage:
         if differs_only_in_dynamic_records(self._draft.zone, fetched.body):  # those never conflict with the draft
             self._draft = replace(self._draft, zone=fetched.body, revision=fetched.revision)
             self._dynamic.show(fetched.body)
-        elif self._draft.changes or self._table.editing:
-            self._conflict = self._t("Another user has changed this zone. Your draft is based on the older version.")
-            self._is_outdated = True
-            self._show_bar()
-        else:
-            self._show_version(fetched)
+            return
+        self._is_behind = True
+        saved = self._draft.to_json()
+        _, conflicts = ZoneDraft.of(fetched.body, fetched.revision).with_saved_changes(saved)
+        if conflicts:
+            await self._show_conflicts(conflicts)
+        elif not (self._table.editing or self._conflicts):
+            self._show_version(fetched, saved)
 
     async def _reload(self, saved_draft: Json | None = None) -> None:
         """Reads the zone again, and applies a saved draft to it."""
@@ -195,9 +208,10 @@ class _ZonePage:
         if bool(fetched.body.primaries) != self._is_secondary:
             ui.navigate.reload()  # primary and secondary zones have different controls
             return
-        draft, conflicts = ZoneDraft.of(fetched.body, fetched.revision).with_saved_changes(saved_draft)
-        self._conflict = self._conflict_text(conflicts)
-        self._is_outdated = False
+        draft, _ = ZoneDraft.of(fetched.body, fetched.revision).with_saved_changes(saved_draft)
+        self._conflict = ""
+        self._conflicts = ()
+        self._is_behind = False
         self._table.forget()
         self._replace_draft(draft)
 
@@ -216,7 +230,7 @@ class _ZonePage:
             ui.space()
             self._first_button = ui.button(self._t("Download zone file"), icon="download", on_click=self._export)
             self._first_button.props("flat")
-            if self._may_edit and self._may_write:
+            if self._may_edit:
                 upload_button(self._t, self._t("Import zone file"), self._import)
             if self._may_write:
                 delete = ui.button(self._t("Delete zone"), icon="delete", on_click=self._delete, color=None)
@@ -253,7 +267,7 @@ class _ZonePage:
     def _show_bar(self) -> None:
         count = self._draft.changes
         summary = self._t("Changes in the draft: {count}", count=count) if count else ""
-        self._bar.show(DraftStatus(summary, self._conflict, has_changes=count > 0, is_outdated=self._is_outdated))
+        self._bar.show(DraftStatus(summary, self._conflict, has_changes=count > 0, is_outdated=bool(self._conflicts)))
 
     def _replace_draft(self, draft: ZoneDraft) -> None:
         self._draft = draft
@@ -295,35 +309,59 @@ class _ZonePage:
         Returns None if the row was saved. Otherwise returns the error, and the row stays in edit mode. Problems of the
         other rows are ignored.
         """
-        draft = self._draft.with_row(number, typed).with_related_rows(number)
+        draft, target = self._draft.with_saved_row(number, typed)
+        if target != number and self._table.is_editing(target):
+            return field_error("name", self._t("This record set is open in another row. Save that row first."))
+        checked = draft.with_related_rows(target)
+        if not self._may_write:  # the node has the newest record sets of the other owners
+            own_rows = (row for row in checked.rows if row.number == target or self._may_edit_row(row))
+            checked = replace(checked, rows=tuple(own_rows))
         try:
-            await self._plan(draft)
+            with without_trial():
+                await self._check(checked)
         except DocumentError as error:
-            if problems := draft.row_problems(number, error):
+            if problems := checked.row_problems(target, error):
                 return DocumentError(problems)
         except TrunklineError as error:
             return error
-        self._replace_draft(self._draft.with_row(number, typed))
+        if self._draft.has(number):
+            self._replace_draft(self._draft.with_saved_row(number, typed)[0])
+        if self._is_behind:
+            self._zone_refresh.request()
+        if target != number:
+            self._focus_first_button()
         return None
 
-    async def _plan(self, draft: ZoneDraft) -> Plan:
-        return await self._ctx.call(lambda: self._ctx.client.plan([_zone_of(draft)]))
+    async def _check(self, part: ZoneDraft) -> None:
+        """Lets the node validate a part of the zone. For a team, it adds the record sets of the other owners."""
+        ctx = self._ctx
+        teams = [team for team in ctx.user.teams if team in ctx.state.of_kind(Team)]
+        await ctx.call(lambda: ctx.client.plan([_zone_of(part)], teams=teams))
 
     async def _apply(self, warnings: Sequence[Problem] = ()) -> None:
         """Shows a preview and applies the draft. `warnings` come from the import of a zone file."""
         if not await self._table.save():
             return
         draft = self._draft
+        self._fields.clear_errors()
+
+        async def propose() -> Proposal:
+            zone = await self._ctx.call(_zone_of, draft)
+            proposal = await plan_draft(self._ctx, Draft.of(DocumentEdit(draft.zone, zone)))
+            return replace(proposal, plan=replace(proposal.plan, warnings=(*warnings, *proposal.plan.warnings)))
+
         try:
-            plan = await self._plan(draft)
+            applied = await confirm_proposals(self._ctx, propose)
+        except DraftConflict:
+            await self._read_current()
         except TrunklineError as error:
             self._fields.show_error(draft.with_row_names(error) if isinstance(error, DocumentError) else error)
-            return
-        self._fields.clear_errors()
-        plan = replace(plan, warnings=(*warnings, *plan.warnings))
-        if await confirm_write(self._ctx, plan, self._ctx.client.put, _zone_of(draft), expected=draft.revision):
-            await self._reload()
-            self._focus_first_button()
+            ui.run_javascript(SHOW_FIRST_ERROR)
+        else:
+            if applied:
+                remaining = self._draft.to_json()  # another tab may have added to the draft
+                await self._reload(None if remaining == draft.to_json() else remaining)
+                self._focus_first_button()
 
     async def _export(self) -> None:
         text = await self._ctx.call(self._ctx.client.get_zone_file, self._draft.name)
@@ -337,7 +375,7 @@ class _ZonePage:
         """Imports an uploaded zone file into the draft, and shows the preview."""
         file = event.file
         text = decode_text(await file.read(), keep_bytes=True)
-        is_whole = await ask_whether_whole(self._t, file.name)
+        is_whole = await ask_whether_whole(self._t, file.name) if self._may_write else False
         if is_whole is None:
             return
         # A partial import keeps the rows that are being edited, so they must be valid.
@@ -356,8 +394,8 @@ class _ZonePage:
         plan = await self._ctx.call(self._ctx.client.plan_deletion, "zone", name)
         if not await confirm_by_name(t, t("Delete zone"), warning, name, t("Delete"), plan):
             return
-        with as_previewed(plan.harm):
-            is_deleted = await self._ctx.try_call(self._ctx.client.delete, "zone", name, expected=self._draft.revision)
+        with as_previewed(plan):
+            is_deleted = await self._ctx.try_call(self._ctx.client.delete, "zone", name)
         if is_deleted:
             self._stored.save(None)
             leave_page("/zones")

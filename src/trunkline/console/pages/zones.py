@@ -8,6 +8,8 @@ from functools import partial
 from nicegui import ui
 
 from trunkline.client import StatusPage
+from trunkline.console.drafts.draft import DocumentEdit, Draft
+from trunkline.console.drafts.writing import write_draft
 from trunkline.console.drafts.zone import read_servers
 from trunkline.console.i18n import Translator
 from trunkline.console.page import Group, Page, PageContext
@@ -16,15 +18,11 @@ from trunkline.console.parts.fields import Fields, fill_in
 from trunkline.console.parts.formatting import object_path
 from trunkline.console.parts.markup import html_tag, with_note
 from trunkline.console.parts.widgets import Text, search_input
-from trunkline.console.previews.harm import as_previewed, confirm_harm
 from trunkline.console.teams import TeamFilter
 from trunkline.console.unsaved_input import leave_page
 from trunkline.console.zone.new_zone import NameServerInputs
 from trunkline.documents.reading.read import read_document
 from trunkline.documents.zones.zone import Zone
-from trunkline.errors import DocumentError, NotReady
-from trunkline.results.documents import ChangeKind
-from trunkline.results.harm import Harm
 from trunkline.results.status import ZoneStatus
 
 
@@ -75,31 +73,15 @@ async def _new_zone(ctx: PageContext) -> None:
                 zone = read_document(Zone, document, locate=lambda path: "")
             else:
                 zone = name_server.zone(name.value)
-            harm = await _harm_of(ctx, zone)
-            if not await confirm_harm(t, harm, t("Create")):
-                return None
-            with as_previewed(harm):
-                await ctx.write(ctx.client.put, zone, why=t("new zone, created in the console"), expected=0)
-            return zone.name
+            draft = Draft.of(DocumentEdit(None, zone))
+            applied = await write_draft(ctx, draft, t("new zone, created in the console"), t("Create"))
+            return zone.name if applied else None
 
         name.on("keydown.enter", fields.submit)
         return create
 
     if name := await fill_in(ctx, t("New zone"), t("Create"), draw):
         leave_page(object_path("zone", name))
-
-
-async def _harm_of(ctx: PageContext, zone: Zone) -> Harm | None:
-    """The harm that creating the zone would do: a new zone can hide records of its parent zone.
-
-    Returns None for a zone that is invalid or exists already, because the write refuses such a zone anyway.
-    """
-    try:
-        plan = await ctx.call(ctx.client.plan, [zone])
-    except (DocumentError, NotReady):
-        return None
-    is_new = any(change.what == ChangeKind.CREATED for change in plan.documents)
-    return plan.harm if is_new else None
 
 
 PAGE = Page("/zones", "Zones", "dns", build, position=13, group=Group.OBJECTS, parts={"Hosted domains": "/zones"})

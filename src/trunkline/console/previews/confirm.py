@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Awaitable, Callable, Mapping, Sequence
-from dataclasses import replace
-from typing import TypeVar
+from dataclasses import dataclass, replace
+from functools import partial
 
 from nicegui import ui
 
 from trunkline.client.answer_groups import AnswerGroup, answer_text, group_answers
 from trunkline.console.i18n import Translator
-from trunkline.console.page import PageContext, Written
+from trunkline.console.page import PageContext
 from trunkline.console.parts.data_table import Cell, draw_row, draw_table
 from trunkline.console.parts.formatting import document_title, domain_list, shorten_list
 from trunkline.console.parts.markup import MarkupElement, icon, span
@@ -20,15 +20,13 @@ from trunkline.console.previews.harm import as_previewed, draw_harm, guard_by_ty
 from trunkline.console.traffic import draw_changed_loads
 from trunkline.console.unsaved_input import SHOWN_WARNINGS
 from trunkline.documents.access_domain import AccessDomain
-from trunkline.errors import Problem
+from trunkline.errors import Conflict, HarmRefused, Problem
 from trunkline.reasons.reason import Reason, several
 from trunkline.results.answers import AnswerChange
-from trunkline.results.documents import ChangeKind, Plan
+from trunkline.results.documents import ApplyResult, ChangeKind, Plan
 
 SAME_SERVER = ("drain_same_endpoint", "drain_same_server")
 """The code of the warning about other addresses of a drained server."""
-
-T = TypeVar("T")
 
 REFUSED = "refused_reason"
 """A key in a page's storage. Its value describes the last refused write: the IDs of the documents, and the reason that
@@ -41,20 +39,60 @@ MAX_ANSWERS = 50
 """How many groups of changed answers are listed. The others are only counted."""
 
 
-async def confirm_plan(
-    t: Translator, plan: Plan, write: Callable[[str], Awaitable[T]], reason: str = "", subject: str = ""
-) -> T | None:
-    """Shows a plan and asks for a reason, with `reason` as the default. If the plan does harm, the user must also type
-    a confirmation: the number of harmed names, or the name itself if there is only one.
+@dataclass(frozen=True, slots=True)
+class Proposal:
+    """A change that can be shown and then made. `send` makes it, and takes the reason for the history."""
 
-    Calls `write` with the typed reason and returns its result, or returns None if the user goes back. If `write`
-    raises, the next preview of these documents offers the typed reason again.
+    plan: Plan
+    send: Callable[[str], Awaitable[ApplyResult]]
+
+    @classmethod
+    def of_call(cls, ctx: PageContext, plan: Plan, call: Callable[..., ApplyResult]) -> Proposal:
+        """The proposal to call a method of the client, which takes the reason as `why`."""
+        return cls(plan, lambda reason: ctx.write(call, why=reason))
+
+    async def write(self, reason: str) -> ApplyResult:
+        """Makes the change. Raises Conflict or HarmRefused if it would not be as planned."""
+        with as_previewed(self.plan):
+            return await self.send(reason)
+
+
+async def confirm_proposals(
+    ctx: PageContext, propose: Callable[[], Awaitable[Proposal]], reason: str = ""
+) -> ApplyResult | None:
+    """Like `confirm_proposal`, but if a preview is outdated when the user agrees, shows a new one."""
+    notice = ""
+    while True:
+        proposal = await propose()
+        try:
+            return await confirm_proposal(ctx, proposal, reason, notice=notice)
+        except (Conflict, HarmRefused) as error:
+            notice = ctx.t.refusal_with_advice(error)
+
+
+async def confirm_proposal(
+    ctx: PageContext, proposal: Proposal, reason: str = "", subject: str = "", notice: str = ""
+) -> ApplyResult | None:
+    """Shows the plan and asks for a reason, with `reason` as the default. If the plan does harm, the user must also
+    type a confirmation: the number of harmed names, or the name itself if there is only one.
+
+    Returns the result of the write, or None if the user goes back. If the write raises, the next preview of these
+    documents offers the typed reason again.
     """
+    t = ctx.t
+    plan = proposal.plan
+    changes = [change for change in plan.documents if change.what != ChangeKind.UNCHANGED]
+    if forbidden := [change for change in changes if not ctx.may_change(change.kind)]:
+        names = shorten_list([document_title(t, change.kind, change.key) for change in forbidden])
+        ctx.show_error_text(t("This also changes {names}, which only admins may do. Ask an admin.", names=names))
+        return None
     storage = ui.context.client.storage
     ids = {(change.kind, change.key) for change in plan.documents}
     refused_ids, refused_reason = storage.get(REFUSED, ((), ""))
     suggested = reason if ids.isdisjoint(refused_ids) else refused_reason
     with titled_dialog(t("Preview changes"), "plan") as dialog:
+        if notice:
+            Text("p", notice, "refused").props("role=alert")
         if subject:
             Text("h3", subject)
         draw_plan(t, plan)
@@ -80,8 +118,7 @@ async def confirm_plan(
     # The reason is stored before the write, so it remains if the write raises. A default reason is not remembered.
     remembered_ids = ids if typed != reason else set()
     storage[REFUSED] = remembered_ids, typed
-    with as_previewed(plan.harm):
-        result = await write(typed)
+    result = await proposal.write(typed)
     storage.pop(REFUSED, None)
     return result
 
@@ -89,7 +126,7 @@ async def confirm_plan(
 async def confirm_write(
     ctx: PageContext,
     plan: Plan,
-    write: Callable[..., Written],
+    write: Callable[..., ApplyResult],
     *args: object,
     reason: str = "",
     subject: str = "",
@@ -99,15 +136,8 @@ async def confirm_write(
 
     `subject` says what a change of many objects is for. Returns whether the write was made. Raises TrunklineError.
     """
-    changes = [change for change in plan.documents if change.what != ChangeKind.UNCHANGED]
-    if forbidden := [change for change in changes if not ctx.may_change(change.kind)]:
-        names = shorten_list([document_title(ctx.t, change.kind, change.key) for change in forbidden])
-        ctx.show_error_text(ctx.t("This also changes {names}, which only admins may do. Ask an admin.", names=names))
-        return False
-    result = await confirm_plan(
-        ctx.t, plan, lambda typed: ctx.write(write, *args, why=typed, **kwargs), reason, subject
-    )
-    return result is not None
+    proposal = Proposal.of_call(ctx, plan, partial(write, *args, **kwargs))
+    return await confirm_proposal(ctx, proposal, reason, subject) is not None
 
 
 async def confirm_action(t: Translator, title: str, warning: str, action: str) -> bool:

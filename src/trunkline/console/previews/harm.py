@@ -13,6 +13,7 @@ from trunkline.console.parts.markup import MarkupElement, html_tag, icon, span
 from trunkline.console.parts.widgets import dialog_buttons, dialog_result, titled_dialog
 from trunkline.errors import HarmRefused
 from trunkline.reasons.reason import Reason, reason_of
+from trunkline.results.documents import Plan
 from trunkline.results.harm import Harm, confirms
 
 MAX_EXAMPLES = 3
@@ -50,10 +51,11 @@ def guard_by_typing(t: Translator, expected: str, button: ui.button, confirm: Ca
 
 
 @contextmanager
-def as_previewed(harm: Harm | None) -> Iterator[None]:
-    """The node refuses a write in this block that does other harm than the user has seen."""
+def as_previewed(plan: Plan) -> Iterator[None]:
+    """The node refuses a write in this block that changes other objects or versions than the plan, or does other harm.
+    So it also refuses a second write."""
     try:
-        with refusing_harm(harm):
+        with refusing_harm(plan.harm, previewed=plan.digest):
             yield
     except HarmRefused as error:
         raise HarmRefused(reason_of(error).with_remedy(Reason("preview_again"))) from None

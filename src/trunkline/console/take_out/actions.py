@@ -53,7 +53,7 @@ async def force_up(ctx: PageContext, name: str, seconds: int = NO_END) -> ApplyR
             expires = None if duration.value == NO_END else round(time.time()) + duration.value
             body = {"name": name, "state": "up", "reason": read_reason(), "expires": expires}
             override = read_document(Override, body, locate=lambda path: "")
-            with as_previewed(plan.harm):
+            with as_previewed(plan):
                 return await ctx.write(ctx.client.put, override, why=override.reason, expected=0)
 
         return write

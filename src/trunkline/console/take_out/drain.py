@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Awaitable, Callable, Sequence
+from dataclasses import replace
 from datetime import datetime, tzinfo
 from zoneinfo import ZoneInfo
 
@@ -199,7 +200,7 @@ class _DrainForm:
         preview = await ctx.call(preview_drain, ctx.client, names, None if is_single else order)
         if not await confirm_harm(ctx.t, preview.plan.harm, ctx.t("Drain")):
             return None
-        with as_previewed(preview.plan.harm):
+        with as_previewed(replace(preview.plan, digest="")):  # the plan may be that of stand-ins
             if is_single:
                 return await ctx.write(ctx.client.put, order, why=reason, expected=0)
             orders = [order.model_copy(update={"name": name}) for name in names]

@@ -206,7 +206,7 @@ class DynamicRecords:
         else:
             is_confirmed = await confirm_action(self._t, title, warning, self._t("Delete"))
         if is_confirmed:
-            with as_previewed(plan.harm):
+            with as_previewed(plan):
                 await self._ctx.try_call(self._ctx.client.delete_dynamic_records, full_name, type_)
 
 

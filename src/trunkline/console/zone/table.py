@@ -208,6 +208,10 @@ class RecordTable:
         """Whether a row has inputs that are not in the draft."""
         return any(view.editing for view in self._views.values())
 
+    def is_editing(self, number: int) -> bool:
+        """Whether this row shows inputs."""
+        return number in self._views and self._views[number].editing
+
     @property
     def search_text(self) -> str:
         """What the user searches for, in lower case."""

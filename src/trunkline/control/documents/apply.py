@@ -19,6 +19,7 @@ from trunkline.control.teams.assignment import as_stored, with_teams
 from trunkline.control.teams.scope import Scope
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, Key
+from trunkline.documents.contact_group import ContactGroup
 from trunkline.documents.document import Document
 from trunkline.documents.editing.unused import left_unused
 from trunkline.documents.monitors.monitor import Location
@@ -68,7 +69,8 @@ def apply(
 
 
 def delete(kind: str, name: str, *, with_unused: bool = False) -> ConfigChange:
-    """Deletes one object, or all access domains of a name. `with_unused` also deletes what only they used.
+    """Deletes one object, or all access domains of a name. `with_unused` also deletes what only they used. A
+    contact group also leaves the list of those that receive all alerts.
 
     It is refused with NotFound, or with StillReferenced while other objects refer to it.
     """
@@ -84,9 +86,16 @@ def delete(kind: str, name: str, *, with_unused: bool = False) -> ConfigChange:
         def refusal(problems: Sequence[Problem]) -> StillReferenced:
             return still_referenced(present, deleted[0], _keys_with_problems(problems))
 
-        return Draft(deleted=deleted, refusal=refusal)
+        carried_over = []
+        groups = present.settings.alert_groups or ()
+        if kind == ContactGroup.kind and name in groups:
+            others = tuple(group for group in groups if group != name)
+            carried_over.append(present.settings.model_copy(update={"alert_groups": others}))
+        return Draft(deleted=deleted, carried_over=carried_over, refusal=refusal)
 
-    return ConfigChange(derive, overwrites=not with_unused, is_urgent=kind == Override.kind)
+    return ConfigChange(
+        derive, overwrites=not with_unused and kind != ContactGroup.kind, is_urgent=kind == Override.kind
+    )
 
 
 def delete_dynamic_records(name: str, record_type: str | None = None) -> ConfigChange:

@@ -126,6 +126,7 @@ def _plan(
         server_of=_servers_of((name for names in names_by_record.values() for name in names.split("/")), prepared),
         harm=find_harm(expected.transitions, lost_by(prepared, present), findings),
         answers_after_rollout=later_answers,
+        digest=prepared.digest,
     )
 
 

@@ -164,7 +164,8 @@ def _merged_order(base: Sequence[str], mine: Sequence[str], theirs: Sequence[str
     waiting: list[str] = []
     for name in other:
         if name in known:
-            predecessors[name], waiting = waiting, []
+            predecessors[name] = waiting
+            waiting = []
         else:
             waiting.append(name)
     return [each for name in leading for each in (*predecessors.get(name, ()), name)] + waiting

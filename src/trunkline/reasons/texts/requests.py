@@ -90,11 +90,10 @@ TEXTS = {
         "the store is at revision {revision}, not {expected}; read it again and retry",
         "当前配置版本是 {revision}，而不是 {expected}；请重新读取后再试",
     ),
-    "changed_by": Text(
-        "{by} changed {name} in revision {revision}[: {why}]",
-        "{by} 在配置版本 {revision} 中修改了 {name}[：{why}]",
+    "preview_outdated": Text(
+        "the objects have changed since the preview, so nothing was written",
+        "预览之后对象已有变化，因此未写入任何内容",
     ),
-    "draft_outdated": Text("the draft is not based on revision {revision}", "草稿不是基于当前配置版本 {revision}"),
     "document": Text("{kind} {name}", "{kind} {name}"),
     "and_more": Text("{names:, } and {more:,} more", "{names:、} 和另外 {more:,} 项"),
     "still_needed": Text(
