@@ -181,7 +181,7 @@ def test_channel_urls_are_only_visible_to_admins(gtm: Client, clients: Mapping[R
         assert responses["/history"].json()[0]["changes"] == [
             {"kind": "contact_group", "key": "on-call", "before": {}, "after": {}, "title": ""}
         ]
-    assert SECRET in str(gtm.documents(secrets=True).body)
+    assert SECRET in str(gtm.documents().body)
     assert SECRET in str(gtm.history(limit=2))
 
 
@@ -227,7 +227,7 @@ def test_credentials_of_monitors_are_hidden_from_viewers(
 ) -> None:
     gtm.apply([MONITOR, address("a")])
     gtm.put(MONITOR.model_copy(update={"remark": "of the shop"}))
-    reading = ("/documents?secrets=true", "/monitors", "/monitors/web", "/history", "/rollback?revision=1")
+    reading = ("/documents", "/monitors", "/monitors/web", "/history", "/rollback?revision=1")
     found = {role: [clients[role].get(f"/v1{path}").text for path in reading] for role in (Role.VIEWER, Role.OPERATOR)}
     assert [SECRET in text for text in found[Role.VIEWER]] == [False] * 5
     assert [SECRET in text for text in found[Role.OPERATOR]] == [True] * 4 + [False]
@@ -238,10 +238,10 @@ def test_credentials_of_monitors_are_hidden_from_viewers(
     assert operator.put(unchanged).documents == ()
 
 
-def test_an_export_hides_secrets_and_can_be_applied(gtm: Client, http: httpx.Client) -> None:
+def test_an_export_without_secrets_can_be_applied(gtm: Client) -> None:
     gtm.apply([GROUP, MONITOR, address("a")])
-    exported = gtm.documents().body
-    assert SECRET not in str(exported) + http.get("/v1/documents").text
+    exported = gtm.documents(secrets=False).body
+    assert SECRET not in str(exported)
     documents = documents_of(read_data(exported))
     assert gtm.plan(documents).documents == ()
     changed = [document.model_copy(update={"remark": "new"}) for document in documents]

@@ -65,7 +65,7 @@ Restored = Annotated[Revision, Query(alias="revision", description="the revision
 Undone = Annotated[Revision, Query(description="the revision to undo")]
 
 Secrets = Annotated[
-    bool, Query(description="true: with secrets; false: with placeholders, for which an apply keeps the stored secrets")
+    bool, Query(description="false: placeholders in place of secrets; an apply leaves the stored secrets unchanged")
 ]
 
 Prune = Annotated[
@@ -102,7 +102,7 @@ NewName = Annotated[str, Query(alias="to", description="its new name", examples=
 
 
 @router.add("GET /documents", VIEWERS, "Read the configuration, in the form for apply", response_model=Documents)
-async def read_documents(node: ThisNode, caller: Caller, secrets: Secrets = False, teams: ReadTeams = ()) -> Response:
+async def read_documents(node: ThisNode, caller: Caller, secrets: Secrets = True, teams: ReadTeams = ()) -> Response:
     """All sections that the token may read, at one revision. The ETag is that revision; pass it to `apply?expected=` to
     apply only if nothing has changed since."""
     config = node.stored

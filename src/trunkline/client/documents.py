@@ -105,7 +105,7 @@ class DocumentClient(HttpConnection):
         path = path_of(kind, key)
         return self.write(results.documents.ApplyResult, "DELETE", path, query, headers=_condition(expected))
 
-    def documents(self, *, secrets: bool = False, teams: Sequence[str] = ()) -> Fetched[Json]:
+    def documents(self, *, secrets: bool = True, teams: Sequence[str] = ()) -> Fetched[Json]:
         """All documents by section, at one revision of the store. Without `secrets`, placeholders replace secrets.
         With `teams`, only the part of these teams; "" is what no team owns."""
         return _fetched(self.request("GET", "/v1/documents", params={"secrets": secrets, "team": list(teams)}))

@@ -59,7 +59,7 @@ class ThisNode:
     """One zone at the node, for one round. Raises NotFound if the node does not have the zone."""
 
     def __init__(self, client: Client, zone: str) -> None:
-        exported = client.documents().body
+        exported = client.documents(secrets=False).body
         self.config = Config.of(
             read_known_fields(SECTIONS[section], body) for section in ANSWER_SECTIONS for body in exported[section]
         )

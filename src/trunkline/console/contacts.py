@@ -52,14 +52,15 @@ class Contacts:
             titles = t("Name"), t("Sent to"), t("For all access domains"), ""
             empty_text = t("No contacts yet. Add one below to receive alerts.")
             self._rows = DataTable(titles, self._cells, empty_text, self._draw_inputs)
-            note = Text(
-                "p", t("A contact that an access domain names gets only the alerts of that access domain."), "quiet"
-            )
+            note = t("A contact that an access domain names gets only the alerts of that access domain.")
+            self._note = Text("p", note, "quiet")
             self._results = SendResults(t)
-        ctx.on_update(lambda state: self._rows.show(state.of_kind(ContactGroup)))
-        ctx.on_update(
-            lambda state: note.set_visibility(bool(state.of_kind(ContactGroup)) and _listed_groups(state) is None)
-        )
+        ctx.on_update(self._show)
+
+    def _show(self, state: ConsoleState) -> None:
+        groups = state.of_kind(ContactGroup)
+        self._rows.show(groups)
+        self._note.set_visibility(bool(groups) and _listed_groups(state) is None)
 
     def _cells(self, group: ContactGroup) -> tuple[str | Cell, ...]:
         channels = "\n".join(
