@@ -38,7 +38,7 @@ def bodies(monkeypatch: pytest.MonkeyPatch) -> list[str]:
         sent.append(json.dumps(json.loads(body), ensure_ascii=False) if body[0] == "{" else unquote_plus(body))
         response = requests.Response()
         response.status_code = 200
-        response._content = b"{}"
+        response._content = b'{"errcode": 0}'
         return response
 
     monkeypatch.setattr(requests.adapters.HTTPAdapter, "send", accept)

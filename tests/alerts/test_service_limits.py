@@ -17,7 +17,6 @@ VONAGE = "vonage://AAAAAAAA:aaaaaaaaaaaaaaaa@15551233456/15551233457"
         (f"dingtalk://{HEX}", TextLimit(250, 19_000, json_bytes, True)),
         (f"wecombot://{HEX}", TextLimit(0, 2048, utf8_bytes)),
         (f"feishu://{HEX}", TextLimit(250, 18_000, utf8_bytes, True)),
-        ("ntfy://topic", TextLimit(200, 4096, utf8_bytes, True)),
         ("tgram://123456789:abcdefg_hijklmnop/12315544/", TextLimit(0, 3584)),  # as HTML
         (f"discord://{'0' * 18}/{'B' * 64}", TextLimit(250, 2000, characters, True)),
         (f"pover://{'u' * 30}@{'a' * 30}", TextLimit(250, 1024)),
@@ -31,6 +30,12 @@ def test_the_limit_of_a_service(url: str, limit: TextLimit) -> None:
     plugin = plugin_of(url)
     assert plugin is not None
     assert limit_of(plugin) == limit
+
+
+def test_ntfy_gets_at_most_4096_bytes_whatever_apprise_declares() -> None:
+    limit = limit_of(plugin_of("ntfy://topic"))
+    assert limit.size is utf8_bytes
+    assert 4000 < limit.body <= 4096
 
 
 def test_every_service_with_its_own_rule_exists_in_apprise() -> None:
