@@ -5,7 +5,6 @@ from __future__ import annotations
 import asyncio
 import time
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
-from dataclasses import replace
 from functools import partial
 from math import inf
 from typing import NamedTuple
@@ -197,13 +196,7 @@ class HealthChecks:
         former_requests = {expected.request for expected in (tasks.former or {}).values()}
         for task, assignment in tasks.assignments.items() if is_edit and former_requests else ():
             if tasks.expected[task].request not in former_requests:  # the former check may have been wrong
-                self._excuse_failures(task, assignment.endpoint)
-
-    def _excuse_failures(self, task: Task, endpoint: str, at_least: int = 1) -> None:
-        """Keeps the last failures in a row from making the server unsteady. If it is down, it stays so."""
-        tally = self.scheduler.tally_of(task, endpoint)
-        if tally and tally.failures >= at_least:
-            self.scheduler.load({(task, endpoint): replace(tally, steadiness=tally.steadiness.without_last_row())})
+                self.scheduler.excuse_failures(task, assignment.endpoint)
 
     def take(self, reports: Iterable[Report], *, pass_on: bool = True) -> None:
         """Adds reports of any location."""
@@ -299,7 +292,9 @@ class HealthChecks:
         self.take([report])
         config = self.health.recent.config
         if is_taken_out(report.task.address, config) and (endpoint := endpoint_of(report.task, config)):
-            self._excuse_failures(report.task, endpoint, at_least=OUTAGE_ROW)  # a restart, and no half-dead release
+            self.scheduler.excuse_failures(
+                report.task, endpoint, at_least=OUTAGE_ROW
+            )  # a restart, and no half-dead release
 
     def _plan_review(self, latest: float = inf) -> None:
         """Sets a timer for the moment at which a lost location stops counting: no report announces that."""
