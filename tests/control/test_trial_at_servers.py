@@ -9,13 +9,15 @@ import pytest
 import trustme
 
 from tests.support import given
-from tests.support.changes import plan
+from tests.support.changes import apply, plan
 from tests.support.in_process_node import NodeHarness, NodeWithoutLoops
 from tests.support.ports import free_port
 from tests.support.waiting import wait_until
 from trunkline.checks.prober import NetworkProber
+from trunkline.health.observation import Observation
 from trunkline.health.web.response import Grade, Response
 from trunkline.impact.trial.findings import _remedy_for
+from trunkline.node.loops.loop import Now
 from trunkline.reasons.reason import Reason
 
 pytestmark = [pytest.mark.anyio, pytest.mark.slow_cases]
@@ -117,3 +119,21 @@ def test_a_certificate_for_another_name_gets_no_advice_about_private_cas(code, i
     advice = str(_remedy_for(Response(max(Grade), failure=failure)))
     assert "correct the monitor's host" in advice
     assert ("--ca-certificate" in advice) == is_about_ca
+
+
+@pytest.mark.parametrize(("change", "is_fault"), [(apply, True), (plan, False)])
+async def test_a_page_that_has_worked_in_the_trial_of_a_write_is_missed(tmp_path, change, is_fault):
+    shop = given.domain("shop.example.com", ["Web"], public_names=["shop.example.com"])
+    harness = NodeHarness(tmp_path, node_type=NodeWithoutLoops)
+    harness.prober.set_result(PRESENT, Observation(True, Reason("http_ok", status=200, milliseconds=1)))
+    servers = given.monitor("web", **HTTP), given.address("www", PRESENT, monitors=["web"]), given.pool("Web", ["www"])
+    await harness.put(given.zone("example.com"), *servers, given.domain(WWW, ["Web"]))
+    async with harness.running():
+        await harness.first_checks()
+        await change(harness.node, [shop])
+        await harness.put(shop)
+        record = harness.node.watches.page_record
+        await record.follow(Now(0.0, 0.0))
+    (visit,) = record.faults.visits_of_name[shop.name]
+    record.faults.record(visit, Response(Grade.FAILS, 502), 1.0)
+    assert record.faults.has_fault(visit) == is_fault

@@ -180,6 +180,7 @@ async def with_consequences(
     if earlier and not transitions:
         transitions = await asyncio.to_thread(_transitions_of_write, earlier, node.published, prepared, result)
     findings = await trial.run(transitions)
+    node.watches.page_record.note_trial(result.revision, trial.page_responses())
 
     def describe() -> ApplyResult:
         harm = find_harm(transitions, lost_by(prepared, earlier), findings)

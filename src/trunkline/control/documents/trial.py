@@ -110,6 +110,11 @@ class Trial:
     def _seconds_allowed(self) -> float:
         return URGENT_SECONDS if self._is_urgent and not self._is_patient else MAX_SECONDS
 
+    def page_responses(self) -> dict[tuple[str, str], Response]:
+        """What the servers have responded for home pages, by name and endpoint."""
+        responses = ((request, result) for request, result in self._results.items() if isinstance(result, Response))
+        return {(request.page.name, request.endpoint): result for request, result in responses if request.page}
+
     def _compare(self, transitions: Sequence[Transition]) -> list[Comparison]:
         return [Comparison(step, self._watched, self._results) for step in transitions]
 

@@ -10,7 +10,7 @@ is a fault. All times are monotonic.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Container, Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from http import HTTPStatus
 from math import inf
@@ -34,6 +34,9 @@ from trunkline.results.problem_types import (
 
 CONFIRM_SECONDS = 120.0
 """How long the fault of a shared name has to last. That is longer than the restart of an application."""
+
+SUSPICION_SECONDS = 30.0
+"""How long it takes from a page's first failed request until its users are moved, or contacts are told."""
 
 GATHER_SECONDS = 120.0
 """The longest time that a confirmed fault waits for suspected ones, so that one alert has them all."""
@@ -340,6 +343,12 @@ class NameFaults:
     def is_outdated(self, visit: Visit) -> bool:
         """Whether the server has been out since its last response for a shared name."""
         return self._known_at[visit] <= self.unused_at.get(visit, -inf)
+
+    def is_suspected(self, keys: Container[str], now: float) -> bool:
+        """Whether a page of these access domains has just failed where users get it, and may soon have an alert."""
+        lost = ((visit, fault) for (visit, _), fault in self.faults.items() if visit.domain in keys)
+        new = (visit for visit, fault in lost if fault.takes_page and now < fault.since + SUSPICION_SECONDS)
+        return any(map(self.is_in_view, new))
 
     def gives_page(self, visit: Visit) -> bool:
         """Whether the last response was as good as the web site has ever been, even if its symptom is accepted."""

@@ -117,8 +117,9 @@ class PageCounts:
         return next((self.of_visit.get(peer) for peer in of_server if peer not in faults.obstacles), None)
 
     def interrupt(self, visit: Visit) -> None:
-        """Notes that a visit has no result."""
-        if count := self.of_visit.get(visit):
+        """Notes that a visit has no result. What an earlier process has found stays until the first one."""
+        count = self.of_visit.get(visit)
+        if count and count.tally.checked:
             count.interrupt()
             self._faults.may_leave.discard(visit)
             self._forget(visit)

@@ -9,7 +9,8 @@ from pathlib import Path
 
 from trunkline.documents.config import Config
 from trunkline.health.resolution import NOTHING_RESOLVED
-from trunkline.health.web.name_faults import NameFault, NameFaults
+from trunkline.health.web.name_faults import OF_FAILED_CHECK, NameFault, NameFaults
+from trunkline.health.web.response import Response
 from trunkline.health.web.shared_names import acceptance_times, guessed_names
 from trunkline.health.web.visits import find_visits
 from trunkline.node.disk.name_faults_file import SavedFault, SavedFaults, read_name_faults, write_name_faults
@@ -17,6 +18,9 @@ from trunkline.node.loops.loop import Now
 from trunkline.results.problem_types import ProblemType
 from trunkline.runtime.threads import off_loop
 from trunkline.snapshot.state import EngineState
+
+Responses = Mapping[tuple[str, str], Response]
+"""By public name and endpoint."""
 
 
 class PageRecord:
@@ -40,9 +44,25 @@ class PageRecord:
         self.saved_since: dict[str, float] = {}
         """As in `SavedFaults`, until the problems are resumed."""
         self.resumed_alerts: set[tuple[ProblemType, str]] = set()
+        self._trials: list[tuple[int, Responses]] = []
         self._following = asyncio.Lock()
 
+    def note_trial(self, revision: int, responses: Responses) -> None:
+        """A page that has worked in the trial of this write has a fault if it fails before its first turn."""
+        if responses:
+            self._trials.append((revision, responses))
+
     async def follow(self, now: Now) -> None:
+        """Brings the record up to date with the configuration."""
+        await self._follow_config(now)
+        while self._trials and self._trials[0][0] <= self.config.revision:
+            _, responses = self._trials.pop(0)
+            for (name, endpoint), response in responses.items():
+                for visit in self.faults.visits_of_name.get(name, ()):
+                    if visit.domain and visit.endpoint == endpoint:
+                        self.faults.baselines.learn(visit, response.ruled_out)
+
+    async def _follow_config(self, now: Now) -> None:
         """Derives the visits from a new configuration. With the first one, resumes the saved faults."""
         async with self._following:
             published = self.published()
@@ -69,6 +89,8 @@ class PageRecord:
             has_worked |= not self.faults.baselines.was_always_so(visit, symptom)
             fault = NameFault(symptom, cause, alert=alert, alerted_at=now, has_worked=has_worked)
             self.faults.faults[visit, symptom.problem_type] = fault
+            if alert == OF_FAILED_CHECK:
+                self.faults.behind_failed_check[visit] = True
             self.resumed_alerts.add((symptom.problem_type, alert))
 
     async def save(self, faults: Set[SavedFault], since: Mapping[str, float]) -> None:
