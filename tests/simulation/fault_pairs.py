@@ -47,6 +47,7 @@ RESPONSES = {
     "403": {"response": 403, "names": ALL_NAMES, "only_for_nodes": True},
     "expired": {"response": "expired", "names": ALL_NAMES},
     "shop-third": {"response": 500, "names": SHOP, "share": 1 / 3},
+    "third": {"response": 500, "names": ALL_NAMES, "share": 1 / 3},
     "shop-accepted": {"response": 502, "names": SHOP},
 }
 """`shop-accepted` is not repaired: at its end, the operator accepts it."""
@@ -68,6 +69,7 @@ VARIANTS = {
     "www-without-unicom": {"unused": {0: "unicom"}},
     "standbys": {"has_standbys": True},
     "ipv6": {"types": ("A", "AAAA")},
+    "agents": {"installation": replace(AS_INSTALLED, agents=AGENTS)},
     "all-addresses": {"fields": {"all_down": "all_addresses"}},
     "no-public-names": {"fields": {"public_names": ()}},
 }
@@ -93,6 +95,13 @@ FURTHER_STORIES = [
     "drain@unicom:20-90 403@telecom:30-200 403@mobile:45-200",
     "mistyped-path@all:30-110 502@telecom:40-190 restart@ns1:70-73",
     "502@mobile:30-140 drain@mobile:55-120 restart@ns1:60-63 502@unicom:70-160",
+    "silence@mobile:30-85 shop-502@all:105-170",
+    "shop-502@all:30-280 403@all:70-220",
+    "www-502@telecom:30-150 drain@mobile:45-150 drain@unicom:70-150",
+    "shop-502@mobile:30-100 drain@telecom:40-130 shop-502@telecom:50-170",
+    "www-503@all:30-165 403@mobile:40-160 drain@mobile:45-165 ipv6",
+    "mistyped-path@all:30-220 shop-502@all:45-190",
+    "502@unicom:30-100 mistyped-path@all:120-200 agents",
     *(
         f"{faults} {variant}".strip()
         for variant in ("", "no-public-names")
@@ -151,7 +160,7 @@ def story_of(faults, /, **details):
         if kind == "shop-accepted":
             writes[ends].append(_acceptance(ends))
             failures += [Failure(server, ends, inf, **RESPONSES[kind], is_accepted=True) for server in servers]
-        if kind == "shop-third":
+        if kind in ("third", "shop-third"):
             story = replace(story, check=story.check | {"avoid_unsteady": True})
     story = replace(story, failures=tuple(failures), faults=tuple(machines), writes=dict(writes))
     last_change = max([*(fault.ends for fault in faults), *(end for fault in machines for _, end in fault.spans)])

@@ -86,7 +86,7 @@ def _keeps_alerts_open(truth):
             ended = names_of_alerts(alert for alert in message.alerts if alert["state"] == "resolved")
             ended -= names_of_alerts(open_alerts(messages, message.at))
             for number, carrier in product(ended, CARRIERS):
-                *earlier, failure = map(truth.met[number, carrier].get, last_seconds(message.at))
+                *earlier, failure = (truth.noticeable((number, carrier), at) for at in last_seconds(message.at))
                 is_news = failure and truth.would_hear(channel, failure)
                 if is_news and (all(earlier) or truth.has_seen_failure(message.at, number, failure.carrier)):
                     said = f"{message.at:.0f} s: '{message.title}' ends the alerts at '{channel}'"
@@ -95,7 +95,7 @@ def _keeps_alerts_open(truth):
 
 def _has_one_incident(truth):
     """A failure of one name is one of its page alone. Each failure of a whole server or of the check may have another
-    incident."""
+    incident. One that no user has met needs none."""
     for number in truth.numbers:
         own = [one for one in truth.failures if list(one.names) == [number] and not one.only_for_nodes]
         for run in runs({second for one in own for second in truth.seconds if one.begins <= second < one.ends}):
@@ -106,7 +106,8 @@ def _has_one_incident(truth):
             if len(incidents) > 1 + other_count:
                 yield f"{subject} has {len(incidents)} incidents: {[incident.summary for incident in incidents]}"
             flaws = [list(_flaws(truth, incident, number, failures)) for incident in incidents]
-            if flaws and all(flaws):
+            has_hurt = any(met in failures for users in truth.users for met in truth.met[users].values())
+            if has_hurt and flaws and all(flaws):
                 yield f"{subject}: {min(flaws, key=len)[0]}"
             if not flaws and any(len(_hurt_by(truth, users, failures)) > NOTICE_SECONDS for users in truth.users):
                 yield f"{subject} has no incident"
@@ -266,10 +267,11 @@ def _trusts_its_checks(truth):
     def is_certain(time):
         return proven.issuperset(last_seconds(time)) or not is_ever_in_doubt
 
-    for time, sentence, _ in statements(truth.stage):
+    for said_at, sentence, _, until in statements(truth.stage):
+        time = min(said_at, until)
         is_now = not proven.isdisjoint(last_seconds(time))
         if sentence.code in DOUBTS and is_now and is_certain(time) and CHECKED in subject_of(sentence)[0]:
-            yield f"{time:.0f} s: '{sentence}', but the checks prove the outage"
+            yield f"{said_at:.0f} s: '{sentence}', but the checks prove the outage"
     for look in (look for look in truth.stage.looks if look.listed and look.at in proven and is_certain(look.at)):
         for problem in look.listed.problems:
             if problem.is_unproven and CHECKED in names_of_problem(problem):

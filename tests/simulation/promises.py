@@ -64,7 +64,7 @@ def _pages_somebody(truth):
 
 
 def _claims_no_false_outage(truth):
-    for time, sentence, is_past in statements(truth.stage):
+    for time, sentence, is_past, _ in statements(truth.stage):
         if sentence.code in PRESENT_CLAIMS or sentence.code in PAST_CLAIMS:
             since = -inf if is_past or sentence.code in PAST_CLAIMS else time - NOTICE_SECONDS
             hurt = truth.hurt_names(since, time + 1)
@@ -79,8 +79,8 @@ def _has_no_false_success(truth):
         for message in (message for message in messages if message.type == "success"):
             said = f"{message.at:.0f} s: '{channel}' gets '{message.title}'"
             names = names_of_alerts(message.alerts) or set(truth.numbers)
-            for (number, carrier), met in truth.met.items():
-                recent = [met.get(second) for second in last_seconds(message.at)]
+            for number, carrier in truth.users:
+                recent = [truth.noticeable((number, carrier), second) for second in last_seconds(message.at)]
                 if number in names and all(recent) and truth.would_hear(channel, recent[-1]):
                     yield f"{said}, but {number, carrier} have no page"
             for server in _still_failing(truth, channel, message, names):

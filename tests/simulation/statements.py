@@ -6,6 +6,7 @@ from math import inf
 from typing import NamedTuple
 
 from tests.simulation.name_stage import number_of
+from tests.simulation.processes import FIRST_DAY
 from trunkline.client.incident_report import report_of
 from trunkline.reasons.reason import Reason, reasons_among
 
@@ -33,9 +34,12 @@ COMMAND = re.compile(r"`trunkline ([^`]*)`")
 
 
 class Statement(NamedTuple):
+    """One in a report is about the time `until` the end of its last period."""
+
     at: float
     sentence: Reason
     is_past: bool = False
+    until: float = inf
 
 
 class Length(NamedTuple):
@@ -60,9 +64,12 @@ def statements(stage):
     reported = ()
     for look in (look for look in stage.looks if look.listed):
         shown = [look.listed.headline_reason, *(problem.summary_reason for problem in look.listed.problems)]
-        shown += (report_of(incident) for incident in look.incidents if not (incident.ended and incident in reported))
-        reported = look.incidents
         yield from (Statement(look.at, part) for reason in filter(None, shown) for part in parts_of(reason))
+        for incident in (incident for incident in look.incidents if not (incident.ended and incident in reported)):
+            ends = (period.ended for timeline in incident.timelines for period in timeline.periods)
+            until = max((ended.high - FIRST_DAY if ended else inf for ended in ends), default=inf)
+            yield from (Statement(look.at, part, until=until) for part in parts_of(report_of(incident)))
+        reported = look.incidents
 
 
 def names_in(reason):

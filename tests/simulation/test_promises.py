@@ -178,3 +178,16 @@ def test_a_name_that_returns_to_a_repaired_server_for_a_drain_has_no_outage():
 def test_users_do_not_count_as_hurt_by_a_server_while_it_was_drained():
     stage = play(Fault("drain", "mobile", 30, 165), Fault("shop-502", "all", 120, 245))
     assert max(line.seconds.high for line in stage.availabilities[1].lines) < 245 - 120 + 60
+
+
+def test_a_scattered_failure_blames_no_earlier_edit():
+    story = story_of([Fault("shop-third", "mobile", 60, 200)])
+    edit = {10: [lambda config: config.monitors["web"].model_copy(update={"timeout": 3})]}
+    (incident,) = play_names(replace(story, writes=edit, seconds=200)).incidents
+    assert (incident.began.low < FIRST_DAY + 10, incident.revision) == (True, None)
+
+
+def test_scattered_failures_of_a_check_for_another_name_may_have_hurt_users():
+    story = story_of([Fault("third", "unicom", 30, 200)], unused={0: "unicom"})
+    (incident,) = play_names(replace(story, seconds=90)).incidents
+    assert "may_have_failed" in incident.summary_reason.codes

@@ -150,6 +150,11 @@ class Truth:
             for (number, carrier), met in self.met.items()
         }
 
+    def noticeable(self, users, second):
+        """The failure that these users meet, unless it is a scattered one that requests cannot have shown yet."""
+        failure = self.met[users].get(second)
+        return failure if failure and (failure.share == 1 or second in self.visibly_hurt[users]) else None
+
     def _is_visible(self, second, number, failure):
         if self.is_hidden(second, number, failure.carrier):
             return False

@@ -62,6 +62,8 @@ class Situation:
     """Whether the last check of that address has failed somewhere, although it still counts as up."""
     fails_elsewhere: Callable[[str], bool] = lambda address: False
     """Whether some checks of that address fail at the locations that still find it up."""
+    is_suspected: Callable[[Collection[str]], bool] = lambda keys: False
+    """Whether a page of these access domains has just failed. Only for the event loop's thread."""
     site_fault: Callable[[str], Reason | None] = lambda address: None
     """The 4xx status or the refused certificate with which the checks of that address pass."""
     moved_load: Callable[[Collection[str]], MovedLoad] = lambda failed: MovedLoad()

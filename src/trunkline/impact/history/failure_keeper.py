@@ -50,7 +50,8 @@ class FailureKeeper:
             step.began["address", name] = relapse_onset(name, step.state.config, step.at)
         for name, status in news.worsened.items():  # as when a server dies that has refused only its checks
             for failure in self._ledger.incidents.lasting_of(("address", name)):
-                self._ledger.incidents.store(replace(failure, reason=status.reason))
+                if not failure.is_of_page:
+                    self._ledger.incidents.store(replace(failure, reason=status.reason))
 
     def note_pages(self, step: Step) -> Iterable[str]:
         """Gives each failing page a failure. Returns the addresses at which some no longer fail."""
@@ -76,6 +77,8 @@ class FailureKeeper:
             if failure.detected == step.at or (is_alike and is_related):
                 return failure
         failure = replace(self._new_failure(cause, _onset_of_page(page), step, is_checked=True), reason=page.reason)
+        if page.failed_percent:  # it may have begun at any time in minutes, so a revision in them suggests nothing
+            failure = replace(failure, revision=0)
         return self._add_failure(failure, [name], step)
 
     def restore_pages(self) -> None:
@@ -155,26 +158,46 @@ class FailureKeeper:
         last = self._ledger.incidents.last_failure(failure.cause) or failure
         return last.id == failure.id or bool(last.parts)
 
-    def note_failure(self, cause: Key, onset: Onset, step: Step) -> Failure:
-        """The failure of a cause that began at that time. It is new unless other locations have found it already."""
+    def note_failure(self, cause: Key, onset: Onset, step: Step, names: Iterable[str] = ()) -> Failure:
+        """The failure of a cause that began at that time. It is new unless other locations have found it already.
+
+        `names` are those that an operator has left without a server, by taking this cause out of service.
+        """
         _, name = cause
         failure = self._new_failure(cause, onset, step, is_checked=cause in step.began)
         last = self._ledger.incidents.last_failure(cause)
         page = step.lost_before.by_address.get(name)
         has_stricter_check = page is not None and page.is_of_check
-        if last and not last.ended and (failure.is_continued or onset.began.low <= last.detected or has_stricter_check):
+        proven = self._follower.proofs.get(name)
+        is_of_other_name = bool(last and last.is_of_page and proven and not self._has_page_of(proven, last))
+        is_known = last and onset.began.low <= last.detected and not is_of_other_name
+        if last and not last.ended and (failure.is_continued or is_known or has_stricter_check):
             parts = last.parts and last.parts | failure.parts
             last = last.as_partial(onset) if onset.failed_percent else last
             return self._ledger.incidents.store(replace(last, reason=failure.reason, parts=parts, lines=failure.lines))
-        return self._add_failure(failure, self._follower.proofs.get(name, ()), step)
+        return self._add_failure(failure, proven or names, step)
+
+    def _has_page_of(self, names: Iterable[str], failure: Failure) -> bool:
+        return any(failure.id in self._ledger.pages.of_name(name).values() for name in names)
 
     def _add_failure(self, failure: Failure, names: Iterable[str], step: Step) -> Failure:
         """Adds a failure of only these `names`, or of a whole server. A name has one incident for as long as its page
         fails somewhere."""
         other = next(filter(None, (self._lasting_for(name, step) for name in sorted(names))), None)
-        if other and (failure.is_of_page or not failure.revision):
+        if failure.is_of_page:
+            other = other or self._unseen_since(names, failure, step.state.config)
+        is_of_edited_check = failure.revision and failure.is_checked and not failure.is_of_page
+        if other and not is_of_edited_check:
             return self._ledger.incidents.add_beside(other.id, failure)
         return self._ledger.incidents.add(failure, step.state.config)
+
+    def _unseen_since(self, names: Iterable[str], failure: Failure, config: Config) -> Failure | None:
+        """A recent failure of these names, since whose end this page has not been seen to work, as on a drained
+        server."""
+        ids = filter(self._ledger.incidents.__contains__, filter(None, map(self._ledger.pages.newest.get, names)))
+        since = max(failure.began.low, failure.detected - config.settings.alerts.flapping_seconds)
+        earlier = map(self._ledger.incidents.__getitem__, ids)
+        return next((other for other in earlier if other.ended and since < other.ended.high), None)
 
     def _lasting_for(self, name: str, step: Step) -> Failure | None:
         """A lasting failure of this name's page, which requests for it or checks have found."""

@@ -184,4 +184,6 @@ class Interruptions:
             )
         if self._doubts_of(names) and (lasting := self._ledger.incidents.lasting_of(max(causes))):
             return lasting[-1]
-        return self._failures.note_failure(max(causes & changed or causes), Onset(Bounds(step.at, step.at)), step)
+        return self._failures.note_failure(
+            max(causes & changed or causes), Onset(Bounds(step.at, step.at)), step, names
+        )

@@ -13,8 +13,8 @@ from trunkline.impact.history.exposure import Audience
 from trunkline.impact.history.failing import Statuses
 from trunkline.impact.history.failures import FailureId, Onset, recovery_time
 from trunkline.impact.history.following import Difference
-from trunkline.impact.problems.lost_pages import LostPages
-from trunkline.impact.problems.proof import Proofs
+from trunkline.impact.problems.lost_pages import LostPage, LostPages
+from trunkline.impact.problems.proof import Proofs, is_unproven, proofs_of
 from trunkline.snapshot.state import EngineState
 
 
@@ -69,10 +69,20 @@ class Step:
         """For how many seconds the lost pages of these names may have worked again before a request has shown it."""
         keys = (f"{name}/{type_}" for name in names for type_ in ACCESS_DOMAIN_TYPES) if self.lost_before.pages else ()
         lost = (page for key in keys for page in self.lost_before.by_domain.get(key, ()))
-        pages = [page for page in lost if not page.is_behind_failed_check]
+        pages = [page for page in lost if not (page.is_behind_failed_check and self._was_proven(page))]
         if any(page.visit.domain for page in pages):
             return ROUND_SECONDS
         return max((recovery_time(("address", page.address), self.state.config, {}) for page in pages), default=0.0)
+
+    def _was_proven(self, page: LostPage) -> bool:
+        """Whether the failed checks have shown this failure too, and so would have shown its repair."""
+        return not is_unproven(page.key, [page.address], self._former_proofs)
+
+    @cached_property
+    def _former_proofs(self) -> Proofs:
+        config = self.state.config
+        addresses = self.lost_before.by_address.keys() & self.known.keys() & config.addresses.keys()
+        return proofs_of({name: self.known[name] for name in addresses}, config, corrected=())
 
     def changed_servers_of(self, names: Iterable[str]) -> set[Key]:
         """The addresses of these names whose status has changed."""

@@ -223,7 +223,8 @@ def _summary(incident: Incident, now: float, naming: Naming) -> Reason:
         return about("users_get_failing_server", worst)
     proven = [period for period in interruptions if not period.audience.is_unproven]
     if not proven:
-        return with_subject("effect_unknown", *subject(interruptions))
+        code = "may_have_failed" if incident.worst_partial_failure else "effect_unknown"
+        return with_subject(code, *subject(interruptions))
     if not incident.worst_partial_failure:
         periods = worst if is_down else proven
         summary = about("was_down" if is_down else "had_no_service_for", periods, **_lengths(proven, periods, now))

@@ -118,11 +118,6 @@ class LostPages:
         return pages
 
     @cached_property
-    def failing_at(self) -> Mapping[str, FailingPage]:
-        """One page for each address, whether or not its users have left."""
-        return {**{page.address: page for page in self.left}, **self.by_address}
-
-    @cached_property
     def by_address(self) -> Mapping[str, LostPage]:
         """One page for each address: that of its own check, if that is lost."""
         return {page.address: page for page in sorted(self.pages, key=lambda page: not page.visit.domain)}

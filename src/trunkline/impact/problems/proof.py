@@ -20,7 +20,7 @@ from trunkline.reasons.causes import FailedCheck, doubted_refusal, failed_checks
 from trunkline.reasons.check_results import KINDS, Kind
 from trunkline.reasons.reason import Reason
 from trunkline.snapshot.compile import Compiled
-from trunkline.steering.choice import Draw, distinct_choices
+from trunkline.steering.choice import Choice, Draw, distinct_choices
 
 Proofs = Mapping[str, frozenset[str]]
 """By address: the only names of access domains that it is known to fail. One without an entry fails all its names."""
@@ -59,12 +59,13 @@ def is_unproven(key: str, addresses: Iterable[str], proofs: Proofs) -> bool:
 def unproven_keys(outage: Outage, compiled: Compiled, proofs: Proofs) -> set[str]:
     """The access domains of an outage whose users get a server that may work for them."""
     doubted = {name for _, name in outage.causes if name in proofs}
-    given_by_choices: dict[int, set[str]] = {}
+    given_by_choices: dict[tuple[int, int], set[str]] = {}
     unproven = set()
     for key in (*outage.keys, *outage.partial_keys) if doubted else ():
-        choices = id(compiled.choices[key])
+        other = _other_version(key, compiled)
+        choices = id(compiled.choices[key]), id(compiled.choices.get(other))
         if choices not in given_by_choices:
-            given_by_choices[choices] = doubted.intersection(_given_addresses(key, compiled))
+            given_by_choices[choices] = set(filter(proofs.__contains__, _given_addresses(key, other, compiled)))
         if is_unproven(key, given_by_choices[choices], proofs):
             unproven.add(key)
     return unproven
@@ -95,14 +96,28 @@ def failing_name(name: str, failures: Iterable[tuple[str, Reason]], config: Conf
     return asked_name(name, hosts, config) or typed_name(name, config)
 
 
-def _given_addresses(key: str, compiled: Compiled) -> Iterator[str]:
-    """What the users without a server get. After an empty answer, that is the other IP version of any server."""
+def _other_version(key: str, compiled: Compiled) -> str:
+    """The key of the name's other access domain; empty if it has none."""
+    domains = compiled.config.domains_named(compiled.config.access_domains[key].name)
+    return next((domain.key for domain in domains if domain.key != key), "")
+
+
+def _given_addresses(key: str, other: str, compiled: Compiled) -> Iterator[str]:
+    """What the users without a server get. After an empty answer, that is what the `other` access domain gives. While
+    that has servers, it may be the other IP version of any."""
     config = compiled.config
-    for choice in distinct_choices(compiled.choices[key]):
-        if choice.draw is Draw.EMPTY and len(config.domains_named(config.access_domains[key].name)) > 1:
+    choices = distinct_choices(compiled.choices[key])
+    yield from _addresses_in(choice for choice in choices if choice.lacks_server)
+    if other and any(choice.draw is Draw.EMPTY for choice in choices):
+        instead = distinct_choices(compiled.choices.get(other, {}))
+        if instead and all(choice.lacks_server and choice.pools for choice in instead):
+            yield from _addresses_in(instead)
+        else:
             yield from (address.name for address in config.addresses_of([config.access_domains[key]]))
-        elif choice.lacks_server:
-            yield from (address.name for pool in choice.pools for address in pool.addresses)
+
+
+def _addresses_in(choices: Iterable[Choice]) -> Iterator[str]:
+    return (address.name for choice in choices for pool in choice.pools for address in pool.addresses)
 
 
 def _failing_names(

@@ -72,6 +72,7 @@ def live_situation(
 
     return Situation(
         site_fault=site_fault,
+        is_suspected=lambda keys: faults.is_suspected(keys, time.monotonic()),
         effects=effects,
         overloads=overload.overloads,
         is_reached=is_reached,

@@ -190,6 +190,8 @@ class Reporter:
             present = self._statuses.as_of_now(end, time.time())
             if present is None or present.is_unchecked or not (present.is_end and present.kind in ("address", "pool")):
                 return present
+            if self._situation.is_suspected(present.access_domains):  # the end would be the last word on these names
+                return None
             fault = site_fault_of((cast(Subject, present.kind), present.key), self._situation)
             return with_site_fault(present, fault) if fault else present
         return end
