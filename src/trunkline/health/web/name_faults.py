@@ -136,13 +136,11 @@ class NameFaults:
         """The visits that have just begun to fail, and whose name may be about to leave the server."""
         self.scattered: dict[Visit, ScatteredFailures] = {}
         """The visits that fail often, whatever their last response was."""
-        self.was_repaired: dict[str, bool] = {}
-        """By the code of a problem: whether its faults that ended last were repaired."""
         self.has_expired = False
         """Whether the last notice of an expiry ended because the certificate had expired."""
-        self._known_at: dict[Visit, float] = {}
-        self._just_ended: set[Visit] = set()
-        self._just_broken: set[str] = set()
+        self.known_at: dict[Visit, float] = {}
+        self.just_ended: set[Visit] = set()
+        self.just_broken: set[str] = set()
         """The endpoints at which a check has just lost its page."""
         self._left_with_fault: set[Site] = set()
 
@@ -158,7 +156,7 @@ class NameFaults:
             self.visits_of_name.setdefault(visit.name, []).append(visit)
             if not visit.domain:
                 self.visits_of_task.setdefault(visit.task, []).append(visit)
-        self._known_at = {visit: self._known_at.get(visit, now) for visit in server_of}
+        self.known_at = {visit: self.known_at.get(visit, now) for visit in server_of}
         self.results = {visit: result for visit, result in self.results.items() if visit in server_of}
         self.served_at = {visit: at for visit, at in self.served_at.items() if visit in server_of}
         self.unused_at = {visit: at for visit, at in self.unused_at.items() if visit in server_of}
@@ -181,12 +179,10 @@ class NameFaults:
         for visit in new:
             if former := by_request.get(visit.request):
                 self.baselines.pass_on(former.site, visit.site)
-                self._copy_faults(
-                    former, visit, [type_ for type_ in _types_of(visit) if type_ is not UNEXPECTED_STATUS]
-                )
+                self._copy_faults(former, visit, [type_ for type_ in types_of(visit) if type_ is not UNEXPECTED_STATUS])
                 if former.domain and visit.domain and former in self.results:
                     self.results[visit] = self.results[former]
-                    self._known_at[visit] = self._known_at[former]
+                    self.known_at[visit] = self.known_at[former]
             if former := by_page.get((visit.request, visit.page)):
                 self.baselines.pass_on(former.checked_page, visit.checked_page)
             if visit.page and (former := failed_by_task.get((visit.task, visit.endpoint, visit.location), former)):
@@ -211,8 +207,8 @@ class NameFaults:
     def record(self, visit: Visit, result: Response, now: float, unchanged_at: float = -inf) -> bool:
         """Adds a result. The former one held at least until `unchanged_at`. Returns whether a new fault of the site is
         suspected."""
-        absent_at = max(self._known_at[visit], unchanged_at)
-        self._known_at[visit] = now
+        absent_at = max(self.known_at[visit], unchanged_at)
+        self.known_at[visit] = now
         self.results[visit] = result
         self.obstacles.pop(visit, None)
         is_news = self.baselines.learn(visit, _absent_symptoms(visit, result))
@@ -220,7 +216,7 @@ class NameFaults:
         for peer in self.peers(visit) if is_news else [visit]:
             if peer in self.results:
                 is_suspected |= self._judge(peer, absent_at, now)
-        faults = (self.faults.get((visit, problem_type)) for problem_type in _types_of(visit))
+        faults = (self.faults.get((visit, problem_type)) for problem_type in types_of(visit))
         if visit.domain and not any(fault and fault.costs_page for fault in faults):
             self.served_at[visit] = now
         return is_suspected
@@ -233,11 +229,11 @@ class NameFaults:
             # The expiry of another site's certificate does not concern this one.
             counted = {type_: symptom for type_, symptom in counted.items() if not symptom.is_expiry}
         is_suspected = False
-        for problem_type in _types_of(visit):
+        for problem_type in types_of(visit):
             if symptom := counted.get(problem_type):
                 seen = NameFault(symptom, symptoms[symptom], absent_at, now, unused_at=self.unused_at.get(visit, -inf))
                 is_suspected |= self._note(visit, seen, now)
-            elif _can_show(visit, result, problem_type):
+            elif can_show(visit, result, problem_type):
                 self.end(visit, problem_type, now)
         return is_suspected
 
@@ -256,8 +252,8 @@ class NameFaults:
         if not visit.domain:
             fault.alert = fault.alert or visit.task.address
             if is_worse:
-                self._just_broken.add(visit.endpoint)
-        elif fault.confirmed_at is None and self._known_at[visit] >= fault.since + CONFIRM_SECONDS:
+                self.just_broken.add(visit.endpoint)
+        elif fault.confirmed_at is None and self.known_at[visit] >= fault.since + CONFIRM_SECONDS:
             fault.confirmed_at = now
         if fault is seen and seen.symptom is Symptom.EXPIRED:
             self._expire_alike(visit, seen)
@@ -278,16 +274,16 @@ class NameFaults:
             self.end(visit, problem_type, now)
 
     def has_fault(self, visit: Visit) -> bool:
-        return any((visit, problem_type) in self.faults for problem_type in _types_of(visit))
+        return any((visit, problem_type) in self.faults for problem_type in types_of(visit))
 
     def is_serving(self, visit: Visit) -> bool:
         """Whether the last response for a shared name was its page."""
-        return self.served_at.get(visit, -inf) >= self._known_at[visit]
+        return self.served_at.get(visit, -inf) >= self.known_at[visit]
 
     def worked_at(self, visit: Visit) -> float:
         """The last time at which the visit had no fault that costs the page, as far as is known."""
-        faults = (self.faults.get((visit, problem_type)) for problem_type in _types_of(visit))
-        return min((fault.absent_at for fault in faults if fault and fault.costs_page), default=self._known_at[visit])
+        faults = (self.faults.get((visit, problem_type)) for problem_type in types_of(visit))
+        return min((fault.absent_at for fault in faults if fault and fault.costs_page), default=self.known_at[visit])
 
     def peers(self, visit: Visit) -> list[Visit]:
         """All visits of the same site."""
@@ -332,17 +328,17 @@ class NameFaults:
     def is_in_doubt(self, visit: Visit, now: float) -> bool:
         """Whether a shared name's first response is awaited, or its last one had no page. A 401 or 403 may hide a
         failure, and so counts until it is confirmed, or for good if it has replaced one."""
-        asked_at = max(self._known_at[visit], self.unused_at.get(visit, -inf))
+        asked_at = max(self.known_at[visit], self.unused_at.get(visit, -inf))
         if not (visit.domain and self.is_in_view(visit)) or now >= asked_at + MAX_ENDING_SECONDS:
             return False
-        faults = list(filter(None, (self.faults.get((visit, problem_type)) for problem_type in _types_of(visit))))
+        faults = list(filter(None, (self.faults.get((visit, problem_type)) for problem_type in types_of(visit))))
         recent = (fault for fault in faults if fault.costs_page and now < fault.since + CONFIRM_SECONDS)
         is_known = visit in self.results and not self.is_outdated(visit)
         return not is_known or any(fault.takes_page or fault.may_hide_failure for fault in faults) or any(recent)
 
     def is_outdated(self, visit: Visit) -> bool:
         """Whether the server has been out since its last response for a shared name."""
-        return self._known_at[visit] <= self.unused_at.get(visit, -inf)
+        return self.known_at[visit] <= self.unused_at.get(visit, -inf)
 
     def is_suspected(self, keys: Container[str], now: float) -> bool:
         """Whether a page of these access domains has just failed where users get it, and may soon have an alert."""
@@ -368,17 +364,6 @@ class NameFaults:
         deciding = [visit for visit in asked if visit.domain] or asked
         return bool(deciding) and all(map(self.gives_page, deciding))
 
-    def without_known_replacement(self) -> set[str]:
-        """The names whose users have met a fault, and now get a server that has not served them since."""
-        moved = (
-            (visit, fault) for (visit, _), fault in self.ending.items() if fault.takes_page and self.has_left(visit)
-        )
-        return {visit.name for visit, fault in moved if not self._is_served_elsewhere(visit, fault.since)}
-
-    def _is_served_elsewhere(self, visit: Visit, since: float) -> bool:
-        others = (peer for peer in self.peers(visit) if peer in self.served_at and not self.has_left(peer))
-        return any(self.is_serving(peer) and self.served_at[peer] >= since for peer in others)
-
     def proof_of(self, key: FaultKey, covered: Mapping[FaultKey, FaultKey]) -> NameFault | None:
         """The finding that makes a fault certain enough to page somebody, if there is one.
 
@@ -392,13 +377,13 @@ class NameFaults:
         if visit in self.obstacles:
             return None
         is_up_again = visit in self.behind_failed_check and self.is_in_service(visit.task.address)
-        if is_up_again or self._known_at[visit] <= fault.unused_at:
+        if is_up_again or self.known_at[visit] <= fault.unused_at:
             self.to_repeat.add(visit)
             return None
         if key in covered and self.faults[covered[key]].takes_page and visit not in self.may_leave:
             return self._found_by_most(*covered[key])
         is_counted = self.is_stored(visit) or self.behind_failed_check.get(visit)
-        is_confirmed = is_counted or self._known_at[visit] >= fault.since + CONFIRM_SECONDS
+        is_confirmed = is_counted or self.known_at[visit] >= fault.since + CONFIRM_SECONDS
         return fault if is_confirmed else None
 
     def _found_by_most(self, visit: Visit, problem_type: ProblemType) -> NameFault | None:
@@ -455,11 +440,11 @@ class NameFaults:
     # The end of faults
 
     def end(self, visit: Visit, problem_type: ProblemType, now: float) -> None:
-        """Ends a fault, if it exists. `settle` decides whether that was a repair."""
+        """Ends a fault, if it exists. `FaultEnds` decides whether that was a repair."""
         fault = self.faults.pop((visit, problem_type), None)
         if fault and fault.alert:
             self.ending[visit, problem_type] = replace(fault, ended_at=now)
-            self._just_ended.add(visit)
+            self.just_ended.add(visit)
 
     def note_expiry(self, visit: Visit) -> None:
         """Drops the notices of a certificate whose expiry now fails this check. That failure has its own problem."""
@@ -472,8 +457,8 @@ class NameFaults:
             self.has_expired = True
 
     def settle(self, now: float) -> None:
-        """Reports the stored failures that users meet. Drops suspicions of servers that are out, the faults that a
-        failover has replaced, and the ending faults of names whose state is known again."""
+        """Reports the stored failures that users meet. Drops suspicions of servers that are out, and the faults that a
+        failover has replaced."""
         of_stored = (
             (key, fault) for key, fault in (self.ending | self.faults).items() if _page_of(key[0]) in self._stored
         )
@@ -491,97 +476,25 @@ class NameFaults:
             if is_replaced or (needs_users and not self.has_users(visit)):
                 self.end(visit, problem_type, now)
                 self.results.pop(visit, None)
-        if not (self.ending or self._just_broken):
-            return
-        self._find_repeats()
-        continued = {(visit.name, problem_type) for (visit, problem_type), fault in self.faults.items() if fault.alert}
-        suspected = {visit.name for (visit, _), fault in self.faults.items() if not fault.alert}
-        suspected_types = {problem_type for (_, problem_type), fault in self.faults.items() if not fault.alert}
-        by_name: dict[tuple[str, ProblemType], list[FaultKey]] = {}
-        for visit, problem_type in self.ending:
-            by_name.setdefault((visit.name, problem_type), []).append((visit, problem_type))
-        unserved = self.without_known_replacement()
-        repaired: dict[str, bool] = {}
-        for (name, problem_type), keys in by_name.items():
-            ended_at = max(self.ending[key].ended_at for key in keys)
-            if (name, problem_type) not in continued:
-                may_continue = name in suspected or problem_type in suspected_types
-                is_awaited = may_continue or name in unserved or any(self._not_seen_since(ended_at, name))
-                if is_awaited and problem_type is not UNEXPECTED_STATUS and now < ended_at + MAX_ENDING_SECONDS:
-                    continue
-                code = problem_type.code
-                has_doubtful_certificate = is_awaited and any((name, other) in by_name for other in CERTIFICATE_TYPES)
-                is_in_doubt = problem_type is UNEXPECTED_STATUS and has_doubtful_certificate
-                repaired[code] = repaired.get(code, True) and not is_in_doubt and self._is_repaired(name, keys)
-            for key in keys:
-                del self.ending[key]
-        self.was_repaired |= repaired
-        self.has_expired &= SERVER_CERTIFICATE_EXPIRES.code not in repaired
-
-    def _find_repeats(self) -> None:
-        """A fault may have moved to another server. And what a check finds often holds for the shared names too."""
-        names = {visit.name for visit in self._just_ended}
-        renewed = {visit.endpoint for visit in self._just_ended if not visit.domain}
-        self._just_ended.clear()
-        ended_at = {visit.name: fault.ended_at for (visit, _), fault in self.ending.items()}
-        repeats = [visit for name in names for visit in self._not_seen_since(ended_at[name], name)]
-        repeats += [visit for visit, _ in self.faults if visit.endpoint in renewed]
-        if self._just_broken:
-            repeats += [visit for visit in self.server_of if visit.endpoint in self._just_broken]
-            self._just_broken.clear()
-        self.to_repeat.update(visit for visit in repeats if visit.domain)
-
-    def _not_seen_since(self, time: float, name: str) -> Iterator[Visit]:
-        """The result of a check is always the latest."""
-        for visit in filter(self.is_in_view, self.visits_of_name.get(name, ())):
-            if visit not in self.results or (visit.domain and self._known_at[visit] < time):
-                yield visit
-
-    def _is_repaired(self, name: str, keys: list[FaultKey]) -> bool:
-        """Whether each of these addresses has given a good response, and the name's users meet no other fault."""
-        for visit in self.visits_of_name.get(name, ()):
-            others = (self.faults.get((visit, problem_type)) for problem_type in _types_of(visit))
-            if any(fault and fault.costs_page for fault in others) and self.is_in_service(visit.task.address):
-                return False
-        of_address: dict[str, list[Visit]] = {}
-        for visit in self.results.keys() & self.visits_of_name.get(name, []):
-            of_address.setdefault(visit.task.address, []).append(visit)
-        for key in keys:
-            if key[1] is UNEXPECTED_STATUS and not self.ending[key].costs_page:
-                continue  # the check has only missed the site, which an edit repairs
-            if not any(self._shows_repair(visit, key) for visit in of_address.get(key[0].task.address, ())):
-                return False
-        return True
-
-    def _shows_repair(self, visit: Visit, key: FaultKey) -> bool:
-        faulty, problem_type = key
-        result = self.results[visit]
-        if visit in self.obstacles or not _can_show(visit, result, problem_type):
-            return False
-        if problem_type is SHARED_NAME_FAILS:
-            is_usual = result.grade is Grade.CLIENT_ERROR and self.baselines.was_always_so(visit, Symptom.CLIENT_ERROR)
-            return is_usual or result.grade is Grade.WORKS
-        is_comparable = visit == faulty or result.has_certificate or problem_type is UNEXPECTED_STATUS
-        return is_comparable and all(symptom.problem_type is not problem_type for symptom in result.symptoms)
 
 
 def _page_of(visit: Visit) -> StoredPage:
     return visit.domain, visit.task.address, visit.name
 
 
-def _types_of(visit: Visit) -> tuple[ProblemType, ...]:
+def types_of(visit: Visit) -> tuple[ProblemType, ...]:
     """A monitor asks for another page than users do."""
     return SHARED_NAME_FAILS if visit.domain else UNEXPECTED_STATUS, *CERTIFICATE_TYPES
 
 
-def _can_show(visit: Visit, result: Response, problem_type: ProblemType) -> bool:
+def can_show(visit: Visit, result: Response, problem_type: ProblemType) -> bool:
     """A request without a response shows no certificate."""
-    return problem_type in _types_of(visit) and (problem_type is SHARED_NAME_FAILS or not result.failure)
+    return problem_type in types_of(visit) and (problem_type is SHARED_NAME_FAILS or not result.failure)
 
 
 def _absent_symptoms(visit: Visit, result: Response) -> Iterator[Symptom]:
     """A check without a host sees a certificate that users may never get."""
-    problem_types = _types_of(visit) if visit.domain or visit.host else (UNEXPECTED_STATUS,)
+    problem_types = types_of(visit) if visit.domain or visit.host else (UNEXPECTED_STATUS,)
     return (symptom for symptom in result.ruled_out if symptom.problem_type in problem_types)
 
 

@@ -10,6 +10,7 @@ from weakref import ref
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Key
 from trunkline.documents.pool import Address
+from trunkline.health.web.fault_ends import FaultEnds
 from trunkline.health.web.name_faults import FAULT_TYPES, OF_FAILED_CHECK
 from trunkline.impact.problems.avoided_pages import stored_failures_of
 from trunkline.impact.problems.lost_pages import FailingPage, LostPages, find_lost_pages
@@ -40,6 +41,7 @@ class PageReport(Loop):
         """Wakes the loop that sends the alerts."""
         self._record = record
         self._faults = record.faults
+        self._ends = FaultEnds(record.faults)
         self._on_change = on_change
         self._rows: Set[SavedFault] = frozenset()
         self._worded_from: tuple[object, ...] = ()
@@ -58,6 +60,7 @@ class PageReport(Loop):
             stored = await off_loop(lambda: stored_failures_of(state), len(state.config.left_addresses))
             self._faults.note_stored(stored)
             self._faults.settle(now.monotonic)
+            self._ends.settle(now.monotonic)
             self._update(state, find_lost_pages(self._faults, state, self.lost, now.monotonic, now.wall))
         if not self.lost.is_known:  # the saved faults have not been resumed yet
             return Outcome()
@@ -77,7 +80,7 @@ class PageReport(Loop):
             problem = replace(problem, type=warning.type, reason=warning.reason)
         if problem.type is SERVER_CERTIFICATE_EXPIRES and self._faults.has_expired:
             return replace(problem, reason=Reason("closed_by_expiry", cause=problem.reason.without_remedy()))
-        if self._faults.was_repaired.get(problem.code, True):
+        if self._ends.was_repaired.get(problem.code, True):
             return problem
         return replace(problem, reason=Reason("closed_unrepaired", cause=problem.reason.without_remedy()))
 
