@@ -4,14 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from trunkline.health.web.name_faults import (
-    CERTIFICATE_TYPES,
-    MAX_ENDING_SECONDS,
-    FaultKey,
-    NameFaults,
-    can_show,
-    types_of,
-)
+from trunkline.health.web.name_faults import CERTIFICATE_TYPES, MAX_ENDING_SECONDS, FaultKey, NameFaults, can_show
 from trunkline.health.web.response import Grade
 from trunkline.health.web.symptoms import Symptom
 from trunkline.health.web.visits import Visit
@@ -102,8 +95,7 @@ class FaultEnds:
         """Whether each of these addresses has given a good response, and the name's users meet no other fault."""
         faults = self._faults
         for visit in faults.visits_of_name.get(name, ()):
-            others = (faults.faults.get((visit, problem_type)) for problem_type in types_of(visit))
-            if any(fault and fault.costs_page for fault in others) and faults.is_in_service(visit.task.address):
+            if any(fault.costs_page for fault in faults.of_visit(visit)) and faults.is_in_service(visit.task.address):
                 return False
         of_address: dict[str, list[Visit]] = {}
         for visit in faults.results.keys() & faults.visits_of_name.get(name, []):

@@ -216,8 +216,7 @@ class NameFaults:
         for peer in self.peers(visit) if is_news else [visit]:
             if peer in self.results:
                 is_suspected |= self._judge(peer, absent_at, now)
-        faults = (self.faults.get((visit, problem_type)) for problem_type in types_of(visit))
-        if visit.domain and not any(fault and fault.costs_page for fault in faults):
+        if visit.domain and not any(fault.costs_page for fault in self.of_visit(visit)):
             self.served_at[visit] = now
         return is_suspected
 
@@ -273,8 +272,11 @@ class NameFaults:
         for problem_type in FAULT_TYPES:
             self.end(visit, problem_type, now)
 
+    def of_visit(self, visit: Visit) -> list[NameFault]:
+        return [self.faults[visit, type_] for type_ in types_of(visit) if (visit, type_) in self.faults]
+
     def has_fault(self, visit: Visit) -> bool:
-        return any((visit, problem_type) in self.faults for problem_type in types_of(visit))
+        return bool(self.of_visit(visit))
 
     def is_serving(self, visit: Visit) -> bool:
         """Whether the last response for a shared name was its page."""
@@ -282,8 +284,9 @@ class NameFaults:
 
     def worked_at(self, visit: Visit) -> float:
         """The last time at which the visit had no fault that costs the page, as far as is known."""
-        faults = (self.faults.get((visit, problem_type)) for problem_type in types_of(visit))
-        return min((fault.absent_at for fault in faults if fault and fault.costs_page), default=self.known_at[visit])
+        return min(
+            (fault.absent_at for fault in self.of_visit(visit) if fault.costs_page), default=self.known_at[visit]
+        )
 
     def peers(self, visit: Visit) -> list[Visit]:
         """All visits of the same site."""
@@ -331,7 +334,7 @@ class NameFaults:
         asked_at = max(self.known_at[visit], self.unused_at.get(visit, -inf))
         if not (visit.domain and self.is_in_view(visit)) or now >= asked_at + MAX_ENDING_SECONDS:
             return False
-        faults = list(filter(None, (self.faults.get((visit, problem_type)) for problem_type in types_of(visit))))
+        faults = self.of_visit(visit)
         recent = (fault for fault in faults if fault.costs_page and now < fault.since + CONFIRM_SECONDS)
         is_known = visit in self.results and not self.is_outdated(visit)
         return not is_known or any(fault.takes_page or fault.may_hide_failure for fault in faults) or any(recent)

@@ -140,7 +140,8 @@ class PageCounts:
         observation = observation_of(visit, response, self._faults.baselines)
         count.is_turned_away = observation is None and response.status in GATE_STATUSES
         if observation is None:
-            self.interrupt(visit)
+            count.interrupt()
+            self._forget(visit)
             return ()
         if not count.tally.failures:
             self._passed_before_failure[visit] = check.checked
