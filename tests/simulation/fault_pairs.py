@@ -97,6 +97,7 @@ FURTHER_STORIES = [
     "502@mobile:30-140 drain@mobile:55-120 restart@ns1:60-63 502@unicom:70-160",
     "silence@mobile:30-85 shop-502@all:105-170",
     "shop-502@all:30-280 403@all:70-220",
+    "www-502@telecom:30-150 shop-502@unicom:60-120 www-502@unicom:76-140",
     "www-502@telecom:30-150 drain@mobile:45-150 drain@unicom:70-150",
     "shop-502@mobile:30-100 drain@telecom:40-130 shop-502@telecom:50-170",
     "www-503@all:30-165 403@mobile:40-160 drain@mobile:45-165 ipv6",
