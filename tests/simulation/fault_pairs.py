@@ -122,7 +122,8 @@ FURTHER_STORIES = [
     "shop-third@mobile:30-330 no-public-names",
 ]
 """Other public names, partial repairs, relapses, acceptances, expired certificates, scattered failures, a gateway that
-hides a failure, a server that returns without the page, recoveries that wait, and restarts during an alert."""
+hides a failure, a server that returns without the page, recoveries that wait, restarts during an alert, drains during
+a failure, and mistyped checks beside real failures."""
 
 
 class Fault(NamedTuple):
