@@ -9,7 +9,7 @@ from typing import NamedTuple
 from trunkline.documents.capacity import spill_addresses
 from trunkline.documents.config import Config, changed_zones
 from trunkline.documents.staged import must_wait, with_urgent_changes
-from trunkline.health.assignment import expected_of
+from trunkline.health.assignment import addresses_with_changed_checks, expected_of
 from trunkline.health.demand import Demand
 from trunkline.health.health_state import HealthState
 from trunkline.impact.changes.affected_queries import IndirectChange, indirect_changes
@@ -93,8 +93,9 @@ def _publish(present: Present, config: Config) -> Transition:
     before = present.state
     health = present.health.copy()
     resolutions = present.resolutions
-    expected = expected_of(config, present.location, resolutions=resolutions)
-    _, rejudged = health.expect(expected, present.now)
+    addresses = None if present.new_hosts else addresses_with_changed_checks(before.config, config)  # None is all
+    former = None if addresses is None else [task for task in health.expected if task.address in addresses]
+    _, rejudged = health.expect(expected_of(config, present.location, addresses, resolutions), present.now, former)
     rejudged |= before.awaiting_brake
     demand = TtlEffect.of(before, config).on_demand(_demand_for(present, config))
     inputs = Inputs(
