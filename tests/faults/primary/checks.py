@@ -52,7 +52,7 @@ def overrides_last(trio: Trio) -> Callable[[], None]:
     """Begins one override at the node with the wrong clock, and one elsewhere; the result checks them later."""
     began = monotonic()
     for number, name, seconds in ((3, "value", SHORT), (1, "held", LONG)):
-        done = trio.command(number, "override", name, "up", "--reason", "a test", "--for", f"{seconds:.0f}s")
+        done = trio.command(number, "override", name, "up", "--yes", "--reason", "a test", "--for", f"{seconds:.0f}s")
         assert done.returncode == 0, done.stderr
     sleep(5)
     assert monotonic() - began < SHORT, "the machine is too slow for this check"
