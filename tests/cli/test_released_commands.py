@@ -22,7 +22,7 @@ WITHOUT_SERVERS = "3b085823"
 
 SHOP = "shop.example.com"
 FILES = {
-    "shop.yaml": f"access_domains: [{{name: {SHOP}, enabled: true, pools: [Mobile]}}]",
+    "shop.yaml": f"access_domains: [{{name: {SHOP}, enabled: true, pools: [Mobile, Telecom]}}]",
     "a.test.zone": "$TTL 60\n@ SOA ns.example.org. hostmaster 1 3600 600 86400 60\n@ NS ns.example.org.\n",
 }
 
@@ -50,6 +50,9 @@ scenario active-standby pay.example.com --primary 127.5.5.1 --standby 127.5.5.2
 rollback FIRST
 """.strip().splitlines()
 """Each line changes something. FIRST is the revision before the script, and LAST the present one."""
+
+HARMFUL = ("apply start.yaml --prune", "rollback FIRST")
+"""The previous release cannot confirm harm in a script, so if the node refuses these, today's command confirms them."""
 
 
 @pytest.fixture(scope="module")
@@ -95,21 +98,27 @@ def stored(gtm):
     return json.loads(json.dumps(gtm.documents().body), object_hook=comparable)
 
 
-def effects_of_script(trunkline, node, gtm):
+def effects_of_script(commands, release, node, gtm):
+    trunkline = commands[release]
     Path("start.yaml").write_text(trunkline("export"))
     first = gtm.documents().revision
     for line in SCRIPT:
         before = stored(gtm)
         last = gtm.documents().revision
-        trunkline(line.replace("FIRST", str(first)).replace("LAST", str(last)))
+        command = line.replace("FIRST", str(first)).replace("LAST", str(last))
+        outcome = trunkline.attempt(command)
+        if line in HARMFUL and outcome.code == 14:
+            assert stored(gtm) == before, line
+            outcome = commands[TODAY].attempt(f"{command} --yes")
+        assert outcome.code == 0, (line, outcome)
         assert stored(gtm) != before, line
         yield stored(gtm), answers(node, GTM), answers(node, SHOP)
 
 
 def test_each_step_of_a_script_leaves_the_same_objects_and_answers(commands, node, gtm, first_documents):
-    expected = list(effects_of_script(commands[TODAY], node, gtm))
+    expected = list(effects_of_script(commands, TODAY, node, gtm))
     node.reset(gtm, first_documents)
-    effects = effects_of_script(commands[PREVIOUS_RELEASE], node, gtm)
+    effects = effects_of_script(commands, PREVIOUS_RELEASE, node, gtm)
     for line, effect, effect_today in zip(SCRIPT, effects, expected, strict=True):
         assert effect == effect_today, line
 
