@@ -4,16 +4,19 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import AsyncIterator
-from contextlib import AbstractAsyncContextManager, asynccontextmanager, nullcontext
+from contextlib import asynccontextmanager, suppress
 from typing import Literal
 
-from trunkline.errors import WriteTimeout
+from trunkline.errors import Conflict, WriteTimeout
 from trunkline.node.problems import Problems
 from trunkline.reasons.reason import Reason
 from trunkline.results.problem_types import WRITES_BLOCKED
 
 LOCK_TIMEOUT = 50.0
 """Seconds that a change waits for earlier changes. Clients give up after 60 s, and must learn the cause before that."""
+
+KEPT_TURN = 1.0
+"""The most seconds that clients wait for another node to repeat a write that was overtaken."""
 
 
 class WriteLock(asyncio.Lock):
@@ -24,25 +27,55 @@ class WriteLock(asyncio.Lock):
         self._problems = problems
         self._timeout = timeout
         self._queue_of_clients = asyncio.Lock()
+        self._admits_clients = asyncio.Event()
+        self._admits_clients.set()
+        self._may_keep_turn = True
 
     @asynccontextmanager
     async def for_client(self) -> AsyncIterator[None]:
         """Holds the lock for a client of this node. All these clients share one place in the lock's queue, because a
         write from another node keeps all clients of that node waiting."""
-        await self._acquire_after(self._queue_of_clients)
+        async with self._deadline(), self._queue_of_clients:
+            await super().acquire()
+            while not self._admits_clients.is_set():
+                super().release()
+                await self._wait_for_other_node()
+                await super().acquire()
+        self._may_keep_turn = True
         try:
             yield
         finally:
             self.release()
 
+    @asynccontextmanager
+    async def for_other_node(self) -> AsyncIterator[None]:
+        """Holds the lock for a write of another node. If that write was overtaken and clients are waiting, the node
+        keeps its turn for one more attempt. Otherwise its copy would be outdated at each attempt."""
+        async with self:
+            self._admits_clients.set()
+            try:
+                yield
+            except Conflict:
+                if self._may_keep_turn and self._queue_of_clients.locked():
+                    self._may_keep_turn = False
+                    self._admits_clients.clear()
+                raise
+
+    async def _wait_for_other_node(self) -> None:
+        with suppress(TimeoutError):
+            await asyncio.wait_for(self._admits_clients.wait(), KEPT_TURN)
+        self._admits_clients.set()
+
     async def acquire(self) -> Literal[True]:
         """Raises WriteTimeout if earlier changes take too long."""
-        return await self._acquire_after(nullcontext())
+        async with self._deadline():
+            return await super().acquire()
 
-    async def _acquire_after(self, queue: AbstractAsyncContextManager[None]) -> Literal[True]:
+    @asynccontextmanager
+    async def _deadline(self) -> AsyncIterator[None]:
         try:
-            async with asyncio.timeout(self._timeout), queue:
-                return await super().acquire()
+            async with asyncio.timeout(self._timeout):
+                yield
         except TimeoutError:
             reason = Reason(WRITES_BLOCKED.code, seconds=round(self._timeout))
             if self.locked():

@@ -213,7 +213,7 @@ async def apply_request_diffs(node: Node, sent: DiffRequest) -> WriteRequest:
 
 async def write_for_other(node: Node, request: WriteRequest) -> Revision:
     """Makes the write of another node. Raises Conflict if it does not fit this node's documents, which may be newer."""
-    async with node.storage.writing:
+    async with node.storage.writing.for_other_node():
         expected = request.expected
         recheck = partial(check_again, node, request.edits) if request.rechecked else None
         if recheck and not (request.token and await node.store.written_with(request.token)):

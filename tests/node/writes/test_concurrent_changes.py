@@ -16,6 +16,7 @@ from trunkline.control.documents import plan as planning
 from trunkline.control.documents import submit
 from trunkline.control.documents.change import ConfigChange, Draft
 from trunkline.errors import Conflict, DocumentError
+from trunkline.node import write_lock
 from trunkline.replication.history import write_for_other
 from trunkline.replication.source import WriteRequest
 from trunkline.results.documents import ChangeKind, DocumentChange
@@ -134,3 +135,25 @@ async def test_write_of_a_replica_does_not_wait_for_all_clients_of_the_primary(t
             forwarded = asyncio.create_task(write_for_other(node, WriteRequest((edit,), "ann", "", 0.0, None, None)))
         await asyncio.gather(*own)
         assert await forwarded == first_revision + 2
+
+
+@pytest.mark.parametrize("is_repeated", [True, False])
+async def test_replica_that_was_overtaken_keeps_its_turn_for_one_attempt(tmp_path, monkeypatch, is_repeated):
+    monkeypatch.setattr(write_lock, "KEPT_TURN", 3600 if is_repeated else 0)
+
+    def forward(expected):
+        edit = Edit("address", "remote", {"name": "remote", "endpoint": "192.0.2.7"})
+        return write_for_other(node, WriteRequest((edit,), "ann", "", 0.0, expected, None))
+
+    async with healthy(NodeHarness(tmp_path)) as harness:
+        node = harness.node
+        first_revision = node.stored.revision
+        async with node.storage.writing:
+            own = [asyncio.create_task(put(node, given.address(f"own{number}"))) for number in range(5)]
+            await wait_until(lambda: node.storage.writing._waiters)
+            overtaken = asyncio.create_task(forward(first_revision))
+        with pytest.raises(Conflict):
+            await overtaken
+        if is_repeated:
+            assert await forward(first_revision + 1) == first_revision + 2
+        assert len(await asyncio.gather(*own)) == 5
