@@ -12,7 +12,7 @@ import pytest
 
 from tests.support.given import address
 from tests.support.node_process import running_node
-from trunkline.client import ONCE, Client, http
+from trunkline.client import ONCE, Client, route
 from trunkline.errors import Conflict, NotFound, Unreachable
 
 A = {"endpoint": "127.9.0.1"}
@@ -135,7 +135,7 @@ class Breaking(httpx.BaseTransport):
 
 @pytest.fixture
 def no_pauses(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(http, "RETRY_DELAYS", (0, 0))
+    monkeypatch.setattr(route, "RETRY_DELAYS", (0, 0))
 
 
 @pytest.mark.usefixtures("no_pauses")

@@ -154,7 +154,7 @@ def test_a_command_waits_until_the_store_of_a_new_node_is_open(monkeypatch: pyte
     responses = iter([*(httpx.Response(503, json=error) for error in errors), httpx.Response(200, json=[])])
     monkeypatch.setattr(node_client.time, "sleep", lambda seconds: None)
     with node_client.NodeClient(node_address.NodeAddress(DEFAULT, ""), "secret", timeout=1) as client:
-        client._http = httpx.Client(transport=httpx.MockTransport(lambda request: next(responses)))
+        client._route.http = httpx.Client(transport=httpx.MockTransport(lambda request: next(responses)))
         assert client.json("GET", "/v1/nodes") == []
 
 

@@ -22,7 +22,7 @@ import typer
 from trunkline.errors import Unauthorized, Unreachable
 from trunkline.reasons.reason import Reason
 from trunkline.reasons.shell import shell_word
-from trunkline.runtime.destinations import is_local, shown_url
+from trunkline.runtime.destinations import is_local, shown_url, split_urls
 from trunkline.runtime.image import container_serves
 
 DEFAULT_URL = "http://127.0.0.1:8300"
@@ -62,7 +62,7 @@ POLL_INTERVAL = 0.05
 
 @dataclass(frozen=True, slots=True)
 class NodeAddress:
-    """The URL of a node, and where that URL comes from."""
+    """The URL of a node, or several separated by commas, and where that URL comes from."""
 
     url: str
     origin: str
@@ -78,7 +78,9 @@ def find_node(context: typer.Context, url: str, state: Path) -> NodeAddress:
     source = context.get_parameter_source("url")
     if source and source.name in URL_ORIGINS:
         origin = f"{URL_ORIGINS[source.name]} to use the node of the state folder"
-        return NodeAddress(read_url(url), origin, is_given=True)
+        urls = [read_url(one) for one in split_urls(url)]
+        origin += "; the URLs of other nodes can follow it, separated by commas" if len(urls) == 1 else ""
+        return NodeAddress(",".join(urls), origin, is_given=True)
     try:
         running_url = _url_once_started(state)
     except OSError as error:
@@ -112,11 +114,13 @@ def read_url(text: str, option: str = "--url") -> str:
         return text
     with suppress(ValueError):
         parts = urlsplit(text)
-        if parts.scheme in ("http", "https") and parts.hostname:
+        if parts.scheme in ("http", "https") and parts.hostname and "," not in shown_url(text):
             return text
     text = shown_url(text)
-    address = text.rpartition("://")[2] or "127.0.0.1:8300"
-    raise typer.BadParameter(f"{text!r} is not a URL: write http://{address}", param_hint=option)
+    addresses = (part.rpartition("://")[2].strip() or "127.0.0.1:8300" for part in text.split(","))
+    scheme = "https" if text.startswith("https:") else "http"
+    corrected = ",".join(f"{scheme}://{address}" for address in addresses)
+    raise typer.BadParameter(f"{text!r} is not a URL: write {corrected}", param_hint=option)
 
 
 def token_for(node: NodeAddress, token: str | None, state: Path) -> str | None:
@@ -164,7 +168,7 @@ def wait_for_node(
 def read_other_nodes(urls: Sequence[str], token: str | None) -> tuple[str, ...]:
     """Checks and returns the URLs of --other-node. A node on another machine needs an explicit token, because the token
     of the state folder is sent only to nodes on this machine."""
-    node_urls = tuple(read_url(url, "--other-node") for url in urls)
+    node_urls = tuple(read_url(url, "--other-node") for text in urls for url in split_urls(text))
     if not token and not all(map(is_local, node_urls)):
         raise typer.BadParameter(
             "it needs a token: give --token or --token-file, or set TRUNKLINE_TOKEN", param_hint="--other-node"

@@ -17,6 +17,7 @@ from trunkline.cli.node_address import POLL_INTERVAL, START_TIMEOUT, NodeAddress
 from trunkline.client import ONCE, Client, Json
 from trunkline.client.harm import waits_for_trial
 from trunkline.client.json_results import join
+from trunkline.client.route import Route
 from trunkline.errors import NotFound, NotTrunkline, Problem, StoreUnreadable, Unreachable
 from trunkline.reasons.reason import Reason, reason_of
 from trunkline.runtime.trusted_authority import CERTIFICATE_REFUSALS
@@ -98,12 +99,12 @@ class NodeClient(Client):
         finally:
             timer.cancel()
 
-    def _error_after(self, timeout: httpx.TimeoutException) -> Unreachable:
-        if isinstance(timeout, httpx.ConnectTimeout):
-            return super()._error_after(timeout)
-        is_write = ONCE in timeout.request.headers
+    def _error_after(self, error: Exception, route: Route) -> Unreachable:
+        if isinstance(error, httpx.ConnectTimeout) or not isinstance(error, httpx.TimeoutException):
+            return super()._error_after(error, route)
+        is_write = ONCE in error.request.headers
         code = "write_too_slow" if is_write else "read_too_slow"
-        return NodeTooSlow(Reason(code, url=self.url, seconds=self._timeout))
+        return NodeTooSlow(Reason(code, url=route.url, seconds=self._timeout))
 
     def _print_notice(self, activity: str) -> None:
         """Prints what the command waits for. On a terminal, an empty line separates the notice from the output."""

@@ -8,7 +8,7 @@ from urllib.parse import quote
 
 from trunkline.errors import Unauthorized
 from trunkline.reasons.reason import Reason
-from trunkline.runtime.destinations import shown_url
+from trunkline.runtime.destinations import shown_url, split_urls
 
 
 def login_file(url: str) -> Path:
@@ -20,7 +20,15 @@ def login_file(url: str) -> Path:
 
 
 def saved_login(url: str) -> str | None:
-    """The token for the node at this URL; None if there is none that this user can read."""
+    """The token for the node at this URL; None if there is none that this user can read.
+
+    Several URLs have a token only if one login was for all of them.
+    """
+    tokens = set(map(_read_login, split_urls(url)))
+    return tokens.pop() if len(tokens) == 1 else None
+
+
+def _read_login(url: str) -> str | None:
     try:
         return login_file(url).read_text("ascii").strip() or None
     except (OSError, UnicodeDecodeError):

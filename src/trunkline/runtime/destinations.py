@@ -105,8 +105,21 @@ UNIX = "unix:"
 """The prefix of the URL of a Unix socket."""
 
 
+_BETWEEN_URLS = re.compile(r",\s*(?=https?://|unix:/)", re.IGNORECASE)
+
+
+def split_urls(text: str) -> list[str]:
+    """The URLs in a text that separates them by commas. A comma in a password or a socket's path separates nothing."""
+    return [url.strip() for url in _BETWEEN_URLS.split(text.removesuffix(","))]
+
+
 def is_local(url: str) -> bool:
-    """Whether a URL leads to this machine. If so, no proxy is used, and the state folder's token may be sent."""
+    """Whether a URL, or each of several, leads to this machine. If so, no proxy is used, and the state folder's token
+    may be sent."""
+    return all(map(_is_one_local, split_urls(url)))
+
+
+def _is_one_local(url: str) -> bool:
     try:
         host = urlsplit(url).hostname or ""
         return url.startswith(UNIX) or host == "localhost" or ip_address(host).is_loopback
@@ -118,6 +131,10 @@ def shown_url(url: str) -> str:
     """The URL as messages show it: without user name, password and query, because these may be secret."""
     if "@" not in url and "?" not in url:
         return url
+    return ",".join(map(_without_secrets, split_urls(url)))
+
+
+def _without_secrets(url: str) -> str:
     without_query = re.split("[?#]", url, maxsplit=1)[0]
     scheme, separator, after_scheme = without_query.rpartition("://")
     _, _, without_user = after_scheme.rpartition("@")
@@ -126,7 +143,8 @@ def shown_url(url: str) -> str:
 
 def plain_http_warning(urls: Iterable[str]) -> str:
     """A warning about the URLs with plain HTTP that lead to other machines; empty if there are none."""
-    unencrypted = [shown_url(url) for url in urls if url.lower().startswith("http://") and not is_local(url)]
+    single_urls = (url for text in urls for url in split_urls(text))
+    unencrypted = [shown_url(url) for url in single_urls if url.lower().startswith("http://") and not is_local(url)]
     if not unencrypted:
         return ""
     return (

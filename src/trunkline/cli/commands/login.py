@@ -41,9 +41,10 @@ def login(session: Session) -> None:
     print_error(f"and type the code {invitation.code} on that page; waiting ...")
     while not client.terminal_request(invitation.ticket).confirmed:
         time.sleep(POLL_INTERVAL)
-    former_secret = saved_login(client.url)
-    save_login(client.url, secret)
-    if former_secret:
+    former_secrets = set(filter(None, map(saved_login, client.urls)))
+    for url in client.urls:
+        save_login(url, secret)
+    for former_secret in former_secrets:
         with suppress(TrunklineError):
             _sign_out(client, former_secret)
     client.use_token(secret)
@@ -58,11 +59,12 @@ def logout(session: Session) -> None:
     For example: trunkline logout --url https://gtm.example.com:8443
     """
     client = session.client
-    secret = saved_login(client.url)
+    secret = saved_login(",".join(client.urls))
     if secret is None:
         session.print({"logged_out": False}, [f"you are not logged in at {client.url}"])
         return
-    login_file(client.url).unlink()
+    for url in set(client.urls):
+        login_file(url).unlink()
     try:
         _sign_out(client, secret)
     except TrunklineError:

@@ -1,0 +1,82 @@
+"""The way to the node at one URL: directly, through a proxy or by a Unix socket, and how the node is verified."""
+
+from __future__ import annotations
+
+import ssl
+import time
+from collections.abc import Sequence
+from functools import partial
+from typing import Any
+
+import httpx
+
+from trunkline.client.node_trust import NodeTrust
+from trunkline.errors import Unreachable
+from trunkline.reasons.reason import Reason
+from trunkline.runtime.destinations import UNIX, shown_url
+from trunkline.runtime.proxies import name_of, proxy_for
+from trunkline.runtime.trusted_authority import TrustedAuthority
+
+CONNECTION_BROKEN = (httpx.ReadError, httpx.WriteError, httpx.CloseError, httpx.RemoteProtocolError)
+"""Errors of a connection that broke after it was established."""
+
+NOT_CONNECTED = (httpx.ConnectError, httpx.ConnectTimeout, httpx.ProxyError, Unreachable)
+"""Errors that come before the first byte of a request. Unreachable stands for a refused certificate."""
+
+RETRY_DELAYS = (0.1, 1.0)
+"""Seconds before each retry of a request whose connection broke."""
+
+
+class NoResponse(Exception):
+    """A request has failed with this `error`. Unless it `may_have_arrived`, the node knows nothing of it."""
+
+    def __init__(self, error: Exception, *, may_have_arrived: bool) -> None:
+        self.error = error
+        self.may_have_arrived = may_have_arrived
+
+
+class Route:
+    """The connections to one URL. HttpConnection describes the arguments."""
+
+    def __init__(
+        self,
+        url: str,
+        timeout: httpx.Timeout,
+        transport: httpx.BaseTransport | None,
+        authority: TrustedAuthority | None,
+        contexts: Sequence[ssl.SSLContext],
+        *,
+        direct: bool,
+    ) -> None:
+        self._base = url.rstrip("/")
+        self.url = shown_url(self._base)
+        # For plain HTTP no certificates are loaded, which would take longer than a request.
+        self._trust = None if url.lower().startswith(("http://", UNIX)) else NodeTrust(self.url, authority, contexts)
+        tls = self._trust.context if self._trust else ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+        if url.startswith(UNIX):
+            self._base = "http://localhost"
+            transport = transport or httpx.HTTPTransport(uds=url.removeprefix(UNIX), verify=tls)
+        proxy = None if direct or transport else proxy_for(url)
+        self._proxy_name = name_of(proxy) if proxy else None
+        self.http = httpx.Client(timeout=timeout, transport=transport, trust_env=False, proxy=proxy, verify=tls)
+
+    def request(self, method: str, path: str, *, is_repeatable: bool, **options: Any) -> httpx.Response:
+        """Sends a request, and again if the connection breaks and the request `is_repeatable`. Raises NoResponse."""
+        send = partial(self.http.request, method, self._base + path, **options)
+        delays = list(RETRY_DELAYS) if is_repeatable else []
+        may_have_arrived = False
+        while True:
+            try:
+                return self._trust.send(send) if self._trust else send()
+            except (httpx.RequestError, httpx.InvalidURL, Unreachable) as error:
+                # Once a connection has broken, a refused connection is retried too: the node may be restarting.
+                is_restarting = may_have_arrived and isinstance(error, httpx.ConnectError)
+                may_have_arrived = may_have_arrived or not isinstance(error, NOT_CONNECTED)
+                if not (delays and (is_restarting or isinstance(error, CONNECTION_BROKEN))):
+                    raise NoResponse(error, may_have_arrived=may_have_arrived) from None
+            time.sleep(delays.pop(0))
+
+    def unreachable(self, code: str, **parameters: str) -> Unreachable:
+        """The error for a request without a response. It names the proxy, which may be the cause."""
+        remedy = Reason("check_proxy") if self._proxy_name else None
+        return Unreachable(Reason(code, url=self.url, proxy=self._proxy_name, remedy=remedy, **parameters))
