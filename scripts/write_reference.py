@@ -19,6 +19,7 @@ from manual.pages import GENERATED
 from pydantic import AwareDatetime, BaseModel
 from pydantic.fields import FieldInfo
 from reference_limits import Translate, bounds, in_english, limits, number, span
+from reference_schema import file_schema
 from reference_zh import in_chinese
 
 from trunkline import __main__
@@ -51,7 +52,7 @@ FREQUENT = 6
 
 
 def main() -> None:
-    """Writes the pages, and the files of reasons and lines."""
+    """Writes the pages, and the files of reasons, lines and the schema."""
     pages = {
         "reference/documents.md": documents(),
         "reference/api.md": api(),
@@ -64,6 +65,7 @@ def main() -> None:
         path.parent.mkdir(parents=True, exist_ok=True)
         path.write_text("\n".join([GENERATED, *text]).rstrip() + "\n", encoding="utf-8")
     (DOCS / "reference/reasons.json").write_text(reasons(), encoding="utf-8")
+    (DOCS / "reference/trunkline.schema.json").write_text(file_schema(), encoding="utf-8")
     (DOCS / "reference/lines.csv").write_text(lines(), encoding="utf-8-sig")  # Excel needs the mark for Chinese
     for name, source in IMPORT_RULES.items():
         page = _GENERATED_TABLE.sub(lambda table: table["head"] + ignored_settings(), source.read_text("utf-8"))

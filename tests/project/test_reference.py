@@ -14,7 +14,7 @@ ROOT = Path(__file__).parents[2]
 
 PAGES = ["documents.md", "api.md", "command-line.md", "sizes.md"]
 PATHS = [
-    *(f"reference/{name}" for name in (*PAGES, "lines.csv", "reasons.json")),
+    *(f"reference/{name}" for name in (*PAGES, "lines.csv", "reasons.json", "trunkline.schema.json")),
     *write_reference.IMPORT_RULES,
     "zh-CN/reference/documents.md",
 ]
