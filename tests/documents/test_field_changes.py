@@ -65,6 +65,11 @@ CASES: dict[str, tuple[Document, Document, list[str]]] = {
      ["headers.Authorization changed (hidden)", "headers.X-Check 1 → 2"]),
     "payloads": (monitor(send="AUTH one"), monitor(send="AUTH two", quit="QUIT\r\n"),
      ["send changed (hidden)", r"quit none → QUIT\r\n"]),
+    "wrong quotes": (monitor(send="PING\r\n"), monitor(send=r"PING\r\n"), [r'send "PING\r\n" → "PING\\r\\n"']),
+    "a space": (monitor(send="PING"), monitor(send="PING "), ['send "PING" → "PING "']),
+    "the word none": (monitor(), monitor(send="none"), ['send "" → "none"']),
+    "a late difference": (monitor(send="a" * 200 + "1"), monitor(send="a" * 200 + "2"),
+     [f'send …{"a" * 20}1" → …{"a" * 20}2"']),
 }  # fmt: skip
 
 

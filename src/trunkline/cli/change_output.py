@@ -114,6 +114,8 @@ def render_plan(plan: Plan, locate: Locate = list, *, list_all: bool = False) ->
     """
     yield from _document_changes(plan.documents)
     yield from _warnings(plan.further_warnings, locate)
+    yield from (Text(f"note: {sentence(note)}") for note in plan.notes[:MAX_ROWS])
+    yield from more(len(plan.notes) - MAX_ROWS, "notes")
     yield from render_price(plan)
     yield from changed_answers(plan.answers, list_all=list_all)
     yield from render_loads(plan.traffic)

@@ -141,7 +141,7 @@ def _normalized(name: str) -> str:
 
 def find_by_name(client: Client, name: str, kinds: Sequence[str] = CAN_BE_DISABLED) -> tuple[str, str]:
     """Kind and `full_key` of the document of this name. Raises NotFound, or a usage error if several kinds match."""
-    keys_by_kind = {kind: list(_existing_keys(client, kind, name)) for kind in kinds}
+    keys_by_kind = {kind: list(_existing_keys(client, kind, name)) for kind in _readable(client, kinds)}
     if "access_domain" in kinds and not any(keys_by_kind.values()):
         keys_by_kind["access_domain"] = keys_behind(client, name)
     matches = [(kind, _common_key(keys)) for kind, keys in keys_by_kind.items() if keys]
@@ -153,6 +153,14 @@ def find_by_name(client: Client, name: str, kinds: Sequence[str] = CAN_BE_DISABL
     return matches[0]
 
 
+def _readable(client: Client, kinds: Sequence[str]) -> Sequence[str]:
+    """The kinds that the user may search. The node would log and count each refused request."""
+    if "contact_group" not in kinds:
+        return kinds
+    user = client.me()
+    return kinds if user.role == "admin" or user.teams else [kind for kind in kinds if kind != "contact_group"]
+
+
 def with_suggestion(client: Client, error: NotFound) -> NotFound:
     """Adds the most similar name to an error about a missing document. Only the first page of names is compared."""
     match = _NOT_FOUND.fullmatch(str(error))
@@ -161,7 +169,7 @@ def with_suggestion(client: Client, error: NotFound) -> NotFound:
     name = match["name"]
     mentioned_kinds = [kind.replace(" ", "_") for kind in re.split(", | or ", match["kinds"])]
     kinds = NAMED_KINDS if mentioned_kinds == ["object"] else [_SPELLINGS[word] for word in mentioned_kinds]
-    pages = {kind: client.json("GET", f"/v1/{SECTION_OF[kind]}", {"limit": PAGE}) for kind in kinds}
+    pages = {kind: client.json("GET", f"/v1/{SECTION_OF[kind]}", {"limit": PAGE}) for kind in _readable(client, kinds)}
     keys = [key_of(kind, body) for kind, page in pages.items() for body in page]
     keys += [typed for body in pages.get("access_domain", ()) for typed in body.get("public_names", ())]
     keys += [body["server"] for body in pages.get("address", ()) if body.get("server") not in (None, "", name)]
@@ -252,7 +260,7 @@ def _fetch_names(context: typer.Context, kinds: Sequence[str], incomplete: str) 
     explicit_token = given_token(context, context.params.get("token"), context.params.get("token_file"))
     token = token_for(node, explicit_token or saved_login(node.url), state)
     with Client(node.url, token, timeout=COMPLETION_TIMEOUT, direct=node.is_from_folder, keeps_json=False) as client:
-        for kind in kinds:
+        for kind in _readable(client, kinds):
             query = {"after": _just_before(incomplete), "limit": MAX_COMPLETIONS}
             names = (body["name"] for body in client.json("GET", f"/v1/{SECTION_OF[kind]}", query))
             yield from (name for name in names if name.startswith(incomplete))

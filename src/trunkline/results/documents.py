@@ -116,6 +116,8 @@ class Plan(_Warned):
     `answers_after_rollout` then has the other answers that the change leads to when the rollout continues, and `harm`
     covers both.
 
+    `notes` name the drains and other operations that pruning leaves alone, with their authors and reasons.
+
     `price` says what checks would cost the servers. Only the plan of giving a name its own checks has it.
 
     `digest` identifies the changed objects in their present versions, for the parameter `previewed` of a write.
@@ -136,6 +138,7 @@ class Plan(_Warned):
     price: Price = field(default_factory=Price)
     server_of: Mapping[str, str] = field(default_factory=dict)
     digest: str = ""
+    notes: tuple[Reason, ...] = ()
     warning_reasons: tuple[Reason, ...] = field(default=(), init=False)
 
     def __post_init__(self) -> None:

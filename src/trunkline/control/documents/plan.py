@@ -127,6 +127,7 @@ def _plan(
         harm=find_harm(expected.transitions, lost_by(prepared, present), findings),
         answers_after_rollout=later_answers,
         digest=prepared.digest,
+        notes=prepared.draft.notes,
     )
 
 

@@ -6,8 +6,10 @@ If a secret changes, the difference says so, but shows neither value.
 
 from __future__ import annotations
 
+import json
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import UTC
+from itertools import takewhile
 from typing import Any
 
 from pydantic import ValidationError
@@ -58,6 +60,9 @@ TIME_FIELDS = ("since", "expires")
 MAX_LENGTH = 120
 """Values are cut off after this many characters."""
 
+CONTEXT_LENGTH = 20
+"""How many characters are shown before the first difference of two long values."""
+
 MAX_ENTRIES = 6
 """If a list is longer than this, only the entries that were added and removed are shown."""
 
@@ -71,7 +76,7 @@ def difference_lines(differences: Iterable[FieldChange], fields: Iterable[str]) 
 
 def change_text(field: str, before: Any, after: Any) -> str:
     """The change of one field in one line: + marks additions, - removals."""
-    if before == after == HIDDEN:
+    if before == after and HIDDEN in str(before):
         return f"{field} changed {HIDDEN}"
     if before is None and isinstance(after, Mapping | list):
         return f"+ {field}{_in_parentheses(after)}"
@@ -79,7 +84,24 @@ def change_text(field: str, before: Any, after: Any) -> str:
         return f"- {field}{_in_parentheses(before)}"
     if isinstance(before, list) and isinstance(after, list) and max(len(before), len(after)) > MAX_ENTRIES:
         return f"{field} {_added_and_removed_text(before, after)}"
-    return f"{field} {_field_text(field, before)} → {_field_text(field, after)}"
+    old, new = value_texts(with_date(field, before), with_date(field, after))
+    return f"{field} {old} → {new}"
+
+
+def value_texts(before: Any, after: Any) -> tuple[str, str]:
+    """The `value_text` of two values. If different values would look alike, both are written exactly, as in JSON, and
+    long ones begin near their first difference."""
+    plain = value_text(before), value_text(after)
+    old_words, new_words = ("".join(filter(str.isprintable, text)).split() for text in plain)
+    if before == after or old_words != new_words:
+        return plain
+    old, new = (json.dumps(value, default=str) for value in (before, after))
+    if max(len(old), len(new)) <= MAX_LENGTH:
+        return old, new
+    common_length = sum(1 for _ in takewhile(bool, map(str.__eq__, old, new)))
+    start = max(common_length - CONTEXT_LENGTH, 0)
+    ellipsis = "…" if start else ""
+    return value_text(ellipsis + old[start:]), value_text(ellipsis + new[start:])
 
 
 def with_date(field: str, value: Any) -> Any:
@@ -127,7 +149,8 @@ def _added_and_removed_text(before: Sequence[Any], after: Sequence[Any]) -> str:
     new = set(map(str, after))
     added = [entry for entry in after if str(entry) not in old]
     removed = [entry for entry in before if str(entry) not in new]
-    parts = [f"{sign} {value_text(entries)}" for sign, entries in (("+", added), ("-", removed)) if entries]
+    sides = zip("+-", (added, removed), value_texts(added, removed), strict=True)
+    parts = [f"{sign} {text}" for sign, entries, text in sides if entries]
     return "; ".join(parts) or "order changed"
 
 

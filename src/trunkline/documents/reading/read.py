@@ -242,8 +242,12 @@ def _reason(model: type[Part], error: Any, path: Path) -> Reason:
         if other_model_reason:
             return other_model_reason
         field_names = tuple(_part_at(model, path[:-1]).model_fields)
-        return Reason("unknown_field", remedy=suggest_similar(str(path[-1]), field_names))
+        remedy = suggest_similar(str(path[-1]), field_names)
+        is_rest_of_text = error["input"] is None and remedy.code != "did_you_mean"  # YAML reads it as a key
+        return Reason("unknown_field", remedy=Reason("comma_ends_value") if is_rest_of_text else remedy)
     reason = value_error(error)
+    if error["type"] == "string_type" and isinstance(error["input"], list) and path == ("name",):
+        return reason.with_remedy(Reason("one_entry_each"))
     if path and error["input"] in (0, False, ""):
         field = _part_at(model, path[:-1]).model_fields.get(str(path[-1]))
         if field and field.default is None:  # 0, false or "" then probably stands for "no value"

@@ -109,7 +109,11 @@ def _warnings_of_address(address: Address, config: Config) -> FieldProblems:
 
 
 def _warnings_of_monitor(monitor: Monitor, config: Config) -> FieldProblems:
-    """With two locations, every disagreement is a tie. Adding a node changes what a tie means."""
+    for field in "send", "expect", "quit":
+        payload = getattr(monitor, field, "")
+        if isinstance(payload, str) and "\n" not in payload and (r"\r\n" in payload or payload.endswith(r"\n")):
+            yield FieldProblem(field, Reason("literal_line_end"))
+    # With two locations, every disagreement is a tie. Adding a node changes what a tie means.
     locations = sorted(monitor.places or config.locations)
     if len(locations) == 2 and monitor.failure_rate == 50 and config.keeps_tie and config.settings.tie is None:
         yield FieldProblem("failure_rate", Reason("tie_of_two", locations=tuple(locations)))

@@ -37,8 +37,11 @@ def check_zone_rules(domain: AccessDomain, config: Config, targets: Targets, cyc
     yield from _check_cname_conflict(domain, config)
     zone = config.zone_of(domain.name)
     if zone is None:
-        parent = domain.name.partition(".")[2] or domain.name
-        yield FieldProblem("name", Reason("no_zone", name=domain.name, remedy=Reason("add_zone", name=parent)))
+        if parent := domain.name.partition(".")[2]:
+            remedy = Reason("add_zone", name=parent)
+        else:
+            remedy = Reason("write_full_name", name=f"{domain.name}.{min(config.zones, default='example.com')}")
+        yield FieldProblem("name", Reason("no_zone", name=domain.name, remedy=remedy))
         return
     yield from _check_authority(zone, domain)
     if domain.ttl < zone.min_ttl:

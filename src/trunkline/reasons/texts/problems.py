@@ -108,6 +108,11 @@ TEXTS = {
     "write": Text("write {name}", "请填写 {name}"),
     "leave_out_for_none": Text("leave it out if you mean none", "如不需要，请留空"),
     # Documents
+    "one_entry_each": Text("write one entry for each", "请为每一项单独写一个条目"),
+    "comma_ends_value": Text(
+        "within braces, a comma ends a value: put the whole value in quotes",
+        "在花括号内，逗号会结束一个值：请给整个值加引号",
+    ),
     "unknown_field": Text("unknown field", "未知字段"),
     "nothing_to_reset": Text(
         "the object has no such field, so null changes nothing | check the spelling",
@@ -403,6 +408,7 @@ TEXTS = {
         "or declare your own under lines",
         "没有线路 {name} | [是否想写 {close}？]可用 `trunkline lines tree` 列出全部线路；或新建自定义线路",
     ),
+    "write_full_name": Text("write the full name, such as {name}", "请写完整的域名，例如 {name}"),
     "add_zone": Text("add a zone, for example {name}", "请添加区域，例如 {name}"),
     "ttl_too_low": Text(
         "a TTL of {ttl} s is below the {limit} s that zone {zone} requires | "

@@ -140,9 +140,10 @@ TEXTS = {
         "来自导出，可能已经过时，因此不予应用 | 请将其从文件中删除；如需应用，请使用 `--with-overrides` "
         "或删去其 `by` 字段",
     ),
-    "prune_keeps_operations": Text(
-        "not in the files, but not pruned: {names:, } | to end one, run `{command}`",
-        "不在文件中，但 prune 不会删除：{names:、} | 如需结束，请执行 `{command}`",
+    "operation_continues": Text("not pruned: {names:, }, {author}", "prune 不会删除 {names:、}，该操作{author}"),
+    "drain_continues": Text(
+        "the drain of {names:, }[ and {more} more] continues, {author}",
+        "{names:、}[ 及另外 {more} 台服务器] 的摘除继续生效，该摘除{author}",
     ),
     "prune_deletes_all": Text(
         "there are no objects to apply, so prune would delete all {count} objects of the node | "

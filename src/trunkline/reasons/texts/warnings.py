@@ -209,6 +209,10 @@ TEXTS = {
         "there is no node {name}, so no change waits for it | `trunkline show nodes` lists the names",
         "没有节点 {name}，因此变更不会等待该节点 | 可用 `trunkline show nodes` 列出节点名称",
     ),
+    "literal_line_end": Text(
+        r"it has a backslash and a letter, not a line end | in YAML, \r and \n end a line only in double quotes",
+        r"其中是反斜杠加字母，而不是换行符 | 在 YAML 中，\r 和 \n 只有写在双引号内才表示换行",
+    ),
     "tie_of_two": Text(
         "it runs at two locations ({locations:, }), so a server that only one of them cannot reach stays in answers | "
         "add a third location, start them with --reference, or set tie in the settings",
