@@ -46,6 +46,7 @@ def orders(gtm):
     [
         (SITE, "bob", "drain --site virginia --reason test --for 8s", OF_ALICE),
         (SITE, "bob", "drain --site virginia --reason power --for 8s", OF_ALICE),
+        (SITE, "bob", SITE, OF_ALICE),
         (SITE, "bob", "undrain --site virginia", OF_ALICE),
         (SITE, "bob", "undrain virginia-1", "a drain of virginia-1, ordered by alice (power)"),
         (SITE, "bob", "override virginia-1 up --reason test", "a drain of virginia-1, ordered by alice (power)"),
@@ -70,7 +71,7 @@ def test_a_lost_order_is_refused_and_with_yes_said_once(do, gtm, first, person, 
     [
         (SITE, "alice", "drain --site virginia --reason longer --for 2h"),
         (SITE, "alice", "undrain --site virginia"),
-        (SITE, "bob", SITE),
+        (SITE, "alice", SITE),
         (SITE, "bob", "drain --site virginia --reason release --tag ci"),
         (SITE, "bob", "server remove virginia-2"),
         ("drain virginia-1 --reason fan", "bob", "drain virginia-1 --reason release --tag ci"),
