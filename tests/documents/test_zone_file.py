@@ -363,3 +363,9 @@ def test_zones_survive_export_and_import(written: list[dict[str, object]], ttl: 
 )
 def test_the_check_of_valid_name_servers_does_not_parse_the_zone_again(lines: str) -> None:
     assert "own_contents" not in vars(read(f"$TTL 60\n{lines}\nwww A 192.0.2.1\n").zone)
+
+
+def test_an_open_quote_hides_no_later_mistake() -> None:
+    with pytest.raises(DocumentError) as caught:
+        read_zone_file('$TTL 60\n@ NS ns.example.net.\na TXT "x\nb A x\n', "example.com", "db")
+    assert [problem.place for problem in caught.value.problems] == ["db:3", "db:4"]

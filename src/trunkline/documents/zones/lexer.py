@@ -7,7 +7,7 @@ exports of some providers are converted to those of RFC 1035.
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from typing import NamedTuple
 
@@ -59,8 +59,8 @@ def not_closed(character: str) -> Reason:
     return Reason("quote_not_closed" if character == '"' else "nothing_escaped")
 
 
-def read_entries(text: str) -> Iterator[Entry]:
-    """All entries except empty ones; raises LexerError."""
+def read_entries(text: str, skip: Callable[[LexerError], None] | None = None) -> Iterator[Entry]:
+    """All entries except empty ones; raises LexerError. `skip` gets the error instead if its entry has one line."""
     first_line = 0
     words: list[str] = []
     open_parentheses = 0
@@ -73,7 +73,13 @@ def read_entries(text: str) -> Iterator[Entry]:
         if not open_parentheses and not _SPECIAL_CHARACTER.search(line) and line.isascii():
             words = line.split()  # fast path
         else:
-            open_parentheses = _read_line(line, number, words, open_parentheses)
+            try:
+                open_parentheses = _read_line(line, number, words, open_parentheses)
+            except LexerError as error:
+                if skip is None or open_parentheses or "(" in line:
+                    raise
+                skip(error)
+                continue
         if words and not open_parentheses:
             yield Entry(first_line, indented, words, line)
     if open_parentheses:

@@ -166,13 +166,22 @@ class ZoneReader:
             if problem := undecoded_problem(_COMMENT.sub(r"\1", text), file):
                 self._warnings.append(problem)
             text = SURROGATE.sub(lambda byte: f"\\{ord(byte[0]) - 0xDC00:03}", text)
+
+        def note(error: lexer.LexerError) -> None:
+            self._add_problem(Problem(f"{file}:{error.line}", "", reason_of(error)))
+
         try:
-            for entry in lexer.read_entries(text):
+            for entry in lexer.read_entries(text, skip=note):
                 self._location = f"{file}:{entry.line}"
                 self._last_line = entry.last_line
                 self._read_entry(entry)
         except lexer.LexerError as error:
-            self._problems.append(Problem(f"{file}:{error.line}", "", reason_of(error)))
+            note(error)
+
+    def _add_problem(self, problem: Problem) -> None:
+        self._problems.append(problem)
+        if len(self._problems) >= MAX_PROBLEMS:
+            raise DocumentError(self._problems) from None
 
     def _read_entry(self, entry: lexer.Entry) -> None:
         words = entry.words
@@ -188,9 +197,7 @@ class ZoneReader:
                     self._state = _FileState(self._state.origin, owner, ttls={})
                 self._read_record(owner, words[1:], self._state.ttls)
         except (dns.exception.DNSException, ValueError) as error:
-            self._problems.append(Problem(self._location, "", _reason(error, entry)))
-            if len(self._problems) >= MAX_PROBLEMS:
-                raise DocumentError(self._problems) from None
+            self._add_problem(Problem(self._location, "", _reason(error, entry)))
 
     def _read_directive(self, words: list[str]) -> None:
         name = words[0].upper()
