@@ -90,9 +90,9 @@ def test_refusals_are_translated_with_their_remedy() -> None:
     six = {"name": "www.example.com", "ttl": 0, "alert_groups": [*"abcdef"]}
     with pytest.raises(DocumentError) as refused:
         read_document(AccessDomain, six, lambda path: "access_domain www")
-    assert Translator("en").refusal(refused.value) == str(refused.value)
+    assert Translator("en").refusal(refused.value) == str(refused.value).replace("alert_groups", "alert groups")
     assert Translator("zh").refusal(refused.value).splitlines() == [
-        "接入域名 www: ttl: 应不小于 1，而不是 0",
+        "接入域名 www: TTL: 应不小于 1，而不是 0",
         "接入域名 www: alert_groups: 最多 5 项，现有 6 项",
     ]
 

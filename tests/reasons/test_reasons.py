@@ -20,7 +20,7 @@ from trunkline.control.diagnostics.decision import why_unsteered
 from trunkline.documents.contact_group import Event
 from trunkline.health.availability import domain_status
 from trunkline.health.events import Impact, StatusChange, StatusRecord, Subject, alert_message
-from trunkline.reasons.catalogue import TEMPLATES, TOPICS
+from trunkline.reasons.catalogue import CHINESE_TEMPLATES, TEMPLATES, TOPICS
 from trunkline.reasons.chinese import chinese_language
 from trunkline.reasons.reason import (
     MAX_DEPTH,
@@ -87,9 +87,8 @@ def test_no_code_has_texts_in_two_topics() -> None:
     assert [code for code, count in counts.items() if count > 1] == []
 
 
-@pytest.mark.parametrize("language", REASONS)
-def test_every_language_has_every_code_with_the_same_parameters(language: str) -> None:
-    templates = REASONS[language]
+def test_every_language_has_every_code_with_the_same_parameters() -> None:
+    templates = CHINESE_TEMPLATES
     assert templates.keys() == TEMPLATES.keys()
     for code, english in TEMPLATES.items():
         assert names_in(templates[code]) == names_in(english), code
@@ -100,7 +99,7 @@ def test_every_language_has_every_code_with_the_same_parameters(language: str) -
 @pytest.mark.parametrize("language", REASONS)
 @pytest.mark.parametrize("names", [names_in, required_names], ids=["all parameters", "required ones"])
 def test_every_template_is_a_sentence_in_every_language(language: str, names: Callable[[str], set[str]]) -> None:
-    render = Language(REASONS[language])
+    render = Language(CHINESE_TEMPLATES if language == "zh" else TEMPLATES)
     for code, template in TEMPLATES.items():
         numbers = set(re.findall(r"{(\w+):(?:,|\w+\|\w+)}", template))
         given = {name: 7_000 if name in numbers else f"<{name}>" for name in sorted(names(template))}

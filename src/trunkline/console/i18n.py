@@ -13,16 +13,15 @@ from pkgutil import iter_modules
 from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 
 from trunkline.console import locale_zh
+from trunkline.console.locale_zh.fields import FIELDS
 from trunkline.documents.line_names import lines_in
 from trunkline.documents.line_summary import region_in_chinese
 from trunkline.documents.sites import site_in_chinese
 from trunkline.errors import Conflict, DocumentError, Problem
 from trunkline.reasons.catalogue import (
-    CHINESE_TEMPLATES,
     OUTCOME_START,
-    TEMPLATES,
     TITLE_END,
-    marked_templates,
+    console_templates,
     without_marks,
 )
 from trunkline.reasons.chinese import chinese_language, place_in_chinese
@@ -72,18 +71,18 @@ CHINESE: Mapping[str, str] = {
 }
 """English text → Chinese text, of all pages."""
 
-ENGLISH_REASONS = {
-    **TEMPLATES,
-    "choose_prefix": "choose another prefix for the names",
-    "change_folder_token_and_secret": "initial token and cookie secret",
-}
-"""The English templates of reasons. `choose_prefix` gets another text, because its usual text mentions a command-line
-option, and the console has an input field instead. The history stores the usual text of the first change."""
+_MARKED_REASONS = {language: console_templates(language) for language in LANGUAGES}
 
-REASONS: Mapping[str, Mapping[str, str]] = {"en": ENGLISH_REASONS, "zh": CHINESE_TEMPLATES}
+REASONS = {
+    language: {code: without_marks(template) for code, template in templates.items()}
+    for language, templates in _MARKED_REASONS.items()
+}
 """Language → reason code → template."""
 
-_MARKED_REASONS = {language: marked_templates(language) for language in REASONS}
+REASONS["en"]["change_folder_token_and_secret"] = "initial token and cookie secret"  # the history has the usual text
+
+_PART_OF_REQUEST = re.compile(r"(body|query|header|path)([.:].*)?")
+"""The places of problems that only a client of the API can find."""
 
 _OVERTAKEN = frozenset(
     {"document_exists", "document_changed", "document_deleted", "store_changed", "revision_changed"}
@@ -157,8 +156,9 @@ class Translator:
         if self.language == "zh":
             formatters["site"] = site_in_chinese
             formatters["region"] = region_in_chinese
-            return chinese_language(formatters | dict.fromkeys(("location", "places"), self.location), ("“", "”"))
-        return Language(ENGLISH_REASONS, formatters, ("“", "”"))
+            formatters |= dict.fromkeys(("location", "places"), self.location)
+            return replace(chinese_language(formatters, ("“", "”")), templates=REASONS["zh"])
+        return Language(REASONS["en"], formatters, ("“", "”"))
 
     def reason(self, reason: Reason) -> str:
         """The reason as a sentence."""
@@ -212,7 +212,18 @@ class Translator:
         kind, space, key = problem.place.partition(" ")
         place = kind + space + self.name(kind, key)
         place = place_in_chinese(place) if self.language == "zh" else place
-        return ": ".join(filter(None, (place, problem.field, self.problem(problem))))
+        place = "" if _PART_OF_REQUEST.fullmatch(problem.place) else place
+        return ": ".join(filter(None, (place, self._field_in_words(problem.field), self.problem(problem))))
+
+    def _field_in_words(self, path: str) -> str:
+        """`records no. 8, data no. 1` for `records.7.data.0`."""
+        steps: list[str] = []
+        for step in path.split("."):
+            if steps and step.isascii() and step.isdigit():
+                steps[-1] = self("{field} no. {number}", field=steps[-1], number=int(step) + 1)
+            else:
+                steps.append(FIELDS.get(step, step) if self.language == "zh" else step.replace("_", " "))
+        return self(", ").join(steps)
 
     def refusal(self, error: Exception) -> str:
         """The message of an error. A DocumentError has a line for each problem."""

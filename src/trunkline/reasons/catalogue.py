@@ -1,5 +1,6 @@
 """Collects the texts of all reasons from the modules in `texts`."""
 
+import re
 from collections.abc import Mapping
 from importlib import import_module
 from pkgutil import iter_modules
@@ -17,15 +18,24 @@ TITLE_END = "\x02"
 OUTCOME_START = "\x03"
 """What the marks `‹` and `›` become in a sentence. Names and other parameters do not have such control characters."""
 
-
-def _templates(language: str, title_end: str = "", outcome_start: str = "") -> Mapping[str, str]:
-    written = ((code, getattr(text, language) or text.en) for code, text in TEXTS.items())
-    return {code: template.replace("‹", title_end).replace("›", outcome_start) for code, template in written}
+_MARK = re.compile("[‹›«»]")
+_NOT_IN_CONSOLE = re.compile("«.*?»")
 
 
-def marked_templates(language: str) -> Mapping[str, str]:
-    """Code → the template in "en" or "zh", with TITLE_END and OUTCOME_START."""
-    return _templates(language, TITLE_END, OUTCOME_START)
+def _written(language: str) -> Mapping[str, str]:
+    return {code: getattr(text, language) or text.en for code, text in TEXTS.items()}
+
+
+def _templates(language: str) -> Mapping[str, str]:
+    return {code: _MARK.sub("", template) for code, template in _written(language).items()}
+
+
+def console_templates(language: str) -> Mapping[str, str]:
+    """Code → the template in "en" or "zh", with TITLE_END and OUTCOME_START, and without options of commands."""
+    return {
+        code: _NOT_IN_CONSOLE.sub("", template).replace("‹", TITLE_END).replace("›", OUTCOME_START)
+        for code, template in _written(language).items()
+    }
 
 
 def without_marks(sentence: str) -> str:

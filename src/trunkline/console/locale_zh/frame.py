@@ -41,6 +41,7 @@ WORDS = {
     "Down": "异常",
     "Disabled": "已停用",
     "Drained": "已摘除",
+    "{field} no. {number}": "{field}第 {number} 项",
     "Not monitored": "未监控",
     "Unknown": "未知",
     "{count} s ago": "{count} 秒前",

@@ -14,6 +14,8 @@ class Text(NamedTuple):
 
     The console shows a problem as a title with an outcome below it. The title ends at the first separator between
     `‹` and `›`, as in `{cause}‹: ›no answer changes`. Everywhere else, the separator is shown without these marks.
+
+    The console leaves out what stands between `«` and `»`: options of commands, and paths of the API.
     """
 
     en: str

@@ -10,9 +10,9 @@ TEXTS = {
     "parent_delegates": Text("the parent delegates to {names:, }", "父域委派给 {names:、}"),
     "parent_not_found": Text("the parent zone cannot be found: {error}", "找不到父域：{error}"),
     "resolver_without_root": Text(
-        "the resolver does not work: it cannot resolve the root zone | "
-        "specify another resolver with --resolver, or a server of the parent zone with --parent",
-        "Local DNS 的应答有误：查不到根区 | 请用 --resolver 指定另一个 Local DNS，或用 --parent 指定父域的服务器",
+        "the resolver does not work: it cannot resolve the root zone« | specify another resolver with --resolver, "
+        "or a server of the parent zone with --parent»",
+        "Local DNS 的应答有误：查不到根区« | 请用 --resolver 指定另一个 Local DNS，或用 --parent 指定父域的服务器»",
     ),
     "parent_silent": Text("no server of the parent zone answers", "父域的服务器都没有响应"),
     "parent_without_ns": Text(

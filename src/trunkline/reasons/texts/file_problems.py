@@ -167,10 +167,10 @@ TEXTS = {
         "不支持类别 {given} 的记录，仅支持 IN",
     ),
     "file_of_other_zone": Text(
-        "this is the file of the zone {name}, not of {zone} | "
-        "import it as {name}: with --origin {name} on the command line, or with the file name {name}.zone",
-        "这是 {name} 的区域文件，不是 {zone} 的 | 请导入到 {name}：在命令行中使用 --origin {name}，"
-        "或将文件命名为 {name}.zone",
+        "this is the file of the zone {name}, not of {zone} | import it as {name}«: with --origin {name} on the "
+        "command line, or» with the file name {name}.zone",
+        "这是 {name} 的区域文件，不是 {zone} 的 | 请导入到 {name}：«在命令行中使用 --origin {name}，或»将文件命名为 "
+        "{name}.zone",
     ),
     "remove_spaces": Text(
         "a line that begins with a space has the name of the line above: remove the space before {name}",

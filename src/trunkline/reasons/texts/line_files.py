@@ -15,8 +15,8 @@ TEXTS = {
         "这是归档或压缩文件 | 请先解压，再导入其中的文件",
     ),
     "import_format_unknown": Text(
-        "its format is unknown | name its format (--format), or import one of these, with text in UTF-8: {formats}",
-        "无法识别文件格式 | 请指定格式（--format），或导入以下格式之一（文本使用 UTF-8）：{formats}",
+        "its format is unknown | name its format« (--format)», or import one of these, with text in UTF-8: {formats}",
+        "无法识别文件格式 | 请指定格式«（--format）»，或导入以下格式之一（文本使用 UTF-8）：{formats}",
     ),
     "import_too_many_rows": Text(
         "more than {count:,} rows | import a smaller file",
@@ -39,8 +39,8 @@ TEXTS = {
     ),
     "import_extra_words": Text("expected only a network and a line code", "每行只能有一个网段和一个线路代码"),
     "import_no_line_code": Text(
-        "this network has no line code: set the line of the whole list (--line)",
-        "该网段没有线路代码：请为整个列表指定线路（--line）",
+        "this network has no line code: set the line of the whole list« (--line)»",
+        "该网段没有线路代码：请为整个列表指定线路«（--line）»",
     ),
     "import_two_addresses": Text(
         "write first-last if this is a range, or else each address in a row of its own",

@@ -332,9 +332,9 @@ TEXTS = {
     # Other documents
     "line_empty": Text("a line needs at least one entry in networks or asns", "线路需要网段或 AS 号，至少填写一项"),
     "secret_not_stored": Text(
-        "{given} stands for the stored secret, but this node has no stored secret | write the secret itself, or "
-        "export with --with-secrets",
-        "{given} 代表已保存的敏感信息，但本节点没有保存过 | 请填写实际的值，或在导出时加上 --with-secrets",
+        "{given} stands for the stored secret, but this node has no stored secret | write the secret itself«, or "
+        "export with --with-secrets»",
+        "{given} 代表已保存的敏感信息，但本节点没有保存过 | 请填写实际的值«，或在导出时加上 --with-secrets»",
     ),
     "one_url": Text("give either url or url_env", "请填写 url 或 url_env 之一"),
     "expires_before_since": Text("expires is before since", "结束时间早于开始时间"),

@@ -76,9 +76,9 @@ TEXTS = {
         "{name} 已交出主节点角色，但其最后的写入未在 {seconds} 秒内到达本节点：写入到达后，本节点即成为主节点",
     ),
     "newest_revision_unreachable": Text(
-        "no node with revision {revision} can be reached: run the command again when one is, or give --force to keep "
-        "the configuration of this node",
-        "拥有配置版本 {revision} 的节点都无法连接：请在其中一个恢复后重新运行该命令，或加上 --force 保留本节点的配置",
+        "no node with revision {revision} can be reached: run the command again when one is«, or give --force to "
+        "keep the configuration of this node»",
+        "拥有配置版本 {revision} 的节点都无法连接：请在其中一个恢复后重新运行该命令«，或加上 --force 保留本节点的配置»",
     ),
     "successor_without_url": Text(
         "{name} has no URL at which the other nodes could follow it: restart it with --https and --advertise. If "
@@ -88,20 +88,20 @@ TEXTS = {
     ),
     "replicas_without_url": Text(
         "{names:, } has no URL, so it may have writes that this node would not get, or become a second primary: "
-        "restart it with --https and --advertise, or give --force to continue without it",
-        "{names:、} 没有 URL，其上可能有本节点无法获得的写入，也可能成为第二个主节点："
-        "请加上 --https 和 --advertise 重启该节点，或加上 --force 忽略该节点",
+        "restart it with --https and --advertise«, or give --force to continue without it»",
+        "{names:、} 没有 URL，其上可能有本节点无法获得的写入，也可能成为第二个主节点：请加上 --https 和 --advertise "
+        "重启该节点«，或加上 --force 忽略该节点»",
     ),
     "replicas_in_doubt": Text(
         "{names:, } cannot be reached, and may have writes that this node would not get: run the command again when "
-        "that works, or give --force to continue without them",
-        "无法连接 {names:、}，其上可能有本节点无法获得的写入：请在连接恢复后重新运行该命令，"
-        "或加上 --force 忽略这些节点继续",
+        "that works«, or give --force to continue without them»",
+        "无法连接 {names:、}，其上可能有本节点无法获得的写入：请在连接恢复后重新运行该命令«，或加上 --force "
+        "忽略这些节点继续»",
     ),
     "writes_not_taken_over": Text(
-        "the writes of {name} cannot be taken over: {cause}. Promote that node, or give --force to continue without "
-        "the writes that only it has",
-        "无法接收 {name} 的写入：{cause}。请将该节点提升为主节点，或加上 --force 继续并放弃仅存在于该节点的写入",
+        "the writes of {name} cannot be taken over: {cause}. Promote that node«, or give --force to continue "
+        "without the writes that only it has»",
+        "无法接收 {name} 的写入：{cause}。请将该节点提升为主节点«，或加上 --force 继续并放弃仅存在于该节点的写入»",
     ),
     "not_a_node_to_follow": Text(
         "{url} answers, but not as a node that can be followed: {error}",

@@ -36,11 +36,11 @@ TEXTS = {
     ),
     "not_found": Text("there is no {kind} {name}", "没有{kind} {name}"),
     "listed_by": Text("`trunkline {command}` lists them", "可用 `trunkline {command}` 列出"),
-    "layer_name_refused": Text("{cause} | choose another name (--name)", "{cause} | 请使用其他名称（--name）"),
+    "layer_name_refused": Text("{cause} | choose another name« (--name)»", "{cause} | 请使用其他名称«（--name）»"),
     "body_has_other_name": Text(
-        "the body has the name {name}, but the path has another name | "
-        "use the same name; POST /v1/rename renames an object",
-        "正文中的名称是 {name}，与路径中的不同 | 请使用相同的名称；POST /v1/rename 可以改名",
+        "the body has the name {name}, but the path has another name« | use the same name; POST /v1/rename renames "
+        "an object»",
+        "正文中的名称是 {name}，与路径中的不同« | 请使用相同的名称；POST /v1/rename 可以改名»",
     ),
     "no_record_type": Text("{given} is not a record type", "{given} 不是记录类型"),
     "not_csv": Text("this is not a CSV file: {error}", "这不是 CSV 文件：{error}"),
@@ -81,10 +81,9 @@ TEXTS = {
         "请用 apply 修改该对象，或执行 `trunkline delete {kind} {name}`",
     ),
     "choose_pool_name": Text("choose another name for it", "请使用其他名称"),
-    "choose_prefix": Text("choose another --prefix for the names", "请使用其他名称前缀"),
+    "choose_prefix": Text("choose another «--»prefix for the names", "请使用其他名称前缀"),
     "create_zone": Text(
-        "create one with --zone {name}; or apply the zone first",
-        "请填写要新建的区域，例如 {name}；或先新建该区域",
+        "create one with «--»zone {name}; or apply the zone first", "请填写要新建的区域，例如 {name}；或先新建该区域"
     ),
     "revision_changed": Text(
         "the store is at revision {revision}, not {expected}; read it again and retry",
@@ -135,10 +134,10 @@ TEXTS = {
         "已经结束，因此不予应用 | 请将其从文件中删除，或填写更晚的时间",
     ),
     "operation_exported": Text(
-        "not applied, because it is from an export and may be outdated | remove it from the file; to apply it, use "
-        "`--with-overrides` or remove its field `by`",
-        "来自导出，可能已经过时，因此不予应用 | 请将其从文件中删除；如需应用，请使用 `--with-overrides` "
-        "或删去其 `by` 字段",
+        "not applied, because it is from an export and may be outdated | remove it from the file; to apply it, «use "
+        "`--with-overrides` or »remove its field `by`",
+        "来自导出，可能已经过时，因此不予应用 | 请将其从文件中删除；如需应用，请«使用 `--with-overrides` 或»删去其 "
+        "`by` 字段",
     ),
     "operation_continues": Text("not pruned: {names:, }, {author}", "prune 不会删除 {names:、}，该操作{author}"),
     "drain_continues": Text(

@@ -80,13 +80,13 @@ TEXTS = {
         "或只填写一种 IP 版本",
     ),
     "servers_of_non_preemptive": Text(
-        "{name} is non_preemptive, and a new name would not follow its active member | use --pools-of",
-        "{name} 使用 non_preemptive，新域名不会跟随其当前成员 | 请改用 --pools-of",
+        "{name} is non_preemptive, and a new name would not follow its active member« | use --pools-of»",
+        "{name} 使用 non_preemptive，新域名不会跟随其当前成员« | 请改用 --pools-of»",
     ),
     "servers_of_out_of_service": Text(
-        "an operator has taken {names:, } out, and the new name would answer with that server | put it back first, or "
-        "use --pools-of",
-        "{names:、} 已被操作员下线，而新域名会解析到该服务器 | 请先将其恢复，或改用 --pools-of",
+        "an operator has taken {names:, } out, and the new name would answer with that server | put it back first«, "
+        "or use --pools-of»",
+        "{names:、} 已被操作员下线，而新域名会解析到该服务器 | 请先将其恢复«，或改用 --pools-of»",
     ),
     "enter_node_address": Text("Enter this node's public IP address.", "请填写本节点的公网 IP 地址。"),
     "enter_node_addresses": Text("Enter the public IP address of each node.", "请填写各节点的公网 IP 地址。"),
@@ -96,15 +96,16 @@ TEXTS = {
         "检查请求的域名是 {host}[，路径是 {path}] | 如果用户访问的是其他域名，请将其设为监控 {monitor} 的 host",
     ),
     "use_small_zone": Text(
-        "leave the domain at its provider: give the name {name} with --zone {zone}[ --host {host}], and add the "
+        "leave the domain at its provider: give the name {name} with «--»zone {zone}«[ --host {host}]», and add the "
         "records that are then printed; to move the whole domain instead, begin with `trunkline import`",
-        "建议将域名留在现有服务商：请改用名称 {name} 并加上 --zone {zone}[ --host {host}]，然后添加输出的记录；"
+        "建议将域名留在现有服务商：请改用名称 {name} 和区域 «--zone »{zone}«[ --host {host}]»，然后添加输出的记录；"
         "如需迁移整个域名，请从 `trunkline import` 开始",
     ),
     "move_domain": Text(
         "move the whole domain with `trunkline import` and `trunkline compare`; or, if it is not in use yet, create "
-        "its zone with --zone {name}",
-        "请用 `trunkline import` 和 `trunkline compare` 迁移整个域名；如果该域名尚未使用，可用 --zone {name} 新建区域",
+        "its zone «with --zone »{name}",
+        "请用 `trunkline import` 和 `trunkline compare` 迁移整个域名；如果该域名尚未使用，可«用 --zone {name} "
+        "»新建区域",
     ),
     "whole_domain": Text(
         "{zone} is a whole domain: once it is delegated, mail and all other names that this zone lacks stop "
@@ -130,10 +131,10 @@ TEXTS = {
         "请编辑 `trunkline export` 的输出后再应用，或使用控制台",
     ),
     "public_addresses_unknown": Text(
-        "the zone does not list the nodes, because no public address of {nodes:, } is known | to list them, undo "
-        "this, and give --nameservers and --nameserver-addresses",
-        "{nodes:、} 的公网地址未知，因此区域中没有列出各节点 | "
-        "如需列出，请撤销本次修改，并指定 --nameservers 和 --nameserver-addresses",
+        "the zone does not list the nodes, because no public address of {nodes:, } is known« | to list them, undo "
+        "this, and give --nameservers and --nameserver-addresses»",
+        "{nodes:、} 的公网地址未知，因此区域中没有列出各节点« | 如需列出，请撤销本次修改，并指定 --nameservers 和 "
+        "--nameserver-addresses»",
     ),
     "second_address": Text(
         "{name} has the same server, {endpoint}, as {others:, }[ and {more} more]; each address has its own state | "

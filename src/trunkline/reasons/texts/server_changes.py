@@ -126,8 +126,9 @@ TEXTS = {
         "每个成员至少占 1 %，{percent} % 无法分给 {count} 个成员 | 请使用其他比例",
     ),
     "weight_taken_as_share": Text(
-        "in pools that had no weights, {name} gets {percent} % of the answers | --share gives a per cent in all pools",
-        "在原本没有权重的地址池中，{name} 分到 {percent} % 的应答 | 可用 --share 在所有地址池中按百分比设置",
+        "in pools that had no weights, {name} gets {percent} % of the answers« | --share gives a per cent in all "
+        "pools»",
+        "在原本没有权重的地址池中，{name} 分到 {percent} % 的应答« | 可用 --share 在所有地址池中按百分比设置»",
     ),
     "name_has_no_lines": Text(
         "{name} does not get the server, because its policy {policy} ignores lines | use the policy source_nearest",
@@ -139,21 +140,22 @@ TEXTS = {
         "{name} 的策略 {policy} 不区分站点，因此不会使用该服务器 | 请改用 proximity 策略，或不指定站点",
     ),
     "name_needs_site": Text(
-        "{name} does not get the server, because each of its pools needs a site | give the server's site too (--site)",
-        "{name} 的每个地址池都需要站点，因此不会使用该服务器 | 请同时指定该服务器的站点（--site）",
+        "{name} does not get the server, because each of its pools needs a site | give the server's site too« "
+        "(--site)»",
+        "{name} 的每个地址池都需要站点，因此不会使用该服务器 | 请同时指定该服务器的站点«（--site）»",
     ),
     "beside_or_site": Text(
-        "the new server has no pools | give a server whose pools it joins (--beside), or its site (--site)",
-        "新服务器没有地址池 | 请指定参照服务器（--beside）或所在站点（--site）",
+        "the new server has no pools | give a server whose pools it joins« (--beside)», or its site« (--site)»",
+        "新服务器没有地址池 | 请指定参照服务器«（--beside）»或所在站点«（--site）»",
     ),
     "no_name_has_sites": Text(
         "none of your names has the policy proximity | create one with `trunkline scenario nearest-site`, or give a "
-        "server (--beside) instead of a site",
-        "您没有使用 proximity 策略的域名 | 请用 `trunkline scenario nearest-site` 创建，或改用参照服务器（--beside）",
+        "server« (--beside)» instead of a site",
+        "您没有使用 proximity 策略的域名 | 请用 `trunkline scenario nearest-site` 创建，或改用参照服务器«（--beside）»",
     ),
     "site_of_which_names": Text(
-        "{name} and {other} have different servers | give a server whose names get the new one too (--beside)",
-        "{name} 和 {other} 使用的服务器不同 | 请指定参照服务器（--beside），新服务器将用于它的所有域名",
+        "{name} and {other} have different servers | give a server whose names get the new one too« (--beside)»",
+        "{name} 和 {other} 使用的服务器不同 | 请指定参照服务器«（--beside）»，新服务器将用于它的所有域名",
     ),
     "site_takes_no_share": Text(
         "{name} is the only server at its site, and gets all users nearby | give no share or weight; a capacity with "
@@ -161,10 +163,10 @@ TEXTS = {
         "{name} 是所在站点的唯一服务器，会承接附近的全部用户 | 请不要指定比例或权重；小站点可设置容量，用溢出来保护",
     ),
     "site_is_disabled": Text(
-        "{domain} does not get the server, because its pool at that site, {name}, is disabled | enable the pool first, "
-        "or add the server beside one of that pool (--beside), without a site",
-        "{domain} 在该站点的地址池 {name} 已停用，因此不会使用该服务器 | "
-        "请先启用该地址池，或参照其中的服务器添加（--beside），且不要指定站点",
+        "{domain} does not get the server, because its pool at that site, {name}, is disabled | enable the pool "
+        "first, or add the server beside one of that pool« (--beside)», without a site",
+        "{domain} 在该站点的地址池 {name} 已停用，因此不会使用该服务器 | 请先启用该地址池，"
+        "或参照其中的服务器添加«（--beside）»，且不要指定站点",
     ),
     "site_given_twice": Text(
         "the site {name} is given twice | give it once, with all its addresses",

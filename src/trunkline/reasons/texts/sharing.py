@@ -7,29 +7,31 @@ TEXTS = {
         "no checks are added: users move with the checks of {name}", "不会新增检查：用户随 {name} 的检查结果切换"
     ),
     "more_names_need_pools": Text(
-        "several names need the pools of an existing one | create the first name alone, and the others with --pools-of",
-        "多个域名需要共用已有域名的地址池 | 请先单独创建第一个域名，再用 --pools-of 创建其余域名",
+        "several names need the pools of an existing one | create the first name alone«, and the others with "
+        "--pools-of»",
+        "多个域名需要共用已有域名的地址池 | 请先单独创建第一个域名«，再用 --pools-of 创建其余域名»",
     ),
     "names_share_check": Text(
         "all names share one check[, which asks for {host}]",
         "所有域名共用一项检查[，该检查请求的域名是 {host}]",
     ),
     "one_of_names_exists": Text(
-        "{name} exists already | leave it out, or give the other names its pools with --pools-of",
-        "{name} 已存在 | 请去掉该域名，或用 --pools-of 让其余域名共用它的地址池",
+        "{name} exists already | leave it out, or give the other names its pools« with --pools-of»",
+        "{name} 已存在 | 请去掉该域名，或«用 --pools-of »让其余域名共用它的地址池",
     ),
     "host_of_several_names": Text(
         "one host cannot stand for several names | leave it out, and give the names that users type",
         "一个 host 不能代表多个域名 | 请去掉 host，并直接填写用户访问的域名",
     ),
     "not_as_shared": Text(
-        "the shared pools and checks of {name} have another {field} | leave it out, or use --servers-of for own checks",
-        "{name} 的共用地址池和检查使用了不同的 {field} | 请去掉该选项，或用 --servers-of 创建独立检查",
+        "the shared pools and checks of {name} have another {field} | leave it out«, or use --servers-of for own "
+        "checks»",
+        "{name} 的共用地址池和检查使用了不同的 {field} | 请去掉该选项«，或用 --servers-of 创建独立检查»",
     ),
     "shared_too_slow": Text(
-        "with the checks of {name} and this TTL, users do not move within {within} s | leave it out, or use "
-        "--servers-of for own checks",
-        "按 {name} 的检查和此 TTL，用户无法在 {within} 秒内切换 | 请去掉该选项，或用 --servers-of 创建独立检查",
+        "with the checks of {name} and this TTL, users do not move within {within} s | leave it out«, or use "
+        "--servers-of for own checks»",
+        "按 {name} 的检查和此 TTL，用户无法在 {within} 秒内切换 | 请去掉该选项«，或用 --servers-of 创建独立检查»",
     ),
     "sharers_lack_ipv6": Text(
         "other names on the same pools still have no IPv6 | to add it, run `{command}`",
@@ -42,8 +44,8 @@ TEXTS = {
     "copy_left": Text("keeps its own pools: {cause}", "保留自己的地址池：{cause}"),
     "copy_differs": Text("{document} and {other} differ in `{field}`", "{document} 与 {other} 的 `{field}` 不同"),
     "drop_checks": Text(
-        "to give up its own checks, give its name and --drop-checks",
-        "如要放弃其独立检查，请指定该域名并加上 --drop-checks",
+        "«to give up its own checks, give its name and --drop-checks»",
+        "«如要放弃其独立检查，请指定该域名并加上 --drop-checks»",
     ),
     "copy_has_other_type": Text("{name} has no access domain for {type}", "{name} 没有 {type} 类型的接入域名"),
     "copy_has_other_drain": Text(

@@ -28,8 +28,8 @@ TEXTS = {
         "{path} 不存在 | 请用 --state 指定节点的状态目录",
     ),
     "backup_exists": Text(
-        "{path} already exists | choose another name, or replace it with --force",
-        "{path} 已存在 | 请换一个名称，或用 --force 替换",
+        "{path} already exists | choose another name«, or replace it with --force»",
+        "{path} 已存在 | 请换一个名称«，或用 --force 替换»",
     ),
     "backup_not_copied": Text(
         "the backup could not be copied: {error} | check the file or pipe, and that TMPDIR names a writable folder",
@@ -77,11 +77,10 @@ TEXTS = {
     ),
     "restored_without_lines": Text(
         "this backup has no line table: provinces and imported lines are missing, so their clients may get other "
-        "servers[; {change}] | restore again with --lines and a copy of the old folder `lines`; or start the node, "
-        "add provinces with `trunkline lines rebuild`, and import your files again",
-        "此备份不含线路表：缺少省份数据和导入的线路，相应的客户端可能得到其他服务器[；{change}] | "
-        "请加上 --lines 指定原 `lines` 目录的副本再次恢复；"
-        "或启动节点，用 `trunkline lines rebuild` 添加省份数据，并重新导入文件",
+        "servers[; {change}] | «restore again with --lines and a copy of the old folder `lines`; or start the node, "
+        "»add provinces with `trunkline lines rebuild`, and import your files again",
+        "此备份不含线路表：缺少省份数据和导入的线路，相应的客户端可能得到其他服务器[；{change}] | 请«加上 --lines "
+        "指定原 `lines` 目录的副本再次恢复；或启动节点，»用 `trunkline lines rebuild` 添加省份数据，并重新导入文件",
     ),
     "store_damaged": Text(
         "{path} is damaged: {error} | restore it from a backup",

@@ -44,14 +44,14 @@ TEXTS = {
     "dns_name": Text("the name {name}", "域名 {name}"),
     "whole_part": Text("the configuration", "配置"),
     "apply_own_records": Text(
-        "a zone in a file replaces all its records; to keep those of others, add `--team {team}`",
-        "文件中的区域会替换其全部记录；如需保留他人的记录，请加上 `--team {team}`",
+        "«a zone in a file replaces all its records; to keep those of others, add `--team {team}`»",
+        "«文件中的区域会替换其全部记录；如需保留他人的记录，请加上 `--team {team}`»",
     ),
     "team_loses": Text("the team {team} loses {names:, }", "团队 {team} 将失去：{names:、}"),
     "prune_leaves": Text(
-        "the prune does not cover the team {team}, and leaves {names:, } | to delete these too, name each team with "
-        "`--team`",
-        "prune 不涉及团队 {team}，因此保留：{names:、} | 如需一并删除，请用 `--team` 指定每个团队",
+        "the prune does not cover the team {team}, and leaves {names:, }« | to delete these too, name each team "
+        "with `--team`»",
+        "prune 不涉及团队 {team}，因此保留：{names:、}« | 如需一并删除，请用 `--team` 指定每个团队»",
     ),
     "concerns_team": Text(
         "For the team {team}: {names:, }[ and {more:,} more].", "涉及团队 {team}：{names:、}[ 和另外 {more:,} 项]。"

@@ -20,28 +20,29 @@ TEXTS = {
         "请改为检查其他路径，或将 status_threshold 设为 500",
     ),
     "trial_unverified": Text(
-        "install a valid certificate, or correct the monitor's host. For a private CA, give the scenario "
-        '--ca-certificate FILE, or later run `trunkline set monitor NAME "ca_certificate=$(cat FILE)"`. For origins '
-        "behind a CDN, give it --no-verify, or set verify to false",
-        "请安装有效的证书，或更正监控的 host。如使用私有 CA，请为场景命令加上 --ca-certificate FILE，或事后运行 "
-        '`trunkline set monitor NAME "ca_certificate=$(cat FILE)"`；'
-        "如为 CDN 的源站，请加上 --no-verify，或将 verify 设为 false",
+        "install a valid certificate, or correct the monitor's host. For a private CA, «give the scenario "
+        '--ca-certificate FILE, or later »run `trunkline set monitor NAME "ca_certificate=$(cat FILE)"`. For '
+        "origins behind a CDN, «give it --no-verify, or »set verify to false",
+        "请安装有效的证书，或更正监控的 host。如使用私有 CA，请«为场景命令加上 --ca-certificate FILE，或事后»运行 "
+        '`trunkline set monitor NAME "ca_certificate=$(cat FILE)"`；如为 CDN 的源站，请«加上 --no-verify，或»将 '
+        "verify 设为 false",
     ),
     "trial_other_name": Text(
-        "correct the monitor's host, or install a certificate for that name. For origins behind a CDN, set verify to "
-        "false, or give the scenario --no-verify",
-        "请更正监控的 host，或安装适用于该域名的证书。如为 CDN 的源站，请将 verify 设为 false，"
-        "或为场景命令加上 --no-verify",
+        "correct the monitor's host, or install a certificate for that name. For origins behind a CDN, set verify "
+        "to false«, or give the scenario --no-verify»",
+        "请更正监控的 host，或安装适用于该域名的证书。如为 CDN 的源站，请将 verify 设为 false«，或为场景命令加上 "
+        "--no-verify»",
     ),
     "trial_noticed": Text(
         "the changed check fails for a fault that the server has already: {cause} | repair the server",
         "服务器原有的故障使改动后的检查不通过：{cause} | 请修复该服务器",
     ),
     "trial_leads_to_https": Text(
-        "monitor {subjects} checks over HTTP and is redirected to HTTPS, so a server with a bad certificate keeps its "
-        "users | give the scenario --check https://…, or set the monitor's protocol to https and verify to true",
-        "监控 {subjects} 通过 HTTP 检查并被重定向到 HTTPS，因此证书有问题的服务器仍会分到用户 | "
-        "请在场景命令中使用 --check https://…，或将监控的 protocol 设为 https、verify 设为 true",
+        "monitor {subjects} checks over HTTP and is redirected to HTTPS, so a server with a bad certificate keeps "
+        "its users | «give the scenario --check https://…, or »set the monitor's protocol to https and verify to "
+        "true",
+        "监控 {subjects} 通过 HTTP 检查并被重定向到 HTTPS，因此证书有问题的服务器仍会分到用户 | 请«在场景命令中使用 "
+        "--check https://…，或»将监控的 protocol 设为 https、verify 设为 true",
     ),
     "trial_empty_page": Text("HTTP 200 with an empty page", "HTTP 200，但页面为空"),
     "trial_other_host": Text("HTTP {status}, a redirect to another host", "HTTP {status}，重定向到其他主机"),
