@@ -16,6 +16,7 @@ CASES = [
     ("access_domains", ["127.9.0.1"], ["near.example.com", "twin.example.com"]),
     ("access_domains", ["policy:weight"], ["shop.example.com"]),
     ("access_domains", ["policy"], []),
+    ("access_domains", ["hk-1"], ["www.gtm.example.net"]),
     ("access_domains", ["checkout"], ["shop.example.com"]),
     ("access_domains", ["www.example.net"], ["www.gtm.example.net"]),
     ("addresses", ["state:drain"], ["spare"]),
@@ -35,7 +36,7 @@ def test_rows_are_found_that_have_an_alternative_of_each_word(gtm: Client, http:
             *(domain(f"{name}.example.com", ON_LINES, policy="source_nearest") for name in ("near", "twin")),
             domain("shop.example.com", ["West"], policy="weight", remark="Checkout"),
             *(zone("gtm.example.net"), monitor("web", protocol="http", host="www.example.net")),
-            *(address("site", "127.9.0.9", monitors=["web"]), pool("Site", ["site"])),
+            *(address("site", "127.9.0.9", server="hk-1", monitors=["web"]), pool("Site", ["site"])),
             domain("www.gtm.example.net", ["Site"]),
             override("spare", "drain", "new disks"),
         ]

@@ -7,8 +7,10 @@ from functools import partial
 from pathlib import Path
 
 import pytest
+from typer.testing import CliRunner
 
 from tests.cli.conftest import Run
+from trunkline.__main__ import command_line
 from trunkline.client import Client
 
 FILE = """
@@ -67,6 +69,6 @@ def test_a_drain_is_a_note_with_author_and_reason(run: Run, review: Run) -> None
     ],
     ids=["short name", "single quotes"],
 )
-def test_check_says_what_to_write(run: Run, text: str, advice: str) -> None:
-    Path("gtm.yaml").write_text(text)
-    assert advice in run("check", "gtm.yaml").output
+def test_check_says_what_to_write(tmp_path: Path, text: str, advice: str) -> None:
+    (tmp_path / "gtm.yaml").write_text(text)
+    assert advice in CliRunner().invoke(command_line(), ["check", str(tmp_path / "gtm.yaml")]).output

@@ -43,7 +43,7 @@ EXPLAINED = Explanation(
 
 def test_the_explanation_connects_only_selected_pools_and_addresses() -> None:
     lines, (domain,), pools, addresses, (answer,) = explain_graph(Translator(), EXPLAINED).columns
-    assert [(line.title, line.state) for line in lines] == [("mobile", SELECTED), ("default", NOT_SELECTED)]
+    assert [(line.title, line.state) for line in lines] == [("mobile", SELECTED), ("default", SELECTED)]
     assert domain.reason == "Mobile is out"
     assert [(pool.title, pool.state) for pool in pools] == [
         ("Mobile", UNAVAILABLE),
@@ -60,6 +60,7 @@ def test_the_explanation_connects_only_selected_pools_and_addresses() -> None:
     }
     assert green == {
         ("mobile", "www.example.com/A"), ("www.example.com/A", "Global"), ("Global", "b"), ("b", "www.example.com"),
+        ("default", "www.example.com/A"),
     }  # fmt: skip
 
 

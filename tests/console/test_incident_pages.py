@@ -73,7 +73,7 @@ def test_an_outage_can_be_reported(console: TutorialConsole, browser: Browser, s
             dialog.get_by_role("button", name=language).click()
             expect(dialog.get_by_role("textbox")).to_have_value(re.compile(wanted))
         console.open_page_as(page, CANVAS, console.token)
-        expect(page.locator(".availability tr").filter(has_text=other_lines)).to_contain_text(re.compile(r"\.\d{3} %"))
+        expect(page.locator(".availability tr").filter(has_text=other_lines)).to_contain_text(re.compile(r"\d %"))
 
 
 def test_a_month_can_be_chosen_and_saved_as_csv(console: TutorialConsole, browser: Browser) -> None:
@@ -99,7 +99,7 @@ def test_a_month_can_be_chosen_and_saved_as_csv(console: TutorialConsole, browse
 def test_the_command_lists_the_incident_and_prints_its_report(console: TutorialConsole) -> None:
     node = console.tutorial.node
     listed = node.run("log", "incidents", "--name", "GTM.example.com.", "--limit", "1").stdout
-    assert re.search(r"^mobile +\d+\.\d{3} %", listed, re.MULTILINE)
+    assert re.search(r"^mobile +[\d.]+ %", listed, re.MULTILINE)
     (id,) = re.findall(r"for a report: trunkline log incidents (\S+)", listed)
     report = node.run("log", "incidents", id, "--language", "zh").stdout
     assert re.match(rf"故障事件 {id}：{TEXTS['phone'][0]}", report)

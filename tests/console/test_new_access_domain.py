@@ -174,6 +174,8 @@ def test_mistakes_are_shown_at_their_field_and_cancel_asks(open_page: Open, t: T
     choose_scenario(page, t, "Active-standby failover")
     button(page, t("Create")).click()
     expect(error).to_contain_text(t("Enter a domain name."))
+    field(page, t("Domain name")).fill("https://blog.example.com")
+    expect(error).to_contain_text("https://blog.example.com")
     field(page, t("Domain name")).fill("new.example.com")
     expect(page.get_by_text(t("The name is in the hosted zone {zone}.", zone="example.com"))).to_be_visible()
     field(page, t("Primary addresses")).fill("127.0.1.1，127.0.1.2")

@@ -114,3 +114,23 @@ def test_any_object_is_found_by_the_keyboard(open_page: Open) -> None:
     page.keyboard.press("ArrowUp")
     page.keyboard.press("Enter")
     expect(page).to_have_url(re.compile("/pools/Unicom$"))
+
+
+def test_the_search_finds_tokens_and_the_zone_of_a_record(open_page: Open) -> None:
+    page = open_page("/")
+    page.keyboard.press("Control+k")
+    for typed, kind in (("local", "Token"), ("mail.example.com", "Zone")):
+        page.get_by_role("combobox", name="Search everything").fill(typed)
+        expect(page.get_by_role("option").filter(has_text=kind)).to_have_count(1)
+
+
+def test_the_pages_of_a_deleted_name_offer_nothing(open_page: Open, console: TutorialConsole) -> None:
+    created = open_page("/domains/new?created=gtm.example.com/A")
+    expect(created.get_by_text("gtm.example.com was created")).to_be_visible()
+    canvas = open_page("/domains/gtm.example.com/A")
+    edit = canvas.get_by_role("button", name="Edit", exact=True)
+    expect(edit).to_be_visible()
+    with console.tutorial.node.client() as client:
+        client.delete("access_domain", "gtm.example.com/A")
+    expect(edit).to_be_hidden()
+    expect(created.get_by_text("gtm.example.com was created")).to_be_hidden()

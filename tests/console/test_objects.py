@@ -6,6 +6,7 @@ from typing import Any
 
 import pytest
 
+from trunkline.client.incident_report import percent_text
 from trunkline.console.console_state import ObjectStatus
 from trunkline.console.i18n import Translator
 from trunkline.console.object_sections import main_settings, reason_text
@@ -15,9 +16,12 @@ from trunkline.console.parts.state import state_of
 from trunkline.console.search_dialog import Match, find
 from trunkline.documents.kinds import KINDS
 from trunkline.documents.reading.read import read_document
+from trunkline.documents.role import Role
+from trunkline.documents.team import Team
 from trunkline.errors import Conflict
 from trunkline.reasons.reason import Reason, text
 from trunkline.results.line_table import CatalogueLine
+from trunkline.results.security import TokenInfo
 from trunkline.results.status import NO_REFERRERS, AddressStatus, DomainStatus, MonitorStatus, PoolStatus, ZoneStatus
 
 T = Translator()
@@ -140,6 +144,17 @@ def test_the_best_of_pages_documents_and_lines_is_first(typed: str, first: str) 
 )
 def test_only_a_write_that_came_first_is_blamed_on_another_user(reason: Reason, blames_another_user: bool) -> None:
     assert ("Another user" in T.refusal_with_advice(Conflict(reason))) == blames_another_user
+
+
+def test_objects_without_a_page_lead_to_their_list() -> None:
+    token = TokenInfo("shop-ci", 0, None, False, Role.OPERATOR)
+    results = find(T, all_pages(), "shop", [Match("team", Team(name="shop")), Match("token", token)])
+    assert [result.path for result in results] == ["/settings?part=teams", "/settings?part=tokens"]
+
+
+@pytest.mark.parametrize(("percent", "text"), [(70.979, "70 %"), (98.76, "98.7 %"), (99.9999, "99.999 %")])
+def test_an_availability_has_only_the_decimals_that_matter(percent: float, text: str) -> None:
+    assert percent_text(percent) == text
 
 
 def test_only_the_best_of_many_results_are_returned() -> None:

@@ -28,7 +28,7 @@ CASES = [
     ("pools:\n - name: a\n   x: 1\n", "gtm.yaml:3", "x", "unknown field", "valid: name, remark, team, type"),
     ("access_domains:\n - {name: [a.example, b.example]}\n", "gtm.yaml:2", "name", "should be text", "one entry for"),
     ("zones:\n - {name: a.example, records: [{type: TXT, data: rua=a@a.example,b@a.example}]}\n", "gtm.yaml:2",
-     "records.0.b@a.example", "unknown field", "a comma ends a value: put the whole value in quotes"),
+     "records.0.b@a.example…", "unknown field", "a comma ends a value: put the whole value in quotes"),
     ("pools:\n - type: IPv4\n", "gtm.yaml:2", "name", "is missing", ""),
     ("settings:\n - name: global\n   brake: {percent: 3}\n", "gtm.yaml:3", "brake.percent", "unknown field",
      "did you mean per_cent?"),

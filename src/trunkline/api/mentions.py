@@ -101,7 +101,9 @@ class Search:
             # Each key of `choices` has the configured lines of some clients, the best match first.
             lines = (name for client_lines in choices if client_lines for name in names_of_line(client_lines[0]))
             answers = (answer for choice in choices.values() for answer in choice.answers)
-            return document.type, status.because, *(ref.pool for ref in document.pools), *lines, *answers
+            config = self._compiled.config
+            servers = (config.servers.server_name(address.name) for address in config.addresses_of([document]))
+            return document.type, status.because, *(ref.pool for ref in document.pools), *lines, *answers, *servers
         referrer_names = direct_referrers(self._compiled.config, document.kind, document.key).some
         if isinstance(document, Monitor):
             return f"{document.protocol}:{getattr(document, 'port', None) or ''}", *referrer_names

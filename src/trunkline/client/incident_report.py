@@ -104,8 +104,12 @@ def users_of(timeline: Timeline) -> Reason:
 
 
 def percent_text(percent: float) -> str:
-    """An availability, rounded down so that only a name without any interruption has 100 %."""
-    return "100 %" if percent >= 100 else f"{math.floor(percent * 1000) / 1000:.3f} %"
+    """An availability, rounded down so that only a name without any interruption has 100 %. Each decimal is shown
+    only where it matters: 70 %, 98.7 %, 99.87 %, 99.987 %."""
+    if percent >= 100:
+        return "100 %"
+    decimals = sum(percent >= limit for limit in (90, 99, 99.9))
+    return f"{math.floor(percent * 10**decimals) / 10**decimals:.{decimals}f} %"
 
 
 def _is_unproven(incident: LoggedIncident) -> bool:

@@ -14,6 +14,7 @@ from typing import NamedTuple
 
 from nicegui import ui
 
+from trunkline.client import Client
 from trunkline.console.console_state import STATUS_TYPES, ConsoleState, ObjectStatus, row_key
 from trunkline.console.content_policy import with_nonce
 from trunkline.console.diagnostics.query_form import page_url
@@ -23,8 +24,11 @@ from trunkline.console.parts.formatting import kind_name, object_path
 from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, icon, join_markup, span
 from trunkline.console.parts.search_words import search_filter
 from trunkline.console.readers import NodeReader
+from trunkline.documents.team import Team
 from trunkline.documents.values.dns_name import unicode_name
 from trunkline.documents.values.words import has_words
+from trunkline.results.checks import LocationStatus
+from trunkline.results.security import TokenInfo
 from trunkline.results.status import AddressStatus, DomainStatus, ZoneStatus
 
 PATH = "/search"
@@ -38,6 +42,11 @@ MAX_RESULTS = 20
 
 TYPES: Mapping[str, type[ObjectStatus | ZoneStatus]] = {**STATUS_TYPES, "zone": ZoneStatus}
 """Kind → type of its status rows, for the kinds that have pages. Equally good results are listed in this order."""
+
+LISTED_ON = {"place": "/nodes", "team": "/settings?part=teams", "token": "/settings?part=tokens"}
+"""Kind → path of its list, for the kinds without pages of their own. Each node and each agent is a location."""
+
+Row = ObjectStatus | ZoneStatus | LocationStatus | Team | TokenInfo
 
 SURROGATES = range(0xD800, 0xE000)
 """Code points that UTF-8 cannot encode."""
@@ -158,7 +167,7 @@ class Match(NamedTuple):
     """The kind and the status row of a document that was found."""
 
     kind: str
-    row: ObjectStatus | ZoneStatus
+    row: Row
 
 
 def matching_documents(reader: NodeReader, state: ConsoleState, text: str) -> list[Match]:
@@ -173,15 +182,31 @@ def matching_documents(reader: NodeReader, state: ConsoleState, text: str) -> li
     if "." in text:
         domains = reader.statuses(state.read_at, DomainStatus, limit=MAX_RESULTS, order="key", name=text)
         matches += [Match("access_domain", row) for row in domains.rows]
+        if not matches:
+            matches += _zones_around(reader, state, text.lower().removesuffix("."))
     filters = search_filter(text)
     if not matches and filters["mentions"]:
         for kind, row_type in STATUS_TYPES.items():
             page = reader.statuses(state.read_at, row_type, limit=MAX_RESULTS, **filters)
             matches += [Match(kind, row) for row in page.rows]
+    matches += (match for match in _listed(reader, state) if text.lower() in match.row.name.lower())
     first_of_each_name: dict[tuple[str, str], Match] = {}
     for match in matches:
         first_of_each_name.setdefault((match.kind, match.row.name), match)
     return list(first_of_each_name.values())
+
+
+def _listed(reader: NodeReader, state: ConsoleState) -> Iterator[Match]:
+    yield from (Match("place", location) for location in state.locations)
+    yield from (Match("team", team) for team in state.of_kind(Team).values())
+    yield from (Match("token", token) for token in reader.result(state.read_at, Client.tokens))
+
+
+def _zones_around(reader: NodeReader, state: ConsoleState, name: str) -> list[Match]:
+    """The zones whose pages would have the records of a name."""
+    last_labels = ".".join(name.split(".")[-2:])
+    zones = _containing(reader, state, "zone", last_labels) if last_labels else []
+    return [zone for zone in zones if name.endswith(f".{zone.row.name}")]
 
 
 def _containing(reader: NodeReader, state: ConsoleState, kind: str, text: str) -> list[Match]:
@@ -220,9 +245,9 @@ def find(t: Translator, pages: Sequence[Page], text: str, documents: Iterable[Ma
     if not text:
         return page_results
     found = (_document(t, match.kind, match.row, text) for match in documents)
-    results = [*_lines_of_client(t, text), *page_results]
+    results = [*page_results]
     results += nsmallest(MAX_RESULTS, found, key=lambda result: (_rank(result.title, text), len(result.title)))
-    results += _lines(t, text)
+    results += [*_lines_of_client(t, text), *_lines(t, text)]
     results.sort(key=lambda result: _rank(result.title, text))
     return results[:MAX_RESULTS]
 
@@ -252,7 +277,9 @@ def _rank(name: str, text: str) -> int:
     return 1 if name.startswith(text) else 2
 
 
-def _document(t: Translator, kind: str, row: ObjectStatus | ZoneStatus, text: str) -> Result:
+def _document(t: Translator, kind: str, row: Row, text: str) -> Result:
+    if isinstance(row, TokenInfo | Team | LocationStatus):
+        return Result(row.name, kind_name(t, kind), "", LISTED_ON[kind])
     key = row_key(row)
     if isinstance(row, DomainStatus):
         title = min((*map(unicode_name, row.typed_names), row.name), key=lambda name: _rank(name, text))

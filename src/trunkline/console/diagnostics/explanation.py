@@ -179,7 +179,11 @@ def _line_card(t: Translator, explanation: Explanation, line: str) -> Card:
     deciding_line = explanation.line or line_of_host or explanation.asker_lines[0]
     if line == deciding_line:
         return Card(id, t.line(line), SELECTED, facts=(explanation.network,))
-    return Card(id, t.line(line), NOT_SELECTED, facts=())
+    chosen = [
+        member for pool in explanation.pools if pool.chosen for member in (pool, *pool.addresses) if member.chosen
+    ]
+    serving_lines = (own for own in explanation.asker_lines if any(own in member.lines for member in chosen))
+    return Card(id, t.line(line), SELECTED if line == next(serving_lines, None) else NOT_SELECTED, facts=())
 
 
 def _domain_card(t: Translator, explanation: Explanation) -> Card:

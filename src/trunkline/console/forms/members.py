@@ -17,6 +17,7 @@ from trunkline.console.parts.chips import Chips
 from trunkline.console.parts.data_table import Pager, Rows
 from trunkline.console.parts.widgets import Text, focus, icon_button
 from trunkline.documents.line_names import code_of_line, line_named
+from trunkline.documents.pool import Address
 from trunkline.documents.values.words import has_words
 
 Reference = dict[str, Json]
@@ -115,13 +116,16 @@ class MemberTable:
         reference = self._shown[key]
         name = reference[self._kind]
         is_ordered = self._kind != "monitor"
-        detail = detail_of(self._form.related.document(DocumentId(self._kind, name)))
+        document = self._form.related.document(DocumentId(self._kind, name))
+        detail = detail_of(document)
         name = t.name(self._kind, name)
         with ui.element("li").props("draggable=true") as row:
             with ui.element("div").classes("member-name"):
                 position_text = Text("span", "", "quiet") if is_ordered else None
                 Text("span", name)
                 Text("span", detail if detail != name else "", "quiet")
+                if isinstance(document, Address) and not document.monitors:
+                    Text("span", t("Not monitored"), "quiet")
             self._draw_columns(reference, name)
             with ui.element("div").classes("member-buttons"):
                 if is_ordered:

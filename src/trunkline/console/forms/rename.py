@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Awaitable, Callable
 
 from trunkline.console.page import PageContext
-from trunkline.console.parts.fields import Fields, fill_in
+from trunkline.console.parts.fields import Fields, field_error, fill_in
 from trunkline.console.parts.widgets import Text
 
 
@@ -20,6 +20,8 @@ async def ask_and_rename(ctx: PageContext, kind: str, name: str) -> str | None:
 
         async def rename() -> str:
             new_name: str = name_input.value.strip()
+            if not new_name:
+                raise field_error("name", t("Enter a name."))
             await ctx.write(ctx.client.rename, kind, name, new_name, why=reason_input.value.strip())
             return new_name
 

@@ -1,6 +1,7 @@
 """Chinese texts of inputs with suggestions, and of taking a server out and putting it back."""
 
 WORDS = {
+    "Enter a name.": "请输入名称。",
     "Nothing matches “{text}”. Check the spelling, or type less.": "没有与“{text}”匹配的结果。请检查拼写，或少输入几个字。",
     "“{text}” can mean several. Choose one:": "“{text}”对应多个结果，请选择一个：",
     "“{text}” is not added yet. Choose one, or delete the text:": "“{text}”尚未添加。请选择一个，或删除输入的文字：",

@@ -17,6 +17,7 @@ WORDS = {
     "no reports": "无检查结果",
     "Out of service already: {names}": "此前已不可用：{names}",
     "Solid: certainly without service. Pale: possibly, or only some of the users.": "实色：服务确定中断。淡色：可能中断，或只涉及部分用户。",
+    "No incident is recorded for this period.": "该时段没有故障记录。",
     "This node has seen no failure that affected users.": "本节点未发现影响用户的故障。",
     "This node has no record of this incident. Try a node that was running at that time.": "本节点没有这起故障事件的记录。请查看当时在运行的节点。",
     "Availability": "可用率",

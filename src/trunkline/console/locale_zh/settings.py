@@ -36,6 +36,8 @@ WORDS = {
     "Revoke": "吊销",
     "Revoke {name}": "吊销 {name}",
     "Every client that uses this token loses access immediately. This cannot be undone.": "此令牌的所有使用者将立即失去访问权限，且无法撤销。",
+    "This is the token of the node {name}, which then gets no more changes.": "这是节点 {name} 的令牌，该节点将不再收到变更。",
+    "This is the token of the agent {name}, whose checks then end.": "这是探针 {name} 的令牌，其健康检查将随之停止。",
     "You are logged in with this token.": "这正是您当前登录所用的令牌。",
     "Who or what uses it. The history shows this name.": "使用者或用途，会显示在变更历史中。",
     "In {count} days": "{count} 天后",

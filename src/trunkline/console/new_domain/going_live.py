@@ -46,7 +46,8 @@ class GoingLive:
         self._shown_warnings: list[str] = []
         self._state = ConsoleState()
         self._probe = RefreshTask(self._read_answers)
-        with panel(t("{name} was created", name=domain.name)):
+        self._undone = Text("p", t("Access domain not found."), "notices").set_visibility(False)
+        with panel(t("{name} was created", name=domain.name)) as self._created:
             titles = t("Address"), t("State"), t("Reason")
             self._addresses = TableRows[str, AddressStatus](draw_table(titles), self._address_cells)
             self._warnings = ui.element("div").props("aria-live=polite")
@@ -102,6 +103,8 @@ class GoingLive:
         self._addresses.show({row.name: row for row in state.addresses})
         self._show_warnings(state)
         domains = [domain for domain in map(state.documents.get, self._ids) if isinstance(domain, AccessDomain)]
+        self._undone.set_visibility(not domains)
+        self._created.set_visibility(bool(domains))
         self._enabling.set_visibility(not all(domain.enabled for domain in domains))
         self._live.set_visibility(any(domain.enabled for domain in domains))
         if self._live.visible:

@@ -18,7 +18,7 @@ from trunkline.console.parts.fields import Fields, field_error
 from trunkline.console.parts.widgets import Text, named
 from trunkline.console.previews.confirm import draw_warning
 from trunkline.console.zone.new_zone import NameServerInputs
-from trunkline.documents.values.dns_name import normalize_hosted_name, with_parents
+from trunkline.documents.values.dns_name import host_in_url, normalize_hosted_name, with_parents
 from trunkline.documents.values.ip_text import is_address
 from trunkline.errors import DocumentError, Problem, TrunklineError
 from trunkline.reasons.reason import Reason, reason_of
@@ -169,9 +169,12 @@ class NameInputs:
         if not control.value.strip():
             raise field_error(field, self._ctx.t("Enter a domain name."))
         try:
-            return normalize_hosted_name(control.value.strip())
+            name = normalize_hosted_name(control.value.strip())
         except ValueError as error:
             raise DocumentError([Problem("", field, reason_of(error))]) from None
+        if host_in_url(name):
+            raise field_error(field, self._ctx.t("“{text}” is not a name such as shop.example.com.", text=name))
+        return name
 
 
 async def node_addresses(ctx: PageContext) -> list[str]:

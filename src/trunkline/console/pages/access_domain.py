@@ -39,7 +39,7 @@ from trunkline.results.status import DomainStatus, LineStatus
 async def build(ctx: PageContext) -> None:
     """Builds the page; later changes update it in place."""
     public_names = Text("p", classes="quiet public-name")
-    with ui.element("div").classes("row between"):
+    with ui.element("div").classes("row between") as actions:
         with _draw_links(ctx):
             other_types = MarkupElement("span")
         edit = ui.button(ctx.t("Edit"), icon="edit").props("outline").set_visibility(_may_change(ctx))
@@ -52,6 +52,7 @@ async def build(ctx: PageContext) -> None:
     AvailabilityPanel(ctx, ctx.path["name"])
     with panel(ctx.t("Send users to it")) as records:
         ProviderRecords(ctx, records, ctx.path["name"])
+    actions.bind_visibility_from(canvas.not_found, "visible", value=False)
     edit.on_click(partial(canvas.forms.open, canvas.id))
     canvas.session.tasks.append(sites)
     await canvas.session.start()
@@ -108,7 +109,7 @@ class Canvas:
         self._graph = Graph((), ())
         self.id = DocumentId("access_domain", f"{ctx.path['name']}/{ctx.path['type']}")
         t = ctx.t
-        self._not_found = Text("p", t("Access domain not found."), "notices")
+        self.not_found = Text("p", t("Access domain not found."), "notices")
         session = DraftSession(ctx, self.id, self._redraw)
         self.session = session
         titles = (t("Lines"), t("Access domain"), t("Pools"), t("Addresses"), t("Monitors"))
@@ -137,7 +138,7 @@ class Canvas:
         self._sharing.show(state, self.id)
         self._sites.show(state, self.id)
         graph = build_graph(self._ctx.t, state, self.id, self.session.draft)
-        self._not_found.set_visibility(graph is None)
+        self.not_found.set_visibility(graph is None)
         if graph is None:
             self._panel.close()
             graph = EMPTY

@@ -65,7 +65,11 @@ class _IncidentList(RefreshTask):
             self._note.set_text(t.refusal(error))
             return
         self._list.show({incident.id: incident for incident in incidents})
-        self._note.set_text("" if incidents else t("This node has seen no failure that affected users."))
+        if any(self._controls.period):
+            empty_note = t("No incident is recorded for this period.")
+        else:
+            empty_note = t("This node has seen no failure that affected users.")
+        self._note.set_text("" if incidents else empty_note)
         self._more.set_visibility(len(incidents) == self._limit < MAX_LISTED)
 
     async def _incidents(self, limit: int) -> Sequence[LoggedIncident]:
@@ -83,7 +87,7 @@ class _IncidentList(RefreshTask):
             began = t.time(incident.began.high, CSV_TIME)
             ended = t.time(incident.ended.high, CSV_TIME) if incident.ended else ""
             names = _listed(t, incident.typed_names or incident.names, incident.name_count)
-            causes = _listed(t, [cause.name for cause in incident.causes], incident.cause_count)
+            causes = _listed(t, [t.name(cause.kind, cause.name) for cause in incident.causes], incident.cause_count)
             for timeline in merged_timelines(incident):
                 users = line_users(t, timeline.line, timeline.regions)
                 most = "" if incident.partial_reason else math.ceil(timeline.seconds.high)

@@ -22,6 +22,7 @@ from trunkline.console.previews.confirm import confirm_by_name
 from trunkline.console.settings_form import draw_general_settings
 from trunkline.console.team_list import draw_teams
 from trunkline.console.teams import with_team
+from trunkline.documents.invitation import TOKEN_PREFIX
 from trunkline.documents.role import ROLES_WITH_TEAMS
 from trunkline.documents.team import Team
 from trunkline.errors import Conflict, DocumentError, Problem, TrunklineError
@@ -124,6 +125,7 @@ class Tokens:
         self._t = ctx.t
         self._refresh = RefreshTask(self._read)
         t = ctx.t
+        self._by_name: dict[str, TokenInfo] = {}
         self._may_manage = ctx.may_use("POST /tokens")
         with ui.element("section").classes("panel"):
             with widgets.title_row(t("Tokens")):
@@ -140,7 +142,8 @@ class Tokens:
 
     async def _read(self) -> None:
         tokens = await self._ctx.call(self._ctx.client.tokens)
-        self._rows.show({token.name: token for token in tokens})
+        self._by_name = {token.name: token for token in tokens}
+        self._rows.show(self._by_name)
 
     def _cells(self, token: TokenInfo) -> tuple[str | Cell, ...]:
         t = self._t
@@ -168,6 +171,12 @@ class Tokens:
     async def _revoke(self, name: str) -> None:
         t = self._t
         warning = t("Every client that uses this token loses access immediately. This cannot be undone.")
+        token = self._by_name.get(name)
+        if token and token.role == "replica":
+            node = name.removeprefix(TOKEN_PREFIX)
+            warning += " " + t("This is the token of the node {name}, which then gets no more changes.", name=node)
+        elif token and token.place:
+            warning += " " + t("This is the token of the agent {name}, whose checks then end.", name=token.place)
         if self._is_in_use(name):
             warning += " " + t("You are logged in with this token.")
         confirmed = await confirm_by_name(t, t("Revoke {name}", name=name), warning, name, t("Revoke"))

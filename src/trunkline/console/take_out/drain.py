@@ -194,7 +194,7 @@ class _DrainForm:
         names = self._names
         is_plain_drain = not (self._is_planned.value or self._is_site)
         is_single = is_plain_drain and len(names) == 1
-        if self._is_planned.value or (is_plain_drain and not is_single):
+        if self._is_planned.value or is_plain_drain:
             await self._require_no_order(names, order.kind)
         # The preview on the screen may be outdated.
         preview = await ctx.call(preview_drain, ctx.client, names, None if is_single else order)
