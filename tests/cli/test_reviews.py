@@ -52,12 +52,10 @@ def test_a_plan_shows_shares(review: Run) -> None:
 
 def test_a_drain_is_a_note_with_author_and_reason(run: Run, review: Run) -> None:
     assert run("drain", "canary-1", "--reason", "new disks").exit_code == 0
-    assert run("silence", "mobile-1", "--reason", "cable", "--for", "1h").exit_code == 0
     plan = review("plan", "gtm.yaml", "--prune", "--detailed-exitcode")
     assert plan.exit_code == 0
     assert plan.output.splitlines()[:-1] == [
         "note: the drain of canary-1 continues, ordered by local (new disks)",
-        "note: not pruned: silence mobile-1, ordered by local (cable)",
     ]
 
 

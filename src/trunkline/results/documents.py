@@ -116,7 +116,7 @@ class Plan(_Warned):
     `answers_after_rollout` then has the other answers that the change leads to when the rollout continues, and `harm`
     covers both.
 
-    `notes` name the drains and other operations that pruning leaves alone, with their authors and reasons.
+    `notes` name the drains that pruning leaves alone, with their authors and reasons.
 
     `price` says what checks would cost the servers. Only the plan of giving a name its own checks has it.
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from typing import TypeGuard
 
 from trunkline.control.documents.change import Draft
 from trunkline.control.documents.prepare import key_of
@@ -13,10 +14,9 @@ from trunkline.control.roles import name_documents
 from trunkline.control.teams.scope import Scope, owners_of, teams_named_by
 from trunkline.documents.config import Config, Key
 from trunkline.documents.containers.index import in_order
+from trunkline.documents.document import Document
 from trunkline.documents.kind_names import OPERATIONS, SECTION_OF
-from trunkline.documents.maintenance import Maintenance
 from trunkline.documents.pool import Address, Override
-from trunkline.documents.silence import Silence
 from trunkline.errors import DocumentError, Problem
 from trunkline.reasons.reason import Reason
 
@@ -46,33 +46,39 @@ def pruned(draft: Draft, present: Config, own_teams: Sequence[str], scope: Scope
         raise DocumentError([Problem("documents", "", Reason("prune_deletes_all", count=len(deleted)))])
     draft = replace(draft, deleted=deleted)
     left_teams = [team for team in teams if scope and team not in scope.owners]
-    warnings = (*draft.warnings, *_warn_of_left(missing, left_teams, present))
-    return replace(draft, warnings=warnings, notes=tuple(_notes_on_operations(draft, present, scope)))
+    staying = _staying_operations(draft, present, scope)
+    warnings = (*draft.warnings, *_warn_of_left(missing, left_teams, present), *_warn_of_operations(staying))
+    return replace(draft, warnings=warnings, notes=tuple(_notes_on_drains(staying, present)))
 
 
-def _notes_on_operations(draft: Draft, present: Config, scope: Scope | None) -> Iterator[Reason]:
-    """Says which operations stay although the files lack them, with author and reason."""
+def _staying_operations(draft: Draft, present: Config, scope: Scope | None) -> list[Document]:
+    """The operations that stay although the files lack them."""
     sent_keys = {key_of(document) for document in draft.as_sent if document.kind in OPERATIONS}
     deleted_addresses = {name for kind, name in draft.deleted if kind == Address.kind}
-    operations: list[Override | Maintenance | Silence] = [
-        *present.overrides.values(),
-        *present.maintenance.values(),
-        *present.silences.values(),
-    ]
-    drained: defaultdict[Reason, list[str]] = defaultdict(list)
-    others: defaultdict[Reason, list[Key]] = defaultdict(list)
-    for stored in operations:
-        if key_of(stored) in sent_keys or stored.name in deleted_addresses or (scope and not scope.covers(stored)):
-            continue
-        if isinstance(stored, Override) and stored.state == "drain":
-            for drain in stored.drains:
-                drained[Reason("drain_author", by=drain.by, why=drain.reason)].append(stored.name)
-        else:
-            others[Reason("drain_author", by=stored.by, why=stored.reason)].append(key_of(stored))
-    for author, names in drained.items():
+    operations = (stored for kind in OPERATIONS for stored in present.of_kind(kind).values())
+    covered = (stored for stored in operations if not scope or scope.covers(stored))
+    return [stored for stored in covered if key_of(stored) not in sent_keys and stored.name not in deleted_addresses]
+
+
+def _is_drain(operation: Document) -> TypeGuard[Override]:
+    return isinstance(operation, Override) and operation.state == "drain"
+
+
+def _warn_of_operations(staying: Sequence[Document]) -> Iterator[Problem]:
+    """An earlier file may have declared them. Drains are everyday work, and so get only a note."""
+    for kind in OPERATIONS:
+        if left := sorted(key_of(stored) for stored in staying if stored.kind == kind and not _is_drain(stored)):
+            command = f"trunkline delete {kind} NAME"
+            yield Problem("", "", Reason("prune_keeps_operations", names=name_documents(left), command=command))
+
+
+def _notes_on_drains(staying: Sequence[Document], present: Config) -> Iterator[Reason]:
+    addresses: defaultdict[Reason, list[str]] = defaultdict(list)
+    for override in filter(_is_drain, staying):
+        for drain in override.drains:
+            addresses[Reason("drain_author", by=drain.by, why=drain.reason)].append(override.name)
+    for author, names in addresses.items():
         yield listing("drain_continues", present.servers.names(names), author=author)
-    for author, keys in others.items():
-        yield Reason("operation_continues", names=name_documents(sorted(keys)), author=author)
 
 
 def _scope_of_member(draft: Draft, present: Config, teams: Sequence[str]) -> Scope:

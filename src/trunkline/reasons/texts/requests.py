@@ -139,7 +139,10 @@ TEXTS = {
         "来自导出，可能已经过时，因此不予应用 | 请将其从文件中删除；如需应用，请«使用 `--with-overrides` 或»删去其 "
         "`by` 字段",
     ),
-    "operation_continues": Text("not pruned: {names:, }, {author}", "prune 不会删除 {names:、}，该操作{author}"),
+    "prune_keeps_operations": Text(
+        "not in the files, but not pruned: {names:, } | to end one, run `{command}`",
+        "不在文件中，但 prune 不会删除：{names:、} | 如需结束，请执行 `{command}`",
+    ),
     "drain_continues": Text(
         "the drain of {names:, }[ and {more} more] continues, {author}",
         "{names:、}[ 及另外 {more} 台服务器] 的摘除继续生效，该摘除{author}",
