@@ -115,7 +115,7 @@ def test_what_has_ended_is_refused_only_as_a_new_order(run: Run, gtm: Client, en
 
 
 @pytest.mark.slow_cases
-@pytest.mark.parametrize("order", [WEEKLY, "drain a --reason x", "silence a --reason x --for 1h"])
+@pytest.mark.parametrize("order", [WEEKLY, "override a down --reason x", "silence a --reason x --for 1h"])
 def test_a_prune_names_what_stays_and_how_to_end_it(run: Run, gtm: Client, order: str) -> None:
     succeed(run, order)
     assert "warning" not in succeed(run, "apply gtm.yaml")
