@@ -48,7 +48,8 @@ def test_text_is_that_of_a_whole_section():
         remark = " ".join(chance.choices(WORDS, k=chance.randint(0, 6)))
         name = f"{number}." + chance.choice(NAMES) if number >= len(NAMES) else NAMES[number]
         domains.append({"name": name.replace(f"{number}.*", f"*.n{number}"), "remark": remark, "pools": pools})
-    settings = [{"limits": {"pools_per_access_domain": 200, "references_per_pool": 200, "addresses_per_pool": 300}}]
+    limits = {"pools_per_access_domain": 200, "references_per_pool": 200, "addresses_per_pool": 300}
+    settings = [{"limits": limits, "alert_groups": []}]
     fields = {
         "access_domains": domains,
         "settings": settings,

@@ -248,17 +248,15 @@ def test_a_wrong_delegation_has_its_own_exit_code(run: Run, refusing_port: str) 
 
 
 def test_a_channel_that_fails_has_its_own_exit_code(run: Run) -> None:
-    Path("gtm.yaml").write_text("contact_groups: [{name: ops, channels: [{url: 'json://127.0.0.1:1'}]}]")
+    groups = "contact_groups: [{name: ops, channels: [{url: 'json://127.0.0.1:1'}]}]"
+    Path("gtm.yaml").write_text(f"{groups}\nsettings: [{{alert_groups: []}}]")
     assert run("apply", "gtm.yaml").exit_code == 0
     ended = run("alerts", "test", "ops")
     assert ended.exit_code == TEST_FAILED, ended.output
     assert re.search(r"json +no +connection refused", ended.stdout)
     assert "warning: ops gets only tests" in ended.stderr
-    expected = (
-        "alerts do not reach the contact group ops: connection refused",
-        "alerts have no recipient in the settings",
-    )
-    eventually(lambda: run("status", "--all").stdout, lambda output: all(text in output for text in expected))
+    expected = "alerts do not reach the contact group ops: connection refused"
+    eventually(lambda: run("status", "--all").stdout, lambda output: expected in output)
 
 
 def test_the_log_of_a_deleted_access_domain_is_found_by_its_name(run: Run) -> None:
