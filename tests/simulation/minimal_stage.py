@@ -7,18 +7,21 @@ from dataclasses import dataclass, field
 from functools import partial
 from typing import NamedTuple
 
-from tests.simulation.installation import CARRIERS
-from tests.simulation.name_stage import NameStage, NameStory, name_of, play_names
+from tests.simulation.installation import CARRIERS, Installation, Location
+from tests.simulation.name_stage import ONE_NODE, NameStage, NameStory, name_of, play_names
 from trunkline.documents.monitors.http import WebMonitor
 from trunkline.documents.monitors.requests import HttpReply, SeenCertificate
+from trunkline.documents.settings import Settings
 from trunkline.health.observation import Observation
 from trunkline.health.outlook import Outlook
 from trunkline.reasons.durations import DAY
 from trunkline.reasons.reason import Reason, text
 
 NAME = name_of(0)
-PRIMARY, STANDBY, _ = CARRIERS
+PRIMARY, STANDBY, THIRD = CARRIERS
 ENDPOINTS = {PRIMARY: "127.0.9.1", STANDBY: "127.0.9.2"}
+THIRD_ENDPOINT = "127.0.9.3"
+PRIMARY_IPV6 = "::1"
 BEGINS = 40
 """When the fault of the primary begins."""
 
@@ -57,6 +60,12 @@ class Site:
     standby: Server | None = None
     has_port_check: bool = False
     """Whether each server has a second monitor, which passes while its port is open."""
+    other_sections: dict = field(default_factory=dict)
+    """They replace those of the same name."""
+    agents: tuple[Location, ...] = ()
+    """With them, the node is on no carrier."""
+    met_by: str = ""
+    """The only location that meets `later`, if not all do."""
 
     @property
     def sections(self):
@@ -70,11 +79,14 @@ class Site:
             "addresses": [{"name": server, "endpoint": ip, **checked} for server, ip in ENDPOINTS.items()],
             "pools": [{"name": "web", "policy": "sequence", "addresses": list(ENDPOINTS)}],
             "access_domains": [{"name": NAME, "enabled": True, "pools": ["web"]}],
+            **self.other_sections,
         }
 
 
 def play_site(site, documents, seconds):
-    story = NameStory((), name_count=1, seconds=seconds)
+    types = tuple(domain.get("type", "A") for domain in site.sections["access_domains"])
+    installation = Installation((Location("ns1"),), site.agents) if site.agents else ONE_NODE
+    story = NameStory((), installation=installation, name_count=1, types=types, seconds=seconds)
     return play_names(story, stage_class=partial(MinimalStage, site, documents))
 
 
@@ -84,12 +96,17 @@ class MinimalStage(NameStage):
         self._site = site
         self._documents = documents
         self._carrier_of = {ip: server for server, ip in ENDPOINTS.items()}
+        self._carrier_of |= {THIRD_ENDPOINT: THIRD, PRIMARY_IPV6: PRIMARY}
         self._counts = Counter()
 
     @property
     def moves(self):
         """The time at which users got each server."""
         return [(time, servers[0]) for time, servers in self.answers["ns1", 0, "A"]]
+
+    def _write(self, documents):
+        """There are no settings, unless the site has some."""
+        super()._write(one for one in documents if not isinstance(one, Settings) or one in self._documents)
 
     def _servers(self, installation, addresses):
         return self._documents
@@ -99,9 +116,10 @@ class MinimalStage(NameStage):
 
     def _server_at(self, endpoint):
         site = self._site
-        if self._carrier_of[endpoint] == STANDBY:
+        if self._carrier_of[endpoint] != PRIMARY:
             return site.standby or site.usual
-        return site.later if site.later and self._timeline.now >= BEGINS else site.usual
+        is_met = self._timeline.now >= BEGINS and site.met_by in ("", self._network._here)
+        return site.later if site.later and is_met else site.usual
 
     async def _check(self, monitor, endpoint, port, ip=""):
         is_web = isinstance(monitor, WebMonitor)

@@ -4,9 +4,23 @@ import httpx
 import pytest
 import yaml
 
-from tests.simulation.minimal_stage import BEGINS, NAME, PRIMARY, STANDBY, Reply, Site, play_site
+from tests.simulation.installation import CARRIERS, on
+from tests.simulation.minimal_stage import (
+    BEGINS,
+    ENDPOINTS,
+    NAME,
+    PRIMARY,
+    PRIMARY_IPV6,
+    STANDBY,
+    THIRD,
+    THIRD_ENDPOINT,
+    Reply,
+    Site,
+    play_site,
+)
 from tests.support import given
 from tests.support.node_process import running_node
+from tests.support.ports import free_port
 from tests.support.waiting import TIMEOUT
 from trunkline.client.documents import read_documents
 
@@ -78,7 +92,7 @@ UNKNOWN_NAME = {"404": Reply(404), "503": Reply(503), "closed": Reply(None), "ce
 
 @pytest.fixture(scope="module")
 def documents_of(tmp_path_factory):
-    """Returns what a node stores for the request of a site, which must be what its file gives."""
+    """Returns what a node stores for the request of a site, which its file must leave unchanged."""
 
     def documents_of(site):
         in_file = read_documents(yaml.safe_dump(site.sections))
@@ -87,8 +101,11 @@ def documents_of(tmp_path_factory):
         written = http.post("/v1/apply?refuse_harm=false", json=body, headers={"Prefer": "no-trial"})
         assert written.is_success, written.text
         stored = read_documents(http.get("/v1/documents").text)
-        assert [document for document in in_file if document not in stored] == []
-        return [document for document in stored if document in in_file]
+        with node.client() as client:
+            client.apply(in_file)
+        assert read_documents(http.get("/v1/documents").text) == stored
+        keys = {(document.kind, document.key) for document in in_file}
+        return [document for document in stored if (document.kind, document.key) in keys]
 
     with running_node(tmp_path_factory.mktemp("node")) as node:
         headers = {"Authorization": f"Bearer {node.token}"}
@@ -136,3 +153,50 @@ def test_a_server_that_has_never_had_the_page_is_no_replacement():
     stage = play_site(site, read_documents(yaml.safe_dump(site.sections)), 300)
     assert [server for _, server in stage.moves] == [PRIMARY]
     assert "critical" in severities(stage)
+
+
+def last_answers(site, documents, record_type="A"):
+    """What users in Beijing get after the fault of the primary, by carrier. Those on Mobile had it before."""
+    history = play_site(site, documents, BEGINS + 90).answers["ns1", 0, record_type]
+    (_, first), *_ = history
+    *_, (changed_at, last) = history
+    assert first[0] == PRIMARY
+    assert len(history) == 1 or (len(history) == 2 and BEGINS < changed_at <= BEGINS + 60)
+    return dict(zip(CARRIERS, last, strict=True))
+
+
+@pytest.mark.parametrize(("written", "answer"), [({}, None), ({"all_down": "all_addresses"}, PRIMARY)])
+def test_a_dead_ipv6_server_leaves_the_answers_beside_ipv4(documents_of, written, answer):
+    endpoints = {"A": ENDPOINTS[STANDBY], "AAAA": PRIMARY_IPV6}
+    sections = {
+        "monitors": [{"name": "both", "protocol": "https", "port": free_port()}],
+        "addresses": [{"name": name, "endpoint": ip, "monitors": ["both"]} for name, ip in endpoints.items()],
+        "pools": [{"name": "A", "addresses": ["A"]}, {"name": "AAAA", "type": "IPv6", "addresses": ["AAAA"]}],
+        "access_domains": [
+            {"name": NAME, "enabled": True, "pools": ["A"]},
+            {"name": NAME, "type": "AAAA", "enabled": True, "pools": ["AAAA"], **written},
+        ],
+    }
+    site = Site(later=always(SILENCE), other_sections=sections)
+    assert last_answers(site, documents_of(site), "AAAA") == dict.fromkeys(CARRIERS, answer)
+
+
+@pytest.mark.parametrize(("written", "answer"), [({}, STANDBY), ({"parent_lines": False}, THIRD)])
+def test_users_of_a_province_get_the_server_of_their_carrier_before_the_default(documents_of, written, answer):
+    endpoints = ENDPOINTS | {THIRD: THIRD_ENDPOINT}
+    lines = {PRIMARY: "cn_mobile_beijing", STANDBY: "mobile", THIRD: "default"}
+    pools = [{"pool": server, "lines": [line]} for server, line in lines.items()]
+    sections = {
+        "addresses": [{"name": server, "endpoint": ip, "monitors": ["web"]} for server, ip in endpoints.items()],
+        "pools": [{"name": server, "addresses": [server]} for server in endpoints],
+        "access_domains": [{"name": NAME, "enabled": True, "policy": "source_nearest", "pools": pools, **written}],
+    }
+    site = Site(later=always(SILENCE), other_sections=sections)
+    assert last_answers(site, documents_of(site)) == {"mobile": answer, "telecom": THIRD, "unicom": THIRD}
+
+
+@pytest.mark.parametrize(("written", "answer"), [({}, STANDBY), ({"settings": [{"by_line": False}]}, PRIMARY)])
+def test_users_of_a_carrier_leave_a_server_that_its_agent_cannot_reach(documents_of, written, answer):
+    agents = tuple(on(carrier, f"agent-{carrier}") for carrier in CARRIERS)
+    site = Site(later=always(SILENCE), other_sections=written, agents=agents, met_by="agent-mobile")
+    assert last_answers(site, documents_of(site)) == {"mobile": answer, "telecom": PRIMARY, "unicom": PRIMARY}
