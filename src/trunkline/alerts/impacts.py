@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Mapping, Sequence, Set
 from dataclasses import dataclass, field
 from functools import cache, cached_property, partial
+from math import nextafter
 
 from trunkline.alerts.alert import IncidentTitle
 from trunkline.alerts.servers import ServerPart
@@ -202,7 +203,9 @@ class Impacts:
         addresses = changed_addresses(change, self._situation.config)
         if change.event in BAD:
             return news.of_failure(addresses, is_in_doubt=self._is_incident_in_doubt)
-        return news.of_recovery(addresses, since=change.before.at if change.before else 0.0)
+        # The former status may be as new as the recovery, if the results of several checks have arrived together.
+        since = min(change.before.at, nextafter(change.status.at, 0.0)) if change.before else 0.0
+        return news.of_recovery(addresses, since)
 
     def incident_title(self, change: StatusChange, addresses: Sequence[str], news: UserNews | None) -> IncidentTitle:
         """The incident of an alert about these addresses."""

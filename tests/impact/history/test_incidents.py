@@ -1,6 +1,7 @@
 """Incidents say who had no service, since when, and for how long."""
 
 import re
+from dataclasses import replace
 from unittest.mock import patch
 
 import pytest
@@ -18,11 +19,14 @@ from tests.impact.history.site import (
     outage,
 )
 from tests.support import given
+from trunkline.alerts.impacts import Impacts, Situation
 from trunkline.alerts.language import alert_language
 from trunkline.client.incident_report import causes_of, report_of
 from trunkline.control.incidents import find_incident
+from trunkline.documents.contact_group import Event
 from trunkline.documents.monitors.monitor import Location
 from trunkline.errors import NotFound
+from trunkline.health.events import StatusChange, StatusRecord
 from trunkline.impact.history import tracker
 from trunkline.lines.embedded import embedded
 from trunkline.node.events.incident_entries import OPTIONAL_FIELDS
@@ -75,6 +79,19 @@ def test_the_titles_of_a_total_outage_lead_with_users_and_give_the_upper_bound(b
     (high,) = re.fullmatch(rf"{NAME} was down for up to (\d+) s, for all users", incident.summary).groups()
     assert 0 < incident.timelines[0].seconds.low <= 76 <= int(high)
     assert str(site.news.of_recovery(CARRIERS, START).headline) == f"{NAME} is back after up to {high} s"
+
+
+def test_a_recovery_has_its_incident_although_the_former_status_is_as_new() -> None:
+    site = Site(carrier_config(given.pool("every", CARRIERS), given.domain("api.example.com", ["every"])))
+    site.stop_servers(*CARRIERS)
+    site.run(76)
+    site.broken = set()
+    site.run(30)
+    (incident,) = site.incidents()
+    status = site.state.availability.pools["every"]
+    record = StatusRecord(status.health, True, True, status.reason, at=incident.ended.high)
+    change = StatusChange(Event.ADDR_POOL_AVAILABLE, ("pool", "every"), record, replace(record, available=False))
+    assert Impacts([change], Situation(site.config, news=site.news)).news(change).incident.id == incident.id
 
 
 def test_a_later_failure_is_another_incident_and_names_what_was_down_already() -> None:
