@@ -180,7 +180,7 @@ def test_a_refusal_is_shown_in_its_dialog_or_else_legibly(visit: Open, t: Transl
     dialog.get_by_role("textbox").fill("mine")
     client.put(override("server-unicom", "down"))
     button(dialog, t("Drain")).click()
-    expect(dialog).to_contain_text({"en": "Another user changed this", "zh": "已被他人修改"}[t.language])
+    expect(dialog).to_contain_text({"en": "already drained or forced", "zh": "已被摘除或处于强制状态"}[t.language])
     expect(dialog.get_by_role("textbox")).to_have_value("mine")
     button(dialog, t("Cancel")).click()
     put_back = button(page, t("Put back {name}", name="server-unicom"))

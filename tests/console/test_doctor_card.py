@@ -21,7 +21,7 @@ def test_home_lists_and_accepts_gaps_and_queries_only_on_request(console, open_p
         records = client.get("zone", "example.com").body["records"]
         records = [record for record in records if record["type"] != "NS" and not record["name"].startswith("ns")]
         records += [{"type": "NS", "data": ["ns1"]}, {"name": "ns1", "type": "A", "data": ["127.0.0.1"]}]
-        client.patch("zone", "example.com", {"parent_server": parent, "records": records})
+        client.patch("zone", "example.com", {"parent_server": parent, "records": records, "watch_delegation": False})
         page = open_page("/", locale="zh-CN")
         card = page.locator(".doctor")
         card.get_by_role("button", name=t("Show the checklist")).click()

@@ -230,7 +230,7 @@ def test_concurrent_overrides_of_an_address_conflict(open_page: Open, client: Cl
     client.put(Override(name="server-unicom", state="up", reason="theirs"))
     expect(details(page).get_by_text("Remove override")).to_be_attached()
     dialog.get_by_role("button", name="Drain").click()
-    expect(dialog).to_contain_text("Another user changed this")
+    expect(dialog).to_contain_text("already drained or forced")
     assert client.get("override", "server-unicom").body["reason"] == "theirs"
 
 

@@ -93,7 +93,7 @@ def test_a_server_that_fails_one_of_two_monitors_causes_an_alert(
     ]
     with console.tutorial.node.client() as client:
         client.apply([*checks, EVERY_CHANGE])
-        client.patch("address", "server-telecom", {"monitors": ["port", "shop"]})
+        client.patch("address", "server-telecom", {"monitors": ["port", "shop"], "judgement": "any_ok"})
     expect(entry(pages[0], "server-telecom is degraded")).to_contain_text("Clients still get it")
     expect(entry(pages[1], "server-telecom 部分异常")).to_contain_text("用户仍会解析到该地址")
     console.go(pages[0], "/events?log=standings&sought=server-telecom")
