@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import re
-
 from playwright.sync_api import expect
 
 from tests.console.conftest import Open
@@ -45,9 +43,10 @@ def test_searches_suggestions_and_refusals_say_what_the_user_needs(
         button(page, t("Edit …")).click()
         form.get_by_text(t("More"), exact=True).click()
         form.get_by_label(t("Remark")).fill("mine")
-        revision = client.patch("pool", "Standby", {"enabled": False}, why="new disks").revision
+        client.patch("pool", "Standby", {"enabled": False, "remark": "theirs"})
         button(form, t("Save")).click()
-        expect(form.get_by_role("alert").filter(has_text="new disks")).to_contain_text(re.compile(f"local.*{revision}"))
+        conflict = page.get_by_role("alert").filter(has_text="theirs").filter(has_text="mine")
+        expect(conflict).to_contain_text("local")
         button(form, t("Cancel")).click()
         expect(form).to_have_count(0)
 
