@@ -6,6 +6,7 @@ from unittest.mock import patch
 
 import pytest
 
+from tests.impact.history.operator_view import problems
 from tests.impact.history.site import (
     CARRIERS,
     NAME,
@@ -132,6 +133,18 @@ def test_a_drained_server_may_stop() -> None:
     site.run(15)
     outage(site, everywhere("mobile"))
     assert site.incidents() == ()
+
+
+def test_names_whose_users_get_drained_servers_are_down_only_once_these_stop() -> None:
+    site = Site()
+    site.apply(*(given.override(server, "drain") for server in CARRIERS))
+    site.run(30)
+    (incident,) = site.incidents()
+    assert (incident.summary, incident.down_seconds) == (f"{NAME}: all users may be affected", 0)
+    assert [problem.summary.partition(";")[0] for problem in problems(site)] == [incident.summary]
+    site.stop_servers(*CARRIERS)
+    site.run(30)
+    assert site.incidents()[-1].summary == f"{NAME} is down for all users"
 
 
 @pytest.mark.slow

@@ -108,6 +108,11 @@ class Incident:
         return bool(self.interruptions) and not self.proven
 
     @cached_property
+    def has_failed_check(self) -> bool:
+        """False if operators alone have taken the servers out of service."""
+        return any(failure.is_checked for failure in self.failures)
+
+    @cached_property
     def proven(self) -> Sequence[Interruption]:
         """The interruptions that checks or requests have proved."""
         return [period for period in self.interruptions if not period.audience.is_unproven]

@@ -122,8 +122,9 @@ class IncidentNews:
         """What has ended after `since` with the recovery of these addresses; None if no user was affected."""
         causes = [("address", name) for name in addresses]
         returns = [back for back in map(self._tracker.returns.get, causes) if back and back.at > since]
-        if returns and (incident := self._incident(returns[0].incident)):
-            return UserNews(incident, self._return_headline(incident.id, [back.names for back in returns]))
+        incident = self._incident(returns[0].incident) if returns else None
+        if incident and (headline := self._return_headline(incident.id, [back.names for back in returns])):
+            return UserNews(incident, headline)
         failures = [
             failure for failure in self._last_failures(causes) if not failure.ended or failure.ended.high > since
         ]
@@ -149,18 +150,23 @@ class IncidentNews:
         if level == "down":
             known = [group for group in affected if not group.audience.is_unproven] or affected
             subject = self._subject(id, [group.names for group in known])
-            return outage_in_words(*subject, {group.audience for group in known})
+            audiences = {group.audience for group in known}
+            return outage_in_words(*subject, audiences, has_failed_check=self._has_failed_check(id))
         code = "users_lost_server" if level == "failover" and is_in_doubt else _HEADLINES[level]
         users = users_in_words(group.audience for group in affected)
         if users.code in ("users_in", "some_users_in"):  # the regions would fill the title
             users = Reason("some_users")
         return with_subject(code, *self._subject(id, [group.names for group in affected]), users=users)
 
-    def _return_headline(self, id: str, groups: Sequence[frozenset[str]]) -> Reason:
+    def _return_headline(self, id: str, groups: Sequence[frozenset[str]]) -> Reason | None:
         """Only the names that were certainly away are back."""
         if away := list(filter(None, (self._certainly_away(id, group) for group in groups))):
             return with_subject("back_after", *self._subject(id, away), length=self._last_outage_length(id))
-        return with_subject("checks_pass_again", *self._subject(id, groups))
+        return with_subject("checks_pass_again", *self._subject(id, groups)) if self._has_failed_check(id) else None
+
+    def _has_failed_check(self, id: str) -> bool:
+        incident = self.find(id)
+        return incident is not None and incident.has_failed_check
 
     def _find_certainly_away(self, id: str, names: frozenset[str]) -> frozenset[str]:
         incident = self.find(id)

@@ -107,7 +107,7 @@ def described(incident: Incident, gaps: Iterable[ReportGap], now: float, naming:
         revision=incident.revision,
         failed_percent=incident.failed_percent,
         clock_step=max((failure.clock_step for failure in failures), key=abs),
-        partial_reason=Reason("report_unproven") if incident.is_unproven else doubt,
+        partial_reason=Reason("report_unproven") if incident.is_unproven and incident.has_failed_check else doubt,
     )
 
 
@@ -184,12 +184,12 @@ def _moves(failure: Failure) -> Iterator[float]:
             yield period.cleared
 
 
-def outage_in_words(name: str, count: int, audiences: Collection[Audience]) -> Reason:
-    """That users of `count` names have no working server, or only that their checks fail."""
+def outage_in_words(name: str, count: int, audiences: Collection[Audience], *, has_failed_check: bool) -> Reason:
+    """That users of `count` names have no working server, or only that they may have none."""
     users = users_in_words(audiences)
     if not all(audience.is_unproven for audience in audiences):
         return with_subject("down_for_users", name, count, users=users)
-    if users == ALL_USERS:
+    if users == ALL_USERS and has_failed_check:
         return with_subject("check_fails_everywhere", name, count)
     return with_subject("users_may_be_affected", name, count, users=users)
 
@@ -218,7 +218,8 @@ def _summary(incident: Incident, now: float, naming: Naming) -> Reason:
     worst = [period for period in interruptions if rank(period) == worst_rank]
     is_down = worst[0].audience.level == "down"
     if not worst[0].ended and is_down:
-        return outage_in_words(*subject(worst), {period.audience for period in worst})
+        audiences = {period.audience for period in worst}
+        return outage_in_words(*subject(worst), audiences, has_failed_check=incident.has_failed_check)
     if not worst[0].ended:
         return about("users_get_failing_server", worst)
     proven = [period for period in interruptions if not period.audience.is_unproven]

@@ -40,6 +40,11 @@ class Outage:
         names = (name for kind, name in self.causes if kind == "address" and name in self.statuses)
         return ((name, self.statuses[name].reason) for name in names)
 
+    @property
+    def has_failed_check(self) -> bool:
+        """False if operators alone have taken the servers out of service."""
+        return any(self.statuses[name].health is not Health.OK for name, _ in self.failures)
+
     def helped_by(self, addresses: Collection[str], config: Config) -> set[str]:
         """The access domains that would get a pool back if these addresses were up, unless their page fails there."""
         if not self.statuses:

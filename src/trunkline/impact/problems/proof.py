@@ -12,7 +12,7 @@ from http import HTTPStatus
 
 from trunkline.documents.config import Config
 from trunkline.documents.monitors.http import WebMonitor
-from trunkline.health.status import Status
+from trunkline.health.status import Health, Status
 from trunkline.health.tally import RECOVERING
 from trunkline.impact.problems.outages import Outage
 from trunkline.impact.typed_names import asked_name, names_for_host, typed_name
@@ -58,15 +58,18 @@ def is_unproven(key: str, addresses: Iterable[str], proofs: Proofs) -> bool:
 
 def unproven_keys(outage: Outage, compiled: Compiled, proofs: Proofs) -> set[str]:
     """The access domains of an outage whose users get a server that may work for them."""
-    doubted = {name for _, name in outage.causes if name in proofs}
-    given_by_choices: dict[tuple[int, int], set[str]] = {}
+    is_idle = partial(_passes_while_drained, statuses=outage.statuses, config=compiled.config)
+    doubted = {name for _, name in outage.causes if name in proofs or is_idle(name)}
+    given_by_choices: dict[tuple[int, int], tuple[set[str], bool]] = {}
     unproven = set()
     for key in (*outage.keys, *outage.partial_keys) if doubted else ():
         other = _other_version(key, compiled)
         choices = id(compiled.choices[key]), id(compiled.choices.get(other))
         if choices not in given_by_choices:
-            given_by_choices[choices] = set(filter(proofs.__contains__, _given_addresses(key, other, compiled)))
-        if is_unproven(key, given_by_choices[choices], proofs):
+            given = set(_given_addresses(key, other, compiled, proofs))
+            given_by_choices[choices] = set(filter(proofs.__contains__, given)), any(map(is_idle, given))
+        failing, has_idle_server = given_by_choices[choices]
+        if has_idle_server or is_unproven(key, failing, proofs):
             unproven.add(key)
     return unproven
 
@@ -96,15 +99,23 @@ def failing_name(name: str, failures: Iterable[tuple[str, Reason]], config: Conf
     return asked_name(name, hosts, config) or typed_name(name, config)
 
 
+def _passes_while_drained(address: str, statuses: Mapping[str, Status], config: Config) -> bool:
+    """Users who still get such a server may be well. That is not certain, because no node asks it for their pages."""
+    status = statuses.get(address)
+    if status is None or status.reason.code != "draining":
+        return False
+    return status.health is Health.OK and bool(config.addresses[address].monitors)
+
+
 def _other_version(key: str, compiled: Compiled) -> str:
     """The key of the name's other access domain; empty if it has none."""
     domains = compiled.config.domains_named(compiled.config.access_domains[key].name)
     return next((domain.key for domain in domains if domain.key != key), "")
 
 
-def _given_addresses(key: str, other: str, compiled: Compiled) -> Iterator[str]:
+def _given_addresses(key: str, other: str, compiled: Compiled, proofs: Proofs) -> Iterator[str]:
     """What the users without a server get. After an empty answer, that is what the `other` access domain gives. While
-    that has servers, it may be the other IP version of any."""
+    that has servers, it may be the other IP version of any that responds."""
     config = compiled.config
     choices = distinct_choices(compiled.choices[key])
     yield from _addresses_in(choice for choice in choices if choice.lacks_server)
@@ -113,7 +124,8 @@ def _given_addresses(key: str, other: str, compiled: Compiled) -> Iterator[str]:
         if instead and all(choice.lacks_server and choice.pools for choice in instead):
             yield from _addresses_in(instead)
         else:
-            yield from (address.name for address in config.addresses_of([config.access_domains[key]]))
+            own = config.addresses_of([config.access_domains[key]])
+            yield from (address.name for address in own if address.name in proofs)
 
 
 def _addresses_in(choices: Iterable[Choice]) -> Iterator[str]:

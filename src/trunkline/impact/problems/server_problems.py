@@ -155,8 +155,10 @@ def _doubt(keys: Set[str], outages: Sequence[Outage], config: Config) -> Reason:
     name = _leading_name(min(names), names, outages, config)
     if only_version(keys, config):
         return with_subject("users_may_be_affected", name, len(names), users=Reason("some_users"))
-    if any(not keys.isdisjoint(outage.keys) for outage in outages):
-        return with_subject("check_fails_everywhere", name, len(names))
+    if total := [outage for outage in outages if not keys.isdisjoint(outage.keys)]:
+        if any(outage.has_failed_check for outage in total):
+            return with_subject("check_fails_everywhere", name, len(names))
+        return with_subject("users_may_be_affected", name, len(names), users=Reason("all_users"))
     users = Reason("users_on", lines=_first_lines(line for outage in outages for line in outage.lines))
     return with_subject("users_may_be_affected", name, len(names), users=users)
 
