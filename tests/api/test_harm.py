@@ -125,6 +125,7 @@ def test_every_kind_of_write_reports_its_harm(gtm: Client) -> None:
         result = write()
         assert (sentences(result.harm), result.undoable) == ([STOPS], True)
         assert gtm.undo(result.revision).harm is None
+        gtm.put(ON)  # or a later file would also undo a change by hand
     assert gtm.plan_rename("pool", "One", "Other").harm is None
     assert not gtm.put(ON).undoable  # it changes nothing
 

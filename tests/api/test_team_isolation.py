@@ -58,6 +58,7 @@ def objects_of_others(config: Config) -> dict[object, object]:
             is_own = team_of(document.name, config) == "a"
         else:
             is_own = getattr(document, "team", None) == "a" or kind in ("zone_deletion", "kept_serial", "last_good")
+            is_own = is_own or kind == "hand_change"
         if kind == "zone":
             stored = config.zones[key]
             for name, by_type in stored.contents.sets.items():

@@ -131,6 +131,7 @@ def test_a_drained_server_that_an_export_creates_again_gets_no_users(commands, n
     before = answers(node, GTM), stored(gtm)
     Path("gtm.yaml").write_text(trunkline("export"))
     gtm.remove_server("server-mobile")
+    gtm.apply(gtm.documents().body, prune=True)  # or the export would undo a change by hand
     trunkline("apply gtm.yaml")
     assert (answers(node, GTM), stored(gtm)) == before
 

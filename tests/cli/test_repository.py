@@ -79,7 +79,7 @@ def test_an_empty_node_takes_the_drains_of_an_export(run: Run, gtm: Client) -> N
     export = succeed(run, "export")
     succeed(run, "delete address a")
     succeed(run, "delete address b")
-    succeed(run, "apply -", export)
+    succeed(run, "apply - --yes", export)
     assert len(operations(gtm)) == 1
 
 
@@ -91,7 +91,7 @@ def test_only_an_address_that_an_export_creates_gets_its_operation(run: Run, gtm
     export = succeed(run, "export")
     for command in (end, "undrain b", "delete address a"):
         succeed(run, command)
-    succeed(run, "apply -", export)
+    succeed(run, "apply - --yes", export)
     assert [body["name"] for body in operations(gtm)] == ["a"]
 
 

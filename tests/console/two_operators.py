@@ -42,9 +42,6 @@ from trunkline.console.pages.contacts import ContactForm
 from trunkline.console.readers import NodeReader
 from trunkline.errors import TrunklineError
 
-FILES_ARE_GUARDED = False
-"""Whether the node refuses a file that takes back a change by hand. If not, the pipeline exports before it applies."""
-
 NAME = "www.example.com/A"
 POOL = DocumentId("pool", "web")
 MEMBERS = "a", "b", "c"
@@ -181,6 +178,8 @@ class Model:
         self._admin = node.client()
         self._tokens = {name: self._admin.create_token(name, role="admin").secret for name in ("ann", "bob", "ci")}
         self._clients = {name: Client(node.url, token, keeps_json=False) for name, token in self._tokens.items()}
+        for operator in ("ann", "bob"):
+            self._clients[operator].act_by_hand()  # as the console does
         self._weights = itertools.cycle(range(11, 100))
         self._ttls = itertools.cycle(range(101, 1000))
         zone = {"name": "example.com", "records": [{"type": "NS", "data": "ns.example.net."}]}
@@ -284,9 +283,8 @@ class Model:
         action.fact = self._random.choice(["a", "ttl"])
         exported = self._facts
         yield
-        facts = exported if FILES_ARE_GUARDED else self._facts
         value = next(self._ttls if action.fact == "ttl" else self._weights)
-        self._file.write_text(json.dumps(sections_of(facts | {action.fact: value})))
+        self._file.write_text(json.dumps(sections_of(exported | {action.fact: value})))
         if not self._run(actor, "apply", str(self._file), "--refuse-harm"):
             self.counts["files refused"] += 1
 

@@ -554,7 +554,8 @@ def failover(reader: Reader) -> None:
     reader.run("trunkline apply gtm.yaml")
     reader.paste("trunkline set settings")
     reader.write("gtm.yaml", example(8080))
-    reader.run("trunkline apply gtm.yaml")
+    reader.run("trunkline apply gtm.yaml --yes")
+    reader.accept_harm("this undoes what")  # the page has tuned the objects by hand
     reader.wait_for("trunkline show addresses | grep -c 'HTTP 200'", "3")
     servers.interrupt()
     reader.wait_for("trunkline brake", "server-")

@@ -62,7 +62,9 @@ class Stage:
 
     async def send(self, route: str, body: Json | None = None, **parameters: object) -> httpx.Response:
         method, path = route.split()
-        return await self._client.request(method, httpx.URL(f"/v1{path}").copy_merge_params(parameters), json=body)
+        url = httpx.URL(f"/v1{path}").copy_merge_params(parameters)
+        by_hand = {"Trunkline-By-Hand": "true"}  # one operator makes all changes, and no pipeline
+        return await self._client.request(method, url, json=body, headers=by_hand)
 
     def report_checks(self) -> bool:
         """Gives the node a result of each check. Returns whether any was news to it."""

@@ -167,6 +167,7 @@ class MemoryStore:
         by: str | None = None,
         by_ending: str | None = None,
         not_by: str | None = None,
+        not_kind: str | None = None,
         changes: int | None = None,
         contains: str | None = None,
     ) -> tuple[Write, ...]:
@@ -183,6 +184,7 @@ class MemoryStore:
             and write.by.endswith(by_ending or "")
             and write.by != not_by
         )
+        wanted = (replace(one, changes=tuple(c for c in one.changes if c.kind != not_kind)) for one in wanted)
         if contains is not None:
             text = contains.lower()
             wanted = (replace(one, changes=tuple(c for c in one.changes if text in c.key.lower())) for one in wanted)

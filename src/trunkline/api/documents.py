@@ -21,7 +21,7 @@ from trunkline.api.bodies import (
     take_bytes,
     text_with_warnings,
 )
-from trunkline.api.change_request import Writing, wants_trial
+from trunkline.api.change_request import Writing, as_file, wants_trial
 from trunkline.api.document_sections import read_sections
 from trunkline.api.resources import Resource, WithUnused, shown_to
 from trunkline.api.router import JSON, Revision, V1Router, schema_reference
@@ -153,7 +153,9 @@ async def apply_documents(
 ) -> Response:
     """Objects that are not sent stay as they are, unless `prune` is set. Exported overrides, silences and one-time
     maintenance beside other objects are left out with a warning, unless their address is created too; to write them,
-    omit their field `by`."""
+    omit their field `by`. To restore a value from before a change by hand is harm. With the header `Trunkline-By-Hand`
+    or with `previewed`, this request is such a change itself, and so is the PUT or DELETE of an object. Other writes
+    always are."""
     with operation(), gc_paused():
         change = await _read_apply(request.http, request.node, request.caller, teams, prune=prune)
         result = await request.submit(change, Precondition(store_revision=expected))
@@ -299,4 +301,5 @@ async def _read_apply(
     del text  # it may be large, and the zones take long
     documents = await parse_large_zones([entry.document for entry in parsed], node.stored)
     warnings += [warning for entry in parsed for warning in entry.warnings]
-    return apply(documents, prune=prune, warnings=warnings, teams=caller.teams, only_teams=teams, may_be_old=True)
+    change = apply(documents, prune=prune, warnings=warnings, teams=caller.teams, only_teams=teams, may_be_old=True)
+    return as_file(change, request)

@@ -18,6 +18,7 @@ from trunkline.control.teams.former_owners import FormerOwners
 from trunkline.documents.config import Config
 from trunkline.documents.kind_names import SECTION_OF
 from trunkline.documents.kinds import KINDS
+from trunkline.documents.node_documents import HandChange
 from trunkline.documents.role import Role
 from trunkline.documents.secrets import body_without_private_key, body_without_secrets
 from trunkline.documents.servers import Servers
@@ -216,17 +217,37 @@ async def history(
 
     if ending := identity_ending(filters.get("by") or ""):
         filters |= {"by": None, "by_ending": ending}
+    if filters.get("contains"):  # a random name may contain any digits
+        filters["not_kind"] = HandChange.kind
     writes = await documents.store.history(changes=changes, not_by=SIGN_IN_AUTHOR, **filters)
+    selects_objects = any(filters.get(name) for name in ("kind", "key", "contains"))
+    if writes and not selects_objects:
+        writes = await _without_notes(writes, documents.store)
     renamings = {write.revision: await _renaming_in(write, documents.store) for write in writes}
     config = documents.config
     owners = await FormerOwners.read(documents.store, config) if reader.is_team_operator else FormerOwners(config)
     visibility = _Visibility(reader, config, owners)
-    selects_objects = any(filters.get(name) for name in ("kind", "key", "contains"))
     if changes is None or selects_objects:
         return tuple(map(history_entry, writes))
     return tuple(
         [replace(history_entry(write), groups=await _groups_of(documents, write, visibility)) for write in writes]
     )
+
+
+async def _without_notes(writes: Sequence[Write], store: Store) -> tuple[Write, ...]:
+    """A `HandChange` only repeats its write, so it is left out unless the write has nothing else."""
+    counts = {write.revision: sum(change.kind == HandChange.kind for change in write.changes) for write in writes}
+    for write in (write for write in writes if write.left_out):
+        revision = write.revision
+        for notes in await store.history(kind=HandChange.kind, after=revision - 1, before=revision + 1, changes=1):
+            counts[revision] = len(notes.changes) + notes.left_out
+
+    def without_notes(write: Write) -> Write:
+        others = tuple(change for change in write.changes if change.kind != HandChange.kind)
+        left_out = len(write.changes) + write.left_out - counts[write.revision] - len(others)
+        return replace(write, changes=others, left_out=left_out) if others else write
+
+    return tuple(map(without_notes, writes))
 
 
 async def _renaming_in(write: Write, store: Store) -> Renaming | None:
@@ -255,6 +276,7 @@ async def _groups_of(documents: StoreSession, write: Write, visibility: _Visibil
     if write.left_out:
         writes = await documents.store.history(before=write.revision + 1, limit=1, changes=MAX_GROUPED_CHANGES)
         changes = writes[0].changes if writes else ()  # the write may have been pruned meanwhile
+        changes = tuple(change for change in changes if change.kind != HandChange.kind)
 
     def reduce(change: StoredChange) -> RecordedChange:
         return _without_equal_fields(visibility.of(change, write.revision))

@@ -50,6 +50,7 @@ _MODELS: tuple[type[Document], ...] = (
     node_documents.Installation,
     ZoneKeys,
     node_documents.ZoneDeletion,
+    node_documents.HandChange,
     node_documents.EmptiedZone,
     node_documents.KeptSerial,
     node_documents.SerialSkip,

@@ -114,6 +114,9 @@ class ClusterNode(Document):
 BY_LINE_DEFAULT = "by_line_default"
 """The feature of nodes that judge health by line without stored settings."""
 
+HAND_CHANGES = "hand_changes"
+"""The feature of nodes that delete a `HandChange` when they apply a file to its objects."""
+
 
 class NodeSchema(Document):
     """What the release of a node can read. It has the name of the node.
@@ -210,6 +213,20 @@ class ZoneDeletion(Document):
 
     name: DomainName = Field(description="the name of the zone")
     after: int = Field(description="the revision before the deletion")
+
+
+class HandChange(Document):
+    """A write by a command or the console, as long as no file has been applied to its objects."""
+
+    kind: ClassVar[str] = "hand_change"
+
+    name: str = Field(description="random")
+    by: str = Field(description="the author")
+    at: float = Field(description="seconds since the epoch")
+    why: str = Field("", description="the author's reason")
+    former: Mapping[str, Mapping[str, str]] = Field(
+        description="by object, such as `pool Global`, and then by field: a digest of the value before the write"
+    )
 
 
 class EmptiedZone(Document):

@@ -46,7 +46,8 @@ class HarmedNames:
     no_host      they begin to use a flattened host that has no IP address
 
     The other effects are lost settings, and have no names: no_validation, no_location, no_updates, no_secondaries,
-    no_watch, no_alerts, no_sign_in, no_by_line, no_rate_limit, and no_order for a drain or planned maintenance.
+    no_watch, no_alerts, no_sign_in, no_by_line, no_rate_limit, and no_order for a drain, planned maintenance or a
+    change by hand.
 
     The other fields:
 

@@ -276,6 +276,7 @@ class Store(Protocol):
         by: str | None = None,
         by_ending: str | None = None,
         not_by: str | None = None,
+        not_kind: str | None = None,
         changes: int | None = None,
         contains: str | None = None,
     ) -> tuple[Write, ...]:
@@ -285,7 +286,7 @@ class Store(Protocol):
         writes that changed such a document are returned, and their changes of other documents are omitted. `contains`
         matches any part of the key, ignoring the case of ASCII letters. `changes` is the maximum number of changes that
         are returned for each write. `by_ending` is the end of the author's name. The writes of the author `not_by`
-        are left out.
+        are left out, and so are the changes of documents of the kind `not_kind`.
         """
         ...
 

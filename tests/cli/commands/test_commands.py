@@ -155,7 +155,7 @@ def test_the_history_of_a_document_shows_values_before_and_after(run: Run) -> No
     run("disable", "pool", "Mobile")
     assert "enabled true → false" in run("log", "history", "pool", "Mobile").stdout
     Path("gtm.yaml").write_text("pools: [{name: Mobile, addresses: [server-unicom], remark: moved}]")
-    run("apply", "gtm.yaml")
+    run("apply", "gtm.yaml", "--yes")
     output = run("log", "history", "pool", "Mobile", "-n", "1").stdout
     assert "enabled false → true" in output
     assert "remark none → moved" in output
@@ -329,6 +329,7 @@ def test_a_file_without_enabled_keeps_the_stored_value(run: Run, gtm: Client) ->
     apply_file()
     assert not is_enabled()
     assert run("enable", "new.example.com").exit_code == 0
+    apply_file()  # takes the name over from the change by hand
     revision = gtm.documents().revision
     apply_file()
     gtm.apply({"access_domains": [minimal]})

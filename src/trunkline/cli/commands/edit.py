@@ -160,6 +160,7 @@ def delete(
     For example: trunkline delete access-domain gtm.example.com
     """
     client = session.client
+    client.act_by_hand()
     kind = read_kind(kind)
     key = single_key(client, kind, key, "remove")
     unused = _used_only_by(client, key) if kind == "access_domain" and not with_unused else ""
@@ -191,6 +192,7 @@ def _set_enabled(
     session: Session, arguments: list[str], *, enabled: bool, reason: str, wait: bool, consent: Consent
 ) -> None:
     client = session.client
+    client.act_by_hand()
     if arguments[1:] and all("." in argument for argument in arguments):
         keys = [key for name in arguments for key in full_keys(client, "access_domain", name)]
         edit = {"keys": keys, "enabled": enabled}

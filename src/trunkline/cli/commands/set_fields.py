@@ -78,6 +78,7 @@ def set_fields(
     elif kind == "monitor" and (matching := _matching_monitors(client, name)):
         _require_common_fields(patch, matching.body)
         sections = {"monitors": [merge_patch(monitor, patch) for monitor in matching.body]}
+        client.act_by_hand()
         make_plan = partial(client.plan, sections)
         write = partial(client.apply, sections, expected=matching.revision)
     else:

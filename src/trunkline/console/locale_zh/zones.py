@@ -61,6 +61,7 @@ WORDS = {
     "Keys of a zone": "区域密钥",
     # Secondary zones
     "Emptied zone": "被清空的区域",
+    "Change by hand": "手动变更",
     "Deletion in a zone": "区域内的删除",
     "Serial of a zone": "区域的序列号",
     "Schema of a node": "节点支持的字段",

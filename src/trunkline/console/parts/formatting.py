@@ -29,6 +29,7 @@ OTHER_KINDS: Mapping[str, str] = {
     "authority": "Certificate authority",
     "zone_keys": "Keys of a zone",
     "zone_deletion": "Deletion in a zone",
+    "hand_change": "Change by hand",
     "emptied_zone": "Emptied zone",
     "kept_serial": "Serial of a zone",
     "serial_skip": "Skipped serials",

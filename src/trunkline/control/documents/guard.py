@@ -105,6 +105,8 @@ class Guard:
 
 def _is_always_harmless(prepared: PreparedChange) -> bool:
     """Whether the change is harmless whatever else is written. It then needs no forecast, and no order among writes."""
+    if prepared.lost_orders:
+        return False
     before = prepared.before.documents
     after = prepared.after.documents
     return all(_is_harmless(key[0], before.get(key), after.get(key)) for key in prepared.changed_keys)

@@ -127,6 +127,12 @@ TEXTS = {
         "the delegation of {zone} will no longer be watched: watch_delegation becomes false",
         "将不再监控 {zone} 的委派：watch_delegation 将变为 false",
     ),
+    "hand_change_undone": Text(
+        "this undoes what {by} changed by hand at {at}[ ({why})]: {document}[, {fields:, }]"
+        "[, and {more:other object|other objects}] | to keep that change, copy it into the file",
+        "此操作会撤销 {by} 于 {at} 所做的手动变更[（{why}）]：{document}[ 的 {fields:、}]"
+        "[，以及另外 {more:,} 个对象] | 如需保留该变更，请把它写入文件",
+    ),
     "more_lost_settings": Text("and {count:,} more of this kind", "另有 {count:,} 项同类问题"),
     "wildcard_lost": Text(
         "the wildcard {wildcard} no longer answers {names:, }[ and {more:,} more], and nothing else does | "

@@ -294,6 +294,7 @@ class SqliteStore:
         by: str | None = None,
         by_ending: str | None = None,
         not_by: str | None = None,
+        not_kind: str | None = None,
         changes: int | None = None,
         contains: str | None = None,
     ) -> tuple[Write, ...]:
@@ -307,7 +308,12 @@ class SqliteStore:
             f"substr(by, -{len(by_ending or '')}) = ?": by_ending,
             "by != ?": not_by,
         }
-        change_filter = {"kind = ?": kind, "key = ?": key, "instr(lower(key), lower(?))": contains}
+        change_filter = {
+            "kind = ?": kind,
+            "kind != ?": not_kind,
+            "key = ?": key,
+            "instr(lower(key), lower(?))": contains,
+        }
         return await self._run(lambda: self._history.search(write_filter, change_filter, limit, changes))
 
     async def written_with(self, idempotency_key: IdempotencyKey) -> Write | None:

@@ -1,0 +1,166 @@
+"""A file does not undo in silence what a command or the console has changed."""
+
+import json
+import shlex
+
+import pytest
+
+from tests.support import given
+from trunkline.client import sections_of
+from trunkline.client.harm import refusing_harm
+from trunkline.control.documents import hand_changes
+from trunkline.control.documents.change import ConfigChange, Draft
+from trunkline.control.documents.prepare import PreparedChange, with_origin
+from trunkline.control.roles import Principal
+from trunkline.documents.node_documents import ClusterNode, NodeSchema
+from trunkline.documents.role import Role
+from trunkline.documents.team import Team
+from trunkline.replication.schema import FEATURES, own_schema
+
+WWW = "www.example.com"
+UNDONE = "this undoes what"
+
+
+def site(*, ttl=60, enabled=True, text="one", members=("a", "canary"), spare=True):
+    objects = [
+        given.zone("example.com", given.records("note", "TXT", text)),
+        given.monitor("spare", timeout=2),
+        given.address("a", "192.0.2.1"),
+        given.address("canary", "192.0.2.2", enabled=enabled),
+        given.pool("P", list(members)),
+        given.domain(WWW, ["P"], ttl=ttl),
+    ]
+    sections = sections_of([each for each in objects if spare or each.name != "spare"])
+    sections["addresses"][1]["enabled"] = enabled
+    return sections
+
+
+@pytest.fixture
+def do(run, gtm):
+    gtm.apply(site())
+
+    def execute(command, objects=None, exit_code=0):
+        done = run(*shlex.split(command), typed=json.dumps(objects))
+        assert done.exit_code == exit_code, done.output
+        return done.output
+
+    return execute
+
+
+def test_an_unrelated_merge_does_not_enable_the_server_that_was_disabled(do, gtm, http):
+    token = gtm.create_token("on-call", role="operator").secret
+    do(f"disable canary --reason 'answers 500' --token {token}")
+    merged = site(text="two")
+
+    planned = do("plan -", merged)
+    assert f"{UNDONE} on-call changed by hand at 20" in planned
+    assert "(answers 500): address canary, enabled" in planned
+    assert UNDONE in do("apply -", merged, 14)
+    assert http.post("/v1/apply", json=merged).status_code == 409
+    assert http.put("/v1/addresses/canary", json=merged["addresses"][1]).status_code == 409
+    assert gtm.get("address", "canary").body["enabled"] is False
+
+    do("apply - --yes", merged)
+    assert gtm.get("address", "canary").body["enabled"] is True
+
+
+@pytest.mark.parametrize(
+    ("commands", "file", "is_refused"),
+    [
+        ([f"set domain {WWW} ttl=30"], {}, True),
+        ([f"set domain {WWW} ttl=30"], {"ttl": 30}, False),
+        ([f"set domain {WWW} ttl=30"], {"ttl": 45}, False),
+        ([f"set domain {WWW} ttl=30", f"set domain {WWW} ttl=20"], {}, True),
+        ([f"set domain {WWW} ttl=30", f"set domain {WWW} ttl=60"], {"text": "two"}, False),
+        (["disable canary", "enable canary --refuse-harm"], {"text": "two"}, False),
+        (["set pool P addresses=[canary]"], {"members": ["canary", "a"]}, True),
+        (["set pool P addresses=[canary]"], {"members": [{"address": "a", "weight": 7}, "canary"]}, True),
+        (["set monitor 'spa*' timeout=3"], {}, True),
+        (["delete monitor spare"], {}, True),
+        (["delete monitor spare"], {"spare": False}, False),
+        (["server add b 192.0.2.3 --beside a"], {}, True),
+        (["set settings global dns.nsid=true"], {}, True),
+        (["drain canary --reason disks"], {"text": "two"}, False),
+    ],
+)
+def test_only_the_value_from_before_is_refused(do, commands, file, is_refused):
+    for command in commands:
+        do(command)
+    assert (UNDONE in do("apply - --prune", site(**file), 14 if is_refused else 0)) == is_refused
+
+
+def test_a_file_may_replace_what_a_file_has_written_or_taken_over(do):
+    do("apply -", site(ttl=30))
+    do("apply -", site())
+    do("disable canary")
+    do(f"set domain {WWW} ttl=30")
+    assert "no changes" in do("apply -", {"addresses": site(enabled=False)["addresses"]})
+    assert "canary" not in do("apply -", site(), 14)
+    do("apply -", site(ttl=30))
+    do("apply -", site())
+
+
+def test_a_file_that_only_takes_a_value_over_reports_the_new_revision(do, gtm):
+    do(f"set domain {WWW} ttl=30")
+    result = gtm.apply(site(ttl=30), prune=True)
+    assert (result.documents, result.revision) == ((), gtm.documents().revision)
+
+
+def test_a_program_may_create_again_what_it_has_deleted(do, gtm):
+    gtm.delete("monitor", "spare")
+    do("apply -", site())
+
+
+def test_a_write_that_is_bound_to_its_preview_is_by_hand(do, gtm):
+    edited = {"access_domains": site(ttl=30)["access_domains"]}
+    with refusing_harm(previewed=gtm.plan(edited).digest):
+        gtm.apply(edited)
+    assert UNDONE in do("apply -", site(), 14)
+
+
+@pytest.mark.parametrize("command", ["undo {last}", "rollback {before}"])
+def test_a_file_does_not_bring_back_what_was_reverted(do, gtm, command):
+    last = gtm.apply(site(ttl=30)).revision
+    do(command.format(last=last, before=last - 1))
+    assert "hand_change" not in do("export")
+    assert UNDONE in do("apply - --prune", site(ttl=30), 14)
+    do("apply - --prune", site())
+
+
+@pytest.mark.parametrize(("features", "count"), [(FEATURES, 0), (None, 0), (own_schema().features, 1)])
+def test_nothing_is_noted_beside_a_node_that_would_not_forget_it(features, count):
+    schemas = [NodeSchema(name="ns2", digest="", rules={}, features=tuple(features))] if features else []
+    nodes = [ClusterNode(name="ns2", joined=0), *schemas]
+    before, after = (given.config(given.address("a", ip), *nodes) for ip in ("192.0.2.1", "192.0.2.2"))
+    prepared = PreparedChange(before, after, Draft(), [("address", "a")])
+    change = ConfigChange(lambda present: Draft(), origin="hand")
+    assert len(with_origin(prepared, change, Principal("ann", Role.ADMIN)).after.hand_changes) == count
+
+
+def test_the_file_of_a_team_does_not_take_over_the_records_of_others(do, gtm, node):
+    gtm.put(Team(name="shop", names=["shop.example.com"]))
+    with node.client() as console:
+        console.act_by_hand()
+        console.apply({"zones": site(text="repaired")["zones"]})
+    own_records = [{"name": "shop", "type": "TXT", "data": ["new"]}]
+    do("apply - --team shop", {"zones": [{"name": "example.com", "records": own_records}]})
+    assert "note.example.com TXT" in do("apply - --team ''", site(), 14)
+
+
+def test_the_history_has_only_the_changes_of_the_user(do, gtm):
+    do("server add b 192.0.2.3 --beside a")
+    [whole] = gtm.history(limit=1)
+    [first] = gtm.history(limit=1, changes=1)
+    assert [change.kind for change in whole.changes] in (["address", "pool"], ["pool", "address"])
+    assert (len(first.changes), first.left_out) == (1, 1)
+    found = [change for digit in "0123" for write in gtm.history(contains=digit, limit=1) for change in write.changes]
+    assert "hand_change" not in {change.kind for change in found}
+
+
+def test_the_oldest_changes_are_forgotten(monkeypatch):
+    monkeypatch.setattr(hand_changes, "MAX_HAND_CHANGES", 2)
+    before, after = (given.config(given.address("a", endpoint)) for endpoint in ("192.0.2.1", "192.0.2.2"))
+    note = hand_changes.noted_by_hand(before, after, [("address", "a")], "ann", "")
+    older = note.model_copy(update={"name": "older", "at": note.at - 1})
+    assert hand_changes.oldest_beyond_limit(given.config(note)) == []
+    assert hand_changes.oldest_beyond_limit(given.config(note, older)) == [(note.kind, "older")]
