@@ -46,7 +46,7 @@ class Routine:
         await self._do("admin", "POST /apply", sections)
 
     async def _do(self, token: str, route: str, body: Any = None, **headers: str) -> Any:
-        response = await self._teams.send(token, route, body, **headers)
+        response = await self._teams.insist(token, route, body, **headers)
         assert response.is_success, f"a daily task is refused; {token}: {route} {response.text}"
         if token in OTHER_TEAM:
             assert SECRETS[OTHER_TEAM[token]] not in response.text, f"a secret is shown; {token}: {route}"

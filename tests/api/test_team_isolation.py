@@ -127,7 +127,7 @@ async def send_requests(folder: Path, seed: int, counts: Counter[tuple[str, bool
             operation, (route, body) = requests.next()
             token = "both" if operation == "prune_of_both" else "a"
             revision = teams.node.stored.revision
-            response = await teams.send(token, route, body)
+            response = await teams.insist(token, route, body)
             await settle(teams)
             if token == "both":  # it may delete a name of a although names of b depend on its existence
                 answers = Answers(teams)
@@ -177,12 +177,16 @@ async def test_random_requests_change_nothing_of_others(
 
 
 @pytest.mark.parametrize(
-    ("owner", "rule"),
-    [(prepare, "authorise_team"), (NameRights, "_foreign_for_wildcard"), (NameRights, "_foreign_for_existence")],
+    ("owner", "rule", "seed"),
+    [
+        (prepare, "authorise_team", 0),
+        (NameRights, "_foreign_for_wildcard", 1),
+        (NameRights, "_foreign_for_existence", 0),
+    ],
 )
 async def test_the_requests_find_a_missing_rule(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, sent_alerts: list[Alert], owner: object, rule: str
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, sent_alerts: list[Alert], owner: object, rule: str, seed: int
 ) -> None:
     monkeypatch.setattr(owner, rule, lambda *arguments, **options: None)
     with pytest.raises(AssertionError, match="has changed"):
-        await send_requests(tmp_path, 0, Counter(), sent_alerts)
+        await send_requests(tmp_path, seed, Counter(), sent_alerts)

@@ -106,11 +106,17 @@ class TwoTeams:
         headers["Authorization"] = f"Bearer {token}"
         return await self._client.request(method, f"/v1{path}", json=body, headers=headers)
 
+    async def insist(self, token: str, route: str, body: Any = None, **headers: str) -> httpx.Response:
+        """Like `send`, but confirms harm: these tests are about rights."""
+        response = await self.send(token, route, body, **headers)
+        if response.status_code == 409 and response.json()["error"] == "HarmRefused":
+            confirmed = f"{route}{'&' if '?' in route else '?'}refuse_harm=false"
+            response = await self.send(token, confirmed, body, **headers)
+        return response
+
     async def do(self, token: str, route: str, body: Any = None) -> Any:
         """Sends a request that must succeed, and returns the JSON of its response."""
-        response = await self.send(token, route, body)
-        if response.is_error and response.json()["error"] == "HarmRefused":  # these tests are about rights
-            response = await self.send(token, f"{route}{'&' if '?' in route else '?'}refuse_harm=false", body)
+        response = await self.insist(token, route, body)
         assert response.is_success, response.text
         return response.json()
 
