@@ -113,6 +113,11 @@ def is_state(code: str) -> bool:
     return bool(_STATE.fullmatch(code)) and code in _rows()
 
 
+def is_of_carrier(code: str) -> bool:
+    """Whether it is the built-in line of a carrier, or a part of one."""
+    return code in _rows() and _rows()[code]["carrier"] == "1"
+
+
 def _code_by_words(name: str) -> str | None:
     """States come last: Georgia is the country."""
     words = _word_set(name)
