@@ -177,7 +177,7 @@ def test_a_server_beside_two_others_joins_each_of_their_pools_once_and_one_undo_
     assert run(*arguments, "--dry-run").exit_code == 0
     assert "give both IP versions" in run("server", "add", "new", "127.9.9.9", "--beside=mobile-1", "--dry-run").output
     assert servers(gtm) == before
-    done = run(*arguments)
+    done = run(*arguments, "--yes")
     assert done.exit_code == 0, done.output
     assert servers(gtm) == before | {"www Mobile 2": "new", "www AAAA Mobile 2": "new"}
     assert members(gtm, "www Unicom") == ["www Unicom 1", "www Unicom 2", "www Mobile 2"]

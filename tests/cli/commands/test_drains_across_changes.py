@@ -81,7 +81,7 @@ def test_an_undo_leaves_all_names_with_the_drain_of_their_server(do, gtm, earlie
 @pytest.mark.parametrize("later", ["server set mobile-1 203.0.113.9", "server remove mobile-1"])
 def test_an_undo_brings_no_copy_of_a_retired_ip_address_back(do, gtm, later):
     *_, shared, retired = map(do, (BOTH, COPY, SHARE, later))
-    with pytest.raises(DocumentError, match="changed again later"):
+    with pytest.raises(DocumentError, match=r"(changed again|deleted) later"):
         gtm.undo(shared)
     gtm.undo(retired)
     gtm.undo(shared)

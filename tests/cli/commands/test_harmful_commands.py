@@ -96,8 +96,8 @@ def test_harm_that_grows_during_the_question_needs_a_new_answer(node: NodeProces
 
 @pytest.mark.slow
 def test_on_a_terminal_a_lost_setting_needs_a_word(node: NodeProcess, gtm: Client) -> None:
-    gtm.patch("settings", "global", {"by_line": True})
-    code, screen = on_terminal(node, "delete", "settings", "global", answer=b"settings\n")
+    gtm.apply({"places": [{"name": "agent", "lines": ["mobile"]}], "settings": [{"by_line": True}]})
+    code, screen = on_terminal(node, "set", "settings", "global", "by_line=false", answer=b"settings\n")
     assert (code, screen.count("by_line becomes false")) == (0, 1), screen
     assert "To continue, type this word (settings)" in screen
 
