@@ -53,7 +53,7 @@ def test_every_section_has_an_example_here() -> None:
 def test_a_created_document_can_be_read(gtm: Client, http: httpx.Client, number: int) -> None:
     *needed, document = OF_EACH_KIND[: number + 1]
     gtm.apply(needed)
-    response = http.put(path(document), json=document.model_dump(mode="json"))
+    response = http.put(path(document), json=document.model_dump(mode="json"), params={"refuse_harm": False})
     read = http.get(path(document))
     assert (response.status_code, read.status_code) == (201, 200)
     assert response.headers["etag"] == read.headers["etag"] == f'"{response.json()["revision"]}"'

@@ -197,9 +197,9 @@ class TestWithProvider:
             "HTTP 404": {"issuer": f"{provider.issuer}/realms/other"},
         }
         for remedy, changes in remedies.items():
-            apply(http, provider.documents(**changes)).raise_for_status()
+            apply(http, provider.documents(**changes), refuse_harm=False).raise_for_status()
             eventually(lambda: problem_of(gtm), lambda text, remedy=remedy: remedy in text)
-        apply(http, provider.documents(client_secret="wrong")).raise_for_status()
+        apply(http, provider.documents(client_secret="wrong"), refuse_harm=False).raise_for_status()
         with pytest.raises(TrunklineError, match="refuses the client trunkline"):
             sign_in(node, provider, identity_provider.ALICE)
         eventually(lambda: "sign_in.client_secret" in problem_of(gtm))
