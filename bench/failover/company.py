@@ -28,9 +28,7 @@ from trunkline.documents.monitors.monitor import Monitor
 from trunkline.scenarios.within import TIMINGS
 
 TIMING = TIMINGS[WITHIN]
-PROMISE = detection_time(TIMING.interval, TIMING.timeout, TIMING.evaluation_count, TIMING.retry_interval)
-SETTLING_SECONDS = 2 * TIMING.interval
-MEASURED_SECONDS = 3 * TIMING.interval
+DEFAULT_TIMING = TIMINGS[90]
 BYTES_PER_MEGABIT = 125_000
 MOBILE_SERVER, _ = SERVERS["mobile"]
 
@@ -53,12 +51,25 @@ class Size:
     names: int
     share_pools: bool = False
     agents: int = 3
+    is_minimal: bool = False
+    """Whether the names come from a file without options, instead of a scenario."""
 
     def __str__(self) -> str:
-        return f"{self.names} names, {'shared pools' if self.share_pools else 'own checks'}, {self.agents} agents"
+        source = "a minimal file" if self.is_minimal else "shared pools" if self.share_pools else "own checks"
+        return f"{self.names} names, {source}, {self.agents} agents"
+
+    @property
+    def interval(self) -> float:
+        return (DEFAULT_TIMING if self.is_minimal else TIMING).interval
+
+    @property
+    def promise(self) -> float:
+        """The seconds within which a silent server must leave the answers."""
+        timing = DEFAULT_TIMING if self.is_minimal else TIMING
+        return detection_time(timing.interval, timing.timeout, timing.evaluation_count, timing.retry_interval)
 
 
-SIZES = (Size(1), Size(1000, share_pools=True), Size(10), Size(1, agents=9))
+SIZES = (Size(1), Size(1000, share_pools=True), Size(10), Size(1, agents=9), Size(20, True, is_minimal=True))
 
 
 def main() -> None:
@@ -85,17 +96,20 @@ def main() -> None:
         for name, value in figures.items():
             ratio = f" ({value / old_figures[name]:.2f} times the other release)" if old_figures else ""
             print_row(name.replace("_", " "), f"{value:.3f}{ratio}")
-        if figures["failover_seconds"] > PROMISE:
-            sys.exit(f"the promise of {PROMISE} s is broken")
+        if figures["failover_seconds"] > size.promise:
+            sys.exit(f"the promise of {size.promise} s is broken")
 
 
 def measure(size: Size, command: Sequence[str]) -> dict[str, float]:
     """The rates per second while all is well, the primary's peak memory, and the time of a failover."""
     with _new_site(command) as site:
         site.start_members(size.agents)
-        names = site.add_names(size.names, share_pools=size.share_pools)
-        time.sleep(SETTLING_SECONDS)
-        figures = _rates(site)
+        if size.is_minimal:
+            names = site.add_minimal_file(size.names)
+        else:
+            names = site.add_names(size.names, share_pools=size.share_pools)
+        time.sleep(2 * size.interval)
+        figures = _rates(site, seconds=3 * size.interval)
         if _answers_for_mobile(names) != {MOBILE_SERVER}:
             sys.exit("a server is out before the failure: this machine is too slow for so many checks")
         site.silence("mobile")
@@ -128,13 +142,13 @@ async def _bytes_of_check(site: Site, fields: Mapping[str, str]) -> float:
     return (site.counted_bytes("pages") - before) / REPETITIONS
 
 
-def _rates(site: Site) -> dict[str, float]:
+def _rates(site: Site, seconds: float) -> dict[str, float]:
     before = _totals(site)
     began = time.monotonic()
-    time.sleep(MEASURED_SECONDS)
+    time.sleep(seconds)
     after = _totals(site)
-    seconds = time.monotonic() - began
-    return {name: (after[name] - before[name]) / seconds for name in before}
+    elapsed = time.monotonic() - began
+    return {name: (after[name] - before[name]) / elapsed for name in before}
 
 
 def _totals(site: Site) -> dict[str, float]:

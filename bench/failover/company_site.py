@@ -98,6 +98,27 @@ class Site:
             self._apply([template.replace("further", f"n{number}") for number in range(1, count)])
         return [f"n{number}.gtm.example.com" for number in range(count)]
 
+    def add_minimal_file(self, count: int) -> list[str]:
+        """Like `add_names` with shared pools, but by a file that leaves out every option."""
+        names = [f"n{number}.example.com" for number in range(count)]
+        addresses = []
+        pools = []
+        domains = []
+        for position, record_type in enumerate(("A", "AAAA")):
+            members = []
+            for carrier, endpoints in SERVERS.items():
+                address = f"{carrier}-{record_type}"
+                addresses.append({"name": address, "endpoint": endpoints[position], "monitors": ["web"]})
+                members.append({"address": address, "lines": [carrier, "default"]})
+            pool_type = "IPv4" if record_type == "A" else "IPv6"
+            pools.append({"name": record_type, "type": pool_type, "policy": "source_nearest", "addresses": members})
+            domains += [{"name": name, "type": record_type, "enabled": True, "pools": [record_type]} for name in names]
+        zone = {"name": "example.com", "records": [{"type": "NS", "data": "ns1.example.net."}]}
+        monitor = {"name": "web", "protocol": "https"}
+        sections = {"zones": [zone], "monitors": [monitor], "addresses": addresses, "pools": pools}
+        self._apply([json.dumps({**sections, "access_domains": domains})])
+        return names
+
     def silence(self, carrier: str) -> None:
         """Drops all packets to a server."""
         ipv4, ipv6 = SERVERS[carrier]
