@@ -89,7 +89,8 @@ class PageRecord:
             has_worked |= not self.faults.baselines.was_always_so(visit, symptom)
             fault = NameFault(symptom, cause, alert=alert, alerted_at=now, has_worked=has_worked)
             self.faults.faults[visit, symptom.problem_type] = fault
-            if alert == OF_FAILED_CHECK:
+            is_in_service = self._is_in_service(visit.task.address)
+            if alert == OF_FAILED_CHECK and not is_in_service:  # the faults of other servers can share that alert
                 self.faults.behind_failed_check[visit] = True
             self.resumed_alerts.add((symptom.problem_type, alert))
 
