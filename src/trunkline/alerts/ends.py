@@ -59,13 +59,20 @@ def outcome_below(title: Reason, news: UserNews, now: float) -> tuple[Reason, ..
     return news.outcome(now, has_length=is_of_one_server and "recovered_after" in title.codes)
 
 
+def with_logged_outcome(alert: Alert) -> Alert:
+    """The log does not mark the outcome with which a recovery begins. Its last sentence is the incident's length."""
+    sentences = tuple(sentences_of(alert.reasons.body)) if alert.reasons and alert.event not in BAD else ()
+    has_outcome = len(sentences) > 1 and sentences[1].code in ("incident_lasted", "incident_began")
+    return replace(alert, about_incident=sentences[:2]) if has_outcome else alert
+
+
 def with_present_incidents(alerts: Sequence[Alert], news: IncidentNews, config: Config, now: float) -> list[Alert]:
     """The alerts of a message. While its recoveries have waited, their incidents have gone on or ended."""
     parts = Parts(config)
     news_for = cache(lambda readers: news.limited_to(partial(parts.part_of, readers=readers)))
 
     def updated(alert: Alert) -> Alert:
-        if alert.event in BAD or not (alert.change and alert.about_incident and alert.reasons):
+        if alert.event in BAD or alert.kind not in ("address", "pool") or not (alert.about_incident and alert.reasons):
             return alert
         sentences = list(sentences_of(alert.reasons.body))
         others = [sentence for sentence in sentences if sentence not in alert.about_incident]

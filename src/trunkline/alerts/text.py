@@ -141,9 +141,8 @@ def _text_of_all(
         title = language(Reason("failure_came_and_went", title=title))
     if alerts[0].event in BAD:  # good news must not bury the failure
         alerts = [_with_sentences(alert, ()) if alert.is_end and not alert.is_unchecked else alert for alert in alerts]
-    alerts = [
-        _with_cause_first(alert).written_in(language) for alert in _without_repeats(_with_outcome(alerts, newest))
-    ]
+    alerts = _with_newest_outcomes(_with_outcome(alerts, newest))
+    alerts = [_with_cause_first(alert).written_in(language) for alert in _without_repeats(alerts)]
     still_wrong = [language(Reason("still_wrong", title=title)) for title in unheard[:MAX_IN_FULL]]
     footer = "".join(f"\n{line}" for line in still_wrong) + _footer(alerts, language)
     if len(alerts) == 1:
@@ -169,6 +168,27 @@ def _with_outcome(shown: Sequence[Alert], alerts: Sequence[Alert]) -> Sequence[A
         return shown
     outcome = next((alert.about_incident for alert in reversed(alerts) if alert.about_incident), ())
     return [_with_sentences(first, [*outcome, *_sentences(first)]), *others] if outcome else shown
+
+
+def _with_newest_outcomes(alerts: Sequence[Alert]) -> list[Alert]:
+    """Of the recoveries that tell how an incident has gone, only the newest knows."""
+
+    def tells_outcome(alert: Alert) -> bool:
+        is_told = any(sentence in alert.about_incident for sentence in _sentences(alert))
+        return is_told and alert.event not in BAD and bool(alert.incident_id)
+
+    oldest_first = sorted(filter(tells_outcome, alerts), key=lambda alert: alert.at)
+    outcomes = {alert.incident_id: alert.about_incident for alert in oldest_first}
+
+    def updated(alert: Alert) -> Alert:
+        outcome = outcomes[alert.incident_id]
+        others = [sentence for sentence in _sentences(alert) if sentence not in alert.about_incident]
+        return _with_sentences(replace(alert, about_incident=outcome), [*outcome, *others])
+
+    return [
+        updated(alert) if tells_outcome(alert) and alert.about_incident != outcomes[alert.incident_id] else alert
+        for alert in alerts
+    ]
 
 
 def _without_repeats(alerts: Sequence[Alert]) -> Iterator[Alert]:

@@ -14,6 +14,7 @@ from typing import Protocol
 
 from trunkline.alerts.alert import Alert, still_true
 from trunkline.alerts.channels import title_of, url_of
+from trunkline.alerts.ends import with_logged_outcome
 from trunkline.alerts.gate import Gate
 from trunkline.alerts.grouping import Grouping
 from trunkline.alerts.kept import Addressed
@@ -114,7 +115,7 @@ class AlertSender:
             body = entry.body
             delivered.setdefault((body["alert"], body["group"]), set()).add(body["channel"])
         unsent = [alert for alert in logged if _id(alert) not in self._sent]
-        return [Addressed(alert, _not_reached(alert, delivered, groups)) for alert in unsent]
+        return [Addressed(with_logged_outcome(alert), _not_reached(alert, delivered, groups)) for alert in unsent]
 
     def release(self, after: float) -> None:
         """Called when this node becomes the sender. Sends the kept alerts for events later than `after`, which is the
