@@ -63,7 +63,9 @@ def _of_node(row: ListedProblem, sources: ProblemSources) -> Iterator[tuple[Rema
             title = node_message(Event.NODE_PROBLEM, "", problem.type, problem.reason).title
             addresses = problem.objects.get(Address.kind, ())
             keys = problem.objects.get(AccessDomain.kind, ())
-            is_told = not all(page.is_behind_failed_check for page in sources.lost_pages.all)
+            is_critical = row.severity == Severity.CRITICAL
+            as_severe = (page for page in sources.lost_pages.all if page.is_critical >= is_critical)
+            is_told = not all(page.is_behind_failed_check for page in as_severe)
             groups = frozenset(page_recipients(Event.NODE_RECOVERED, keys, addresses, config) if is_told else ())
             remaining = Remaining(title, title, Event.NODE_RECOVERED, Severity(row.severity), groups)
             yield remaining, _names_on(addresses, config) | names_of(keys)
