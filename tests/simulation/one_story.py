@@ -196,9 +196,14 @@ def _flaws_of_recovery(truth, message):
 
 
 def _true_lengths(truth, now):
-    """From the beginning of a failure, or from an operator's change, to a later end; and the times without a page."""
+    """From the beginning of a failure, or from an operator's change, to a later end; and the times without a page.
+    An incident lasts until now if users are still kept away from their server."""
     beginnings = {*(begins for begins, _ in truth.spans), *truth.story.writes}
     ends = {min(end, now) for end in (*(end for _, end in truth.spans), *truth.story.writes)}
+    before = min(beginnings, default=now) - 1
+    questions = product(truth.numbers, truth.story.types)
+    if any(truth.stage.servers_at(now, *asked) != truth.stage.servers_at(before, *asked) for asked in questions):
+        ends.add(now)
     lengths = {end - begins for begins, end in product(beginnings, ends)}
     for hurt in truth.hurt.values():
         lengths |= {sum(second < now for second in hurt), *map(len, runs(hurt))}
