@@ -41,7 +41,8 @@ def test_the_catalogue_has_each_fault_and_each_ordered_pair():
 
 
 @pytest.mark.parametrize(
-    "name", [*PAIRS, *FURTHER_STORIES, 1, 14, 16, 28, 32, 37, 38, 52, 62, 64, 77, 86, 91, 96, 266, 409, 448]
+    "name",
+    [*PAIRS, *FURTHER_STORIES, 1, 14, 15, 16, 28, 32, 37, 38, 52, 62, 64, 77, 86, 91, 96, 252, 264, 266, 409, 448, 489],
 )
 def test_a_story_keeps_all_promises(name):
     assert judge(name) == []
