@@ -55,7 +55,8 @@ class Size:
     """Whether the names come from a file without options, instead of a scenario."""
 
     def __str__(self) -> str:
-        source = "a minimal file" if self.is_minimal else "shared pools" if self.share_pools else "own checks"
+        checks = "shared pools" if self.share_pools else "own checks"
+        source = "a minimal file" if self.is_minimal else checks
         return f"{self.names} names, {source}, {self.agents} agents"
 
     @property
