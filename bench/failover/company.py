@@ -70,7 +70,7 @@ class Size:
         return detection_time(timing.interval, timing.timeout, timing.evaluation_count, timing.retry_interval)
 
 
-SIZES = (Size(1), Size(1000, share_pools=True), Size(10), Size(1, agents=9), Size(20, True, is_minimal=True))
+SIZES = (Size(1), Size(1000, share_pools=True), Size(10), Size(1, agents=9))
 
 
 def main() -> None:
@@ -79,6 +79,7 @@ def main() -> None:
     parser.add_argument("--names", type=int, help="measure only this size")
     parser.add_argument("--share-pools", action="store_true", help="with --names")
     parser.add_argument("--agents", type=int, default=3, help="with --names")
+    parser.add_argument("--minimal", action="store_true", help="with --names: from a file without options")
     parser.add_argument("--old", type=Path, help="bin/trunkline of another release; adds the ratios to it")
     options = parser.parse_args()
     if options.agents < 1:
@@ -89,7 +90,7 @@ def main() -> None:
             kilobytes = asyncio.run(_bytes_of_check(site, fields)) / 1000
             record("kilobytes", **{title: kilobytes})
             print_row(f"one check, {title}", f"{kilobytes:.1f} kB")
-    for size in [Size(options.names, options.share_pools, options.agents)] if options.names else SIZES:
+    for size in [Size(options.names, options.share_pools, options.agents, options.minimal)] if options.names else SIZES:
         print(f"\n{size}", flush=True)
         figures = measure(size, TRUNKLINE)
         old_figures = measure(size, [str(options.old.absolute())]) if options.old else {}
