@@ -15,6 +15,7 @@ from trunkline.control.roles import Principal
 from trunkline.documents.node_documents import ClusterNode, NodeSchema
 from trunkline.documents.role import Role
 from trunkline.documents.team import Team
+from trunkline.errors import HarmRefused
 from trunkline.replication.schema import FEATURES, own_schema
 
 WWW = "www.example.com"
@@ -111,11 +112,12 @@ def test_a_program_may_create_again_what_it_has_deleted(do, gtm):
     do("apply -", site())
 
 
-def test_a_write_that_is_bound_to_its_preview_is_by_hand(do, gtm):
-    edited = {"access_domains": site(ttl=30)["access_domains"]}
-    with refusing_harm(previewed=gtm.plan(edited).digest):
-        gtm.apply(edited)
-    assert UNDONE in do("apply -", site(), 14)
+def test_a_file_that_is_bound_to_its_plan_is_still_a_file(do, gtm):
+    do("disable canary")
+    merged = site(text="two")
+    with pytest.raises(HarmRefused), refusing_harm(previewed=gtm.plan(merged).digest):
+        gtm.apply(merged)
+    assert gtm.get("address", "canary").body["enabled"] is False
 
 
 @pytest.mark.parametrize("command", ["undo {last}", "rollback {before}"])

@@ -153,9 +153,8 @@ async def apply_documents(
 ) -> Response:
     """Objects that are not sent stay as they are, unless `prune` is set. Exported overrides, silences and one-time
     maintenance beside other objects are left out with a warning, unless their address is created too; to write them,
-    omit their field `by`. To restore a value from before a change by hand is harm. With the header `Trunkline-By-Hand`
-    or with `previewed`, this request is such a change itself, and so is the PUT or DELETE of an object. Other writes
-    always are."""
+    omit their field `by`. To restore a value from before a change by hand is harm. With the header `Trunkline-By-Hand`,
+    this request is such a change itself, and so is the PUT or DELETE of an object. Other writes always are."""
     with operation(), gc_paused():
         change = await _read_apply(request.http, request.node, request.caller, teams, prune=prune)
         result = await request.submit(change, Precondition(store_revision=expected))
