@@ -143,7 +143,7 @@ BENCHMARKS = {
         "python -m scale.weak_points",
     ),
     "writers": Benchmark(
-        "writes at three nodes while one gets 50 a second and another is far away; fails above the limit",
+        "writes at three nodes while one gets 50 a second, or with --contested 20 at one object; fails above the limit",
         "python -m changes.writers",
     ),
     "xdp": Benchmark(
