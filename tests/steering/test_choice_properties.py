@@ -12,9 +12,10 @@ from tests.support.given import KNOWN_LINES, pool
 from tests.support.marks import runs
 from tests.support.random_configs import Situation, downs, drawn, situations
 from trunkline.documents.access_domain import AccessDomain
+from trunkline.documents.active_members import is_non_preemptive
 from trunkline.documents.config import Config
 from trunkline.documents.validation.check import check
-from trunkline.health.availability import domain_status, is_non_preemptive, lines_without_pool
+from trunkline.health.availability import domain_status, lines_without_pool
 from trunkline.lines.catalogue import chain
 from trunkline.steering.choice import WITHOUT_RECORDS, Choice, Draw
 from trunkline.steering.choose import choose, choose_for_each, configured_lines

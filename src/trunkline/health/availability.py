@@ -12,6 +12,7 @@ from dataclasses import dataclass, field, replace
 from functools import cache, cached_property
 
 from trunkline.documents.access_domain import SteeringSettings
+from trunkline.documents.active_members import is_non_preemptive
 from trunkline.documents.config import Config, Key
 from trunkline.documents.containers.copy_on_write import with_changes
 from trunkline.documents.containers.index import names_by_kind
@@ -250,16 +251,6 @@ def domain_status(domain: SteeringSettings, config: Config, pools: Mapping[str, 
 def _fallback_for(lines: Sequence[str]) -> Reason:
     unnamed = len(lines[MAX_NAMED_LINES:])
     return Reason("fallback_active_for", lines=tuple(lines[:MAX_NAMED_LINES]), more=unnamed or None)
-
-
-def is_non_preemptive(owner: SteeringSettings | Pool) -> bool:
-    """Whether the active member stays active when an earlier one in the list recovers."""
-    return owner.sequence_mode == "non_preemptive" and find_policy(owner.policy).keeps_active
-
-
-def has_non_preemptive_list(domain: SteeringSettings, config: Config) -> bool:
-    """Whether the access domain or one of its pools does not return to a server that it has left."""
-    return is_non_preemptive(domain) or any(is_non_preemptive(config.pools[ref.pool]) for ref in domain.pools)
 
 
 def stays_on_lines(domain: SteeringSettings) -> bool:

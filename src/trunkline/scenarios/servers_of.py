@@ -6,12 +6,12 @@ from collections.abc import Iterator
 from operator import attrgetter
 
 from trunkline.documents.access_domain import AccessDomain
+from trunkline.documents.active_members import is_non_preemptive
 from trunkline.documents.config import Config
 from trunkline.documents.drains.server_orders import common_orders
 from trunkline.documents.monitors.http import WebMonitor
 from trunkline.documents.pool import Override
 from trunkline.errors import DocumentError
-from trunkline.health.availability import is_non_preemptive
 from trunkline.reasons.reason import Reason
 from trunkline.scenarios.pool_plan import PoolPlan, Server
 from trunkline.scenarios.server_scenario import ServerScenario

@@ -12,11 +12,12 @@ from operator import attrgetter
 from typing import Literal
 
 from trunkline.documents.access_domain import AccessDomain, SharedSettings
+from trunkline.documents.active_members import Owner, active_member
 from trunkline.documents.config import Config
 from trunkline.documents.node_documents import LineOrder, list_name
 from trunkline.documents.pool import Pool
 from trunkline.documents.reference import Share
-from trunkline.health.availability import can_serve, is_non_preemptive
+from trunkline.health.availability import can_serve
 from trunkline.health.status import Status
 from trunkline.lines.catalogue import DEFAULT, ancestors, canonical
 from trunkline.policies import find_policy
@@ -24,10 +25,6 @@ from trunkline.policies.policy import Member, Members, Picked, PolicyInput
 from trunkline.reasons.reason import Reason
 from trunkline.steering.failing_pages import failure_key
 from trunkline.steering.site_orders import Order, order_from, orders_by_line, pools_at_sites, sites_of
-
-Owner = AccessDomain | Pool
-"""The object that contains a list: an access domain lists pools, a pool lists addresses."""
-
 
 AnswerKey = tuple[SharedSettings, str | None, tuple[str, ...] | None, tuple[LineOrder, ...], Hashable]
 """Settings of access domains with the stored state that their answers depend on; see `answer_key`."""
@@ -139,15 +136,6 @@ def _successive_picks(policy: str, members: tuple[Member, ...], context: PolicyI
         for member in picked.members:
             del remaining[member.name]
     return picks
-
-
-def active_member(owner: Owner, config: Config) -> str | None:
-    """The stored active member of the owner's list. None if none is stored, or if the list always returns to its first
-    available member."""
-    if not is_non_preemptive(owner):
-        return None
-    active = config.active_members.get(list_name(owner.kind, owner.key))
-    return active.member if active else None
 
 
 def ranking_of(owner: Owner, config: Config) -> tuple[LineOrder, ...]:

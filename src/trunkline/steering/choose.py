@@ -16,10 +16,11 @@ from dataclasses import replace
 from functools import lru_cache
 
 from trunkline.documents.access_domain import AccessDomain
+from trunkline.documents.active_members import Owner, has_non_preemptive_list
 from trunkline.documents.config import Config
 from trunkline.documents.line_names import lines_in
 from trunkline.documents.reference import Share
-from trunkline.health.availability import Availability, has_non_preemptive_list, pool_status, stays_on_lines
+from trunkline.health.availability import Availability, pool_status, stays_on_lines
 from trunkline.health.outlook import Outlook
 from trunkline.health.status import SIDELINED_RANKS, Rank, Status, lines_of_statuses
 from trunkline.lines.catalogue import DEFAULT
@@ -32,7 +33,6 @@ from trunkline.steering.alike_clients import ByExample, alike_clients
 from trunkline.steering.candidates import (
     BestLines,
     CandidateList,
-    Owner,
     address_members,
     best_line,
     canonical_lines,

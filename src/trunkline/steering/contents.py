@@ -11,10 +11,11 @@ from operator import attrgetter
 from typing import NamedTuple
 
 from trunkline.documents.access_domain import AccessDomain, SteeringSettings
+from trunkline.documents.active_members import Owner, active_member
 from trunkline.documents.config import Config
 from trunkline.documents.document import Document
 from trunkline.documents.pool import Pool
-from trunkline.steering.candidates import Owner, active_member, ranking_of
+from trunkline.steering.candidates import ranking_of
 from trunkline.steering.failing_pages import failure_key
 
 _WITHOUT_EFFECT_ON_CHOICES = {

@@ -10,9 +10,10 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from trunkline.documents.access_domain import AccessDomain
+from trunkline.documents.active_members import has_non_preemptive_list
 from trunkline.documents.config import Config
 from trunkline.documents.node_documents import LeftAddress
-from trunkline.health.availability import Availability, has_non_preemptive_list, pool_status
+from trunkline.health.availability import Availability, pool_status
 from trunkline.health.outlook import Outlook
 from trunkline.health.status import Health, Status
 from trunkline.health.tally import NOT_CHECKED

@@ -6,10 +6,11 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 
 from trunkline.documents.access_domain import AccessDomain
+from trunkline.documents.active_members import active_member, has_non_preemptive_list, is_non_preemptive
 from trunkline.documents.config import Config
 from trunkline.documents.pool import Pool
 from trunkline.documents.reference import Judgement
-from trunkline.health.availability import Availability, has_non_preemptive_list, is_non_preemptive, pool_status
+from trunkline.health.availability import Availability, pool_status
 from trunkline.health.by_line import ByLine, for_all_clients, for_client
 from trunkline.health.outlook import Outlook
 from trunkline.health.status import Health, Status
@@ -18,7 +19,6 @@ from trunkline.policies import find_policy
 from trunkline.policies.policy import Member, Members, selected
 from trunkline.policies.rule import Rule
 from trunkline.reasons.reason import Reason
-from trunkline.steering.candidates import active_member
 from trunkline.steering.choice import Choice, ChosenAddress, ChosenPool, Draw
 from trunkline.steering.flatten import flattened_addresses
 

@@ -12,13 +12,14 @@ from itertools import pairwise
 from typing import NamedTuple
 
 from trunkline.documents.access_domain import AccessDomain
+from trunkline.documents.active_members import Owner, active_member, is_non_preemptive
 from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
 from trunkline.documents.node_documents import ActiveMember, LastGood, list_name
 from trunkline.documents.pool import Address, Pool
-from trunkline.health.availability import Availability, can_serve, is_non_preemptive
+from trunkline.health.availability import Availability, can_serve
 from trunkline.policies.policy import Member
-from trunkline.steering.candidates import Owner, active_member, address_members, pool_members
+from trunkline.steering.candidates import address_members, pool_members
 
 _OTHER_TYPE = {"A": "AAAA", "AAAA": "A"}
 

@@ -14,6 +14,7 @@ from math import inf
 from statistics import median
 from typing import NamedTuple
 
+from trunkline.documents.active_members import Owner
 from trunkline.documents.config import Config, Key
 from trunkline.documents.node_documents import LineOrder, Ranking, list_name
 from trunkline.documents.pool import Pool
@@ -28,7 +29,7 @@ from trunkline.health.by_line import (
 from trunkline.lines.catalogue import DEFAULT, Category, chain
 from trunkline.policies import find_policy
 from trunkline.policies.policy import Member
-from trunkline.steering.candidates import CandidateList, Owner, address_members, pool_members, ranking_of
+from trunkline.steering.candidates import CandidateList, address_members, pool_members, ranking_of
 
 GAIN_SHARE = 0.2
 """A gain is the time by which one member is faster than another. It is clear if it is at least this share of the slower

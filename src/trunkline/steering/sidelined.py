@@ -10,11 +10,11 @@ from collections.abc import Sequence
 from math import isclose
 
 from trunkline.documents.access_domain import AccessDomain
+from trunkline.documents.active_members import Owner, active_member
 from trunkline.documents.config import Config
 from trunkline.health.availability import Availability
 from trunkline.health.status import Rank, Status
 from trunkline.reasons.reason import Reason
-from trunkline.steering.candidates import Owner, active_member
 from trunkline.steering.choice import SIDELINED_BUT_PASSING, Choice
 from trunkline.steering.shares import shares
 

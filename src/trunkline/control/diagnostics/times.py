@@ -10,10 +10,10 @@ from collections.abc import Callable, Mapping
 from dataclasses import replace
 
 from trunkline.documents.access_domain import AccessDomain
+from trunkline.documents.active_members import Owner
 from trunkline.documents.config import Config
 from trunkline.policies import find_policy
 from trunkline.reasons.reason import Reason, several
-from trunkline.steering.candidates import Owner
 from trunkline.steering.choice import FALLBACK_RULES, Choice
 from trunkline.steering.ranking import MIN_GAIN_DURATION, Measurement
 

@@ -8,6 +8,7 @@ from collections import defaultdict
 from collections.abc import Callable, Collection
 from operator import attrgetter
 
+from trunkline.documents.active_members import active_member
 from trunkline.documents.config import Config
 from trunkline.documents.node_documents import ActiveMember
 from trunkline.node.loops.loop import DerivedChange, Loop, Now, Outcome, Trigger
@@ -18,7 +19,6 @@ from trunkline.node.store_session import StoreSession
 from trunkline.reasons.reason import Reason
 from trunkline.results.problem_types import MEMBERS_APART, MEMBERS_SPLIT
 from trunkline.runtime.threads import wait_for_operations
-from trunkline.steering.candidates import active_member
 from trunkline.steering.memory import documents_to_store, lists_apart
 
 REASON = Reason("change_active_members")

@@ -7,6 +7,7 @@ from collections.abc import Mapping, Sequence
 from functools import cache, partial
 from typing import NamedTuple
 
+from trunkline.documents.active_members import Owner
 from trunkline.documents.config import Config
 from trunkline.health.address_status import address_status, tasks_of
 from trunkline.health.assignment import voting_of
@@ -18,7 +19,6 @@ from trunkline.node.loops.loop import DerivedChange, Loop, Now, Outcome
 from trunkline.node.publisher import Publisher
 from trunkline.reasons.reason import Reason
 from trunkline.runtime.threads import in_background
-from trunkline.steering.candidates import Owner
 from trunkline.steering.ranking import Gain, Ranker, ranked_lists
 
 
