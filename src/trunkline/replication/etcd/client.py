@@ -33,7 +33,7 @@ RETRY_DELAY = 0.1
 INVALID_ARGUMENT = 3  # etcd returns it for a wrong password, and for some invalid tokens
 UNKNOWN_LEASE = 5
 PERMISSION_DENIED = 7
-NO_SPACE = 8
+NO_SPACE = 8  # only with NO_SPACE_MESSAGE
 COMPACTED = 11
 UNAUTHENTICATED = 16  # a missing or expired token
 
@@ -49,6 +49,9 @@ OUTDATED_TOKEN_MESSAGES = (
 """Parts of etcd's messages about a token that is no longer valid, or missing."""
 
 AUTHENTICATION_OFF = "authentication is not enabled"
+
+NO_SPACE_MESSAGE = "database space exceeded"
+"""An overloaded member returns the same code with "too many requests". That passes, so the request is repeated."""
 
 
 POLL_INTERVAL = 1.0
@@ -242,11 +245,18 @@ class EtcdClient:
             self._last_member = member_index
             return _Response(result)
         message = result.get("message", response.reason_phrase)
-        # etcd may report a denied permission without its code.
-        code = PERMISSION_DENIED if "permission denied" in message else result.get("code")
+        code = _code_of(result, message)
         can_log_in_again = self._login.is_outdated(headers, result)
         is_final = code in FINAL_CODES and not can_log_in_again
         return _Response(body=None, problem=f"{url}: {message}", final_code=code if is_final else 0)
+
+
+def _code_of(error: Mapping[str, Any], message: str) -> int:
+    """The code of an error; 0 if it has none, or if the code does not have its usual meaning."""
+    if "permission denied" in message:  # etcd may report that without its code
+        return PERMISSION_DENIED
+    code: int = error.get("code", 0)
+    return 0 if code == NO_SPACE and NO_SPACE_MESSAGE not in message else code
 
 
 def _json_of(response: httpx.Response) -> Any:
