@@ -124,7 +124,7 @@ def _changes(monitor: Monitor, path: _Path, chance: random.Random) -> Iterator[T
                 break
             if tally.state is TaskState.OK and not observation.ok and monitor.retry_interval:
                 tick = tick.no_later_than(ended + monitor.retry_interval)
-            if tally.steadiness.is_in_doubt:
+            if tally.steadiness.needs_more_checks:
                 tick = tick.no_later_than(next_quick_check(monitor, starts, tally.steadiness.strikes))
             observation = LOST if path.loses(max(ended, tick.begins)) else PASSED
         due = tick.due

@@ -97,12 +97,12 @@ def test_a_rate_limit_neither_changes_the_state_nor_interrupts_a_row(responses: 
 
 
 @pytest.mark.parametrize(
-    ("responses", "strikes", "is_in_doubt"),
+    ("responses", "strikes", "needs_more_checks"),
     [("pfpf", 2, True), ("pfpr", 1, False), ("prr", 1, False), ("prpr", 2, False), ("plpl", 0, False)],
 )
-def test_a_request_for_fewer_checks_is_a_strike_only_at_the_usual_rate(responses, strikes, is_in_doubt) -> None:
+def test_a_request_for_fewer_checks_is_a_strike_only_at_the_usual_rate(responses, strikes, needs_more_checks) -> None:
     steadiness = report_after(responses).steadiness
-    assert (round(steadiness.strikes), steadiness.is_in_doubt) == (strikes, is_in_doubt)
+    assert (round(steadiness.strikes), steadiness.needs_more_checks) == (strikes, needs_more_checks)
 
 
 @pytest.mark.slow

@@ -64,7 +64,7 @@ def test_the_grade_follows_from_the_checks(checks, state, grade):
 
 
 @pytest.mark.parametrize(
-    ("checks", "is_in_doubt"),
+    ("checks", "needs_more_checks"),
     [
         ("+-+", True),
         ("+--" + "+" * 15, True),
@@ -76,8 +76,8 @@ def test_the_grade_follows_from_the_checks(checks, state, grade):
         (HALF_DEAD, False),
     ],
 )
-def test_checks_are_quicker_only_after_a_short_failure(checks, is_in_doubt):
-    assert after(checks).steadiness.is_in_doubt is is_in_doubt
+def test_checks_are_quicker_only_after_a_short_failure(checks, needs_more_checks):
+    assert after(checks).steadiness.needs_more_checks is needs_more_checks
 
 
 def test_without_the_field_failures_are_measured_but_change_nothing():

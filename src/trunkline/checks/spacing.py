@@ -17,7 +17,7 @@ MAX_FIRST_DELAY = 5.0
 """Seconds within which all first checks begin, because a node without saved answers waits for them."""
 
 MIN_QUICK_PAUSE = 1.0
-"""Seconds from a check to the next at least, while a server in doubt is checked twice as often."""
+"""Seconds from a check to the next at least, while a server needs more checks, and gets twice as many."""
 
 COUNTED_CHECKS = 6
 """The rate of checks is counted over so many: three intervals at twice the usual rate."""
@@ -44,7 +44,7 @@ def first_delays(assignments: Mapping[Task, Assignment]) -> dict[Task, float]:
 
 
 def next_quick_check(monitor: Monitor, starts: Sequence[float], strikes: float) -> float:
-    """When a server in doubt is checked next. `starts` has the times at which the last checks began, oldest first.
+    """When the next of the further checks begins. `starts` has the times at which the last checks began, oldest first.
 
     It is checked at twice the usual rate. The retry of one lost check counts towards that, or the checks would trip a
     rate limit, and fail for that. With more `strikes` the server may be half dead, and its users must not wait.

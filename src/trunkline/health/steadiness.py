@@ -133,7 +133,7 @@ class Steadiness:
         return self.fails_often and 0 < self._failed_among(KEPT_RESULTS // 2) < KEPT_RESULTS // 2
 
     @property
-    def is_in_doubt(self) -> bool:
+    def needs_more_checks(self) -> bool:
         """Whether more checks would help to find the server unsteady: it has just failed, but not in one outage."""
         if self.fails_often or self.is_dead_now or not self.has_failed_lately:
             return False
@@ -175,7 +175,7 @@ class Steadiness:
 
     def after_failure(self, cause: Reason, at: float) -> Steadiness:
         left_for_row = max(0.0, STRIKES_PER_ROW - self.failed_in_a_row)
-        if ASKS_FOR_FEWER in cause.codes and (self.is_in_doubt or self.last_failed):  # the check was an early one
+        if ASKS_FOR_FEWER in cause.codes and (self.needs_more_checks or self.last_failed):  # the check was an early one
             left_for_row = 0.0
         strikes = min(MAX_STRIKES, self.strikes + min(1.0, left_for_row))
         grade = self.grade

@@ -173,8 +173,8 @@ class PageCounts:
         is_needed = any(self.of_visit[peer].fails and not self.is_left(peer) for peer in peers)
         if is_needed and count.tally.successes == 1:  # it has just become a possible replacement
             count.changed_at = now
-        is_in_doubt = count.tally.steadiness.is_in_doubt and count.tally.successes > 0
-        if count.is_returning or is_in_doubt:
+        needs_more_checks = count.tally.steadiness.needs_more_checks and count.tally.successes > 0
+        if count.is_returning or needs_more_checks:
             yield Repeat(visit, now, is_urgent=True)
         is_suspected = 0 < count.tally.failures <= CONSECUTIVE and not self.is_left(visit)
         if is_suspected or now < count.changed_at + CALM_TIME:
