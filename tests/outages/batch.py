@@ -103,7 +103,7 @@ def _install(world, layout, within, subject):
 def _measure(run, world, installation, outcome):
     row = ROWS[run.row]
     chance = random.Random(f"Run(row={run.row!r}, within={run.within}, seed={run.seed})")
-    ttl = world.ttl()
+    ttl = installation.ttl()
     may_flap = _may_flap(run)
     if may_flap:
         installation.detect_flapping(is_on=True)

@@ -56,6 +56,9 @@ class Peer:
     def is_settled(self):
         return self._world.steers_all_users_home()
 
+    def ttl(self):
+        return self._timing.ttl
+
     def forget_failures(self):
         """There are none, because each run gets new name servers."""
 

@@ -373,10 +373,6 @@ class World:
         cases = product(USERS, self.nodes, self.names[:4], self.record_types)
         return all(self._servers_for(carrier, *question) == {carrier} for carrier, *question in cases)
 
-    def ttl(self):
-        """The TTL of the first node's answers."""
-        return self._ask("mobile", self.nodes[0], NAME, "A", PATIENCE).answer[0].ttl
-
     def _servers_for(self, carrier, node, name, record_type):
         with suppress(OSError, dns.exception.Timeout):
             answer = self._ask(carrier, node, name, record_type, 1).answer

@@ -106,10 +106,11 @@ def expected_from(explanation: Explanation, zone: Zone, config: Config) -> Expec
         read_record(record.type, record.data): None if record.by_network else record.probability for record in records
     }
     is_steered = answer <= shares.keys()
-    if len(explanation.chain) > 1:
-        if not is_steered:  # the rest of the explanation is about the target of a CNAME record
-            because = f"the zone {zone.name} has this CNAME record"
-            return replace(fixed, ttl=_cname_ttl(zone, explanation.name), because=because)
+    is_chain = len(explanation.chain) > 1
+    if is_chain and not is_steered:  # the rest of the explanation is about the target of a CNAME record
+        because = f"the zone {zone.name} has this CNAME record"
+        return replace(fixed, ttl=_cname_ttl(zone, explanation.name), because=because)
+    if is_chain or (answer and is_steered):  # the response may have the TTL of a target, or that of a server in doubt
         domain = config.access_domains.get(explanation.access_domain or "")
         fixed = replace(fixed, ttl=domain.ttl if domain else None)
     if explanation.hosts:  # the TTL depends on the TTL of the flattened host, so it cannot be compared

@@ -13,6 +13,7 @@ from math import inf
 from trunkline.health.all_well import verdict_if_all_well
 from trunkline.health.arrivals import Arrivals
 from trunkline.health.counting import next_review, with_lost_ups_expired
+from trunkline.health.doubt import Doubts
 from trunkline.health.observation import Report, Task, predecessors
 from trunkline.health.recent import Recent
 from trunkline.health.report_delay import allowed_delay
@@ -75,6 +76,7 @@ class HealthState:
         self.pending: set[Task] = set()
         self.last_contact: dict[str, float] = {}
         self.recent = Recent()
+        self.doubts = Doubts()
         self._of_others: set[Task] = set()
         self._lateness: dict[str, float] = {}
         self._expected: dict[Task, ExpectedTask] = {}
@@ -317,6 +319,7 @@ class HealthState:
             return False
         self.reports[task] = merged
         report = merged[report.place]
+        self.doubts.note(report, now)
         if report.expires > now:
             self._lateness[report.place] = report.late
         if report.unable or report.state is not TaskState.NO_DATA:

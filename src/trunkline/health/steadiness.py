@@ -120,6 +120,10 @@ class Steadiness:
         return self.failed > 0 and self._failed_among(CALM_CHECKS) > 0
 
     @property
+    def has_failed_repeatedly(self) -> bool:
+        return self._failed_among(RECENT_CHECKS) > 1
+
+    @property
     def is_dead_now(self) -> bool:
         return self._failed_among(RECENT_CHECKS) == RECENT_CHECKS
 

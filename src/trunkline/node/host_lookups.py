@@ -20,7 +20,6 @@ from trunkline.checks.subnet_round import attempt
 from trunkline.documents.config import Config
 from trunkline.documents.host import Host
 from trunkline.documents.values.endpoint import is_one_host
-from trunkline.engine import Engine
 from trunkline.health.by_line import lines_of_location
 from trunkline.health.host_status import why_without_ips
 from trunkline.health.lookup import HostNews, Lookup, SerialOffset
@@ -36,7 +35,7 @@ from trunkline.health.resolution import (
 from trunkline.lines.catalogue import DEFAULT
 from trunkline.lines.lookup_subnets import lookup_subnets
 from trunkline.node.internal_ips import unexpected_internal_ips
-from trunkline.node.own_hosts import ask_engine
+from trunkline.node.own_hosts import OwnAnswer, ask_engine
 from trunkline.reasons.reason import Reason
 from trunkline.runtime.destinations import Destinations
 from trunkline.snapshot.compile import Compiler
@@ -69,7 +68,7 @@ class HostLookups:
     def __init__(
         self,
         resolve: Resolve,
-        engine: Engine,
+        answer: OwnAnswer,
         location: str,
         destinations: Destinations,
         changed: Callable[[], None],
@@ -85,7 +84,7 @@ class HostLookups:
         """The hosts that give public names IP addresses which the internet cannot reach, with these addresses."""
         self.scheduler = LookupScheduler(self.resolve, location, self._take_own)
         self._ask_resolver = resolve
-        self._engine = engine
+        self._answer = answer
         self._location = location
         self._destinations = destinations
         self._is_denied = lru_cache(MAX_JUDGED_IPS)(partial(_is_denied, destinations))
@@ -109,7 +108,7 @@ class HostLookups:
         if self._followed and self._followed[0].zone_of(question.host.name):
             own_lines = self._lines_of_nodes[self._location]
             own_subnet = next((self._subnets[line] for line in own_lines if line in self._subnets), "")
-            if response := ask_engine(self._engine, question, own_subnet):
+            if response := ask_engine(self._answer, question, own_subnet):
                 return response
         return await self._ask_resolver(question)
 

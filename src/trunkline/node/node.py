@@ -44,6 +44,7 @@ from trunkline.node.loops.loop import Loop, Trigger
 from trunkline.node.loops.runner import LoopRunner
 from trunkline.node.loops.writer import DerivedWriter
 from trunkline.node.network import Network
+from trunkline.node.own_hosts import with_full_ttls
 from trunkline.node.parts.alerting import Alerting
 from trunkline.node.parts.all_loops import all_loops
 from trunkline.node.parts.answers import Answers
@@ -136,7 +137,13 @@ class Node:
         )
         self.storage = Storage(common, open_store, follower=lambda: self._follower)
         self.monitoring = Monitoring(
-            common, prober, checks_at_once, resolve, on_report=self._report_received, on_resolved=self._publish_soon
+            common,
+            prober,
+            checks_at_once,
+            resolve,
+            on_report=self._report_received,
+            on_resolved=self._publish_soon,
+            answer=self._answer_in_calm,
         )
         self.traffic = Traffic(
             common, self.storage, self.monitoring, published=self._engine_state, on_agreed=self._publish_soon
@@ -191,6 +198,7 @@ class Node:
             "the watch of the clocks": self.alerting.reporter.clocks.run,
             "the lookups of hosts": self.monitoring.hosts.scheduler.run,
             "the query log": partial(write_query_log, self.engine, self.watches.sampling.examine),
+            "the short TTLs": watched("short_ttls", self.answers.doubting.run),
             "the saving of the state": self.answers.restart_state.file.save_loop,
             "the sampling for charts": watched("charts", self.traffic.recorder.run),
             "the sampling of query rates": watched("query_rates", self.traffic.recorder.run_meter),
@@ -341,6 +349,13 @@ class Node:
 
     def _report_received(self) -> None:
         self.answers.publishing.report_received()
+        self.answers.doubting.report_received()
+
+    def _answer_in_calm(self, query: bytes, client: str) -> bytes | None:
+        """The engine's response as if no server were in doubt."""
+        response = self.engine.answer(query, client, tcp=True)
+        publisher = self.answers.publisher
+        return response and with_full_ttls(response, publisher.short_ttls.present, publisher.compiled.snapshot)
 
     def _publish_soon(self) -> None:
         self.answers.publishing.wake()

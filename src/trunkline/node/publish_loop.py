@@ -197,6 +197,11 @@ class PublishLoop:
         """
         return self._takes_over and not self.published
 
+    @property
+    def is_at_rest(self) -> bool:
+        """Whether documents are published, and no further publication is running, due or about to be due."""
+        return self.published and self.idle.is_set() and not (self._work.is_set() or self._checks.is_settling)
+
     def wake(self) -> None:
         """Called when there are new documents or verdicts."""
         self._work.set()

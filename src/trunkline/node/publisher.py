@@ -22,6 +22,7 @@ from trunkline.lines.table import LineTable
 from trunkline.node.disk.state_file import HealthChange
 from trunkline.node.engine_update import EngineUpdate
 from trunkline.node.former_ttls import FormerTtls
+from trunkline.node.short_ttls import ShortTtls
 from trunkline.runtime.observers import Observers
 from trunkline.runtime.supervise import uninterrupted
 from trunkline.runtime.threads import wait_for_operations
@@ -87,6 +88,7 @@ class Publisher:
         self.published = EngineState.empty(table, identity)
         self.engine = engine
         self.former_ttls = FormerTtls()
+        self.short_ttls = ShortTtls(engine)
         self._notify = notify
         self._log_update = log_update
         self._record = record
@@ -225,10 +227,10 @@ class Publisher:
     def _send(self, step: Step) -> Step:
         """Gives the engine the answers after this step, and returns the step."""
         snapshot = step.state.compiled.snapshot
-        if step.is_whole:
-            self.engine.publish(whole(snapshot), whole=True)
-        else:
-            self.engine.publish(difference(step.before.compiled.snapshot, snapshot))
+        change = whole(snapshot) if step.is_whole else difference(step.before.compiled.snapshot, snapshot)
+        with self._observers.guard("short_ttls"):
+            change = self.short_ttls.added_to(change)
+        self.engine.publish(change, whole=step.is_whole)
         return step
 
     async def _adopt(self, step: Step) -> None:

@@ -26,7 +26,7 @@ _ABOUT_ADDRESSES = _ABOUT_MEMBERS.union(
     ("used_unchecked", "up_unchecked", "passes_with_fault", "alert_disabled", "alert_moved", "flapping"),
     (f"{users}_{when}_get" for users in ("all", "clients", "regions") for when in ("now", "still")),
     ("overload", "load_stated", "main_sender", "unnoticed_no_monitor", "unnoticed_manual", "unnoticed_forced_up"),
-    ("gap_weak_point", "drain_same_server"),
+    ("gap_weak_point", "drain_same_server", "ttl_short_in_doubt"),
 )
 _NAMING = frozenset(
     {"address", "addresses", "name", "names", "other", "after", "servers", "too_coarse", "without_spill"}

@@ -35,6 +35,7 @@ OBSERVERS = {
     "recent_checks": "health.recent.Recent.note",
     "query_counts": "node.traffic.query_rates.QueryMeter.note_published",
     "saved_health": "node.disk.restart_state.RestartState.record",
+    "short_ttls": "node.short_ttls.ShortTtls.added_to",
     "saved_answers": "node.disk.restart_state.RestartState.note_published",
     "notifications": "node.node.Node._engine_updated",
     "status_news": "node.publish_loop.PublishLoop.touch",

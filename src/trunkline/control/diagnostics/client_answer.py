@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from dataclasses import dataclass
 
 import dns.name
@@ -26,6 +27,8 @@ from trunkline.lines.table import Match
 from trunkline.policies.rule import Rule
 from trunkline.reasons.reason import Reason, several
 from trunkline.results.diagnostics import PossibleRecord
+from trunkline.snapshot.answers import endpoint_to_wire
+from trunkline.snapshot.compile import steered_key
 from trunkline.steering.choice import Choice, Draw
 from trunkline.steering.flatten import Hosts, alias_choice, flatten, flattened_addresses
 
@@ -70,6 +73,8 @@ def answer_for(state: DecisionState, name: str, type_: str, client: str) -> Clie
     reason = choice.reason if choice else why_unsteered(config, names, type_)
     if state.is_past and decision and spills_over(decision.domain, config):
         reason = several([reason, Reason("spill_unknown")])
+    if response and decision and (doubt := _why_short(state, decision, records or (), response.ttl)):
+        reason = several([reason, doubt])
     return ClientAnswer(
         response=response or _past_response(decision, names),
         match=match,
@@ -105,6 +110,18 @@ def _records(
     else:
         return ()
     return possible_records(flatten(choice, hosts, match.lines, state.availability), client)
+
+
+def _why_short(
+    state: DecisionState, decision: Decision, records: Iterable[PossibleRecord], ttl: int | None
+) -> Reason | None:
+    """Why a response has this TTL, if a doubt is the cause."""
+    short = state.short_ttls.get(steered_key(decision.domain.key))
+    if short is None or short.ttl != ttl:
+        return None
+    rdatas = (endpoint_to_wire(record.data) for record in records)
+    doubted = sorted({short.records[rdata] for rdata in rdatas if rdata in short.records})
+    return Reason("ttl_short_in_doubt", seconds=ttl, addresses=tuple(doubted)) if doubted else None
 
 
 def _rule_name(choice: Choice | None, config: Config, name: str) -> str | None:

@@ -7,7 +7,7 @@ An access domain is a DNS name whose answers are chosen from pools of addresses,
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
 from itertools import pairwise
@@ -41,6 +41,8 @@ from trunkline.policies import find_policy
 from trunkline.policies.policy import Member
 from trunkline.reasons.reason import Reason, several, steps
 from trunkline.results.diagnostics import Considered
+from trunkline.snapshot.short_ttl import ShortTtl
+from trunkline.snapshot.snapshot import SteeredKey
 from trunkline.snapshot.views import View
 from trunkline.steering.brake import HeldAnswers
 from trunkline.steering.candidates import CandidateList, pool_members, why_not
@@ -72,6 +74,7 @@ class DecisionState:
     held: HeldAnswers = field(default_factory=dict)
     verdicts: Verdicts = field(default_factory=dict)
     """The present verdicts. `availability` has the details of the checks that last changed a status."""
+    short_ttls: Mapping[SteeredKey, ShortTtl] = field(default_factory=dict)
 
     @property
     def is_past(self) -> bool:
@@ -93,6 +96,7 @@ class DecisionState:
             partial(_warning_for_domain, node),
             published.compiled.held,
             node.monitoring.health.verdicts,
+            node.answers.publisher.short_ttls.present,
         )
 
     @classmethod

@@ -7,6 +7,7 @@ from collections.abc import Callable
 from trunkline.documents.config import Config
 from trunkline.node.disk.restart_state import RestartState
 from trunkline.node.disk.state_file import HealthChange
+from trunkline.node.doubt_loop import DoubtLoop
 from trunkline.node.engine_update import EngineUpdate
 from trunkline.node.parts.common import Common
 from trunkline.node.parts.monitoring import Monitoring
@@ -70,6 +71,8 @@ class Answers:
             takes_over=takes_over,
         )
         """Decides when to publish."""
+        self.doubting = DoubtLoop(self.publisher, self.publishing, monitoring.checks)
+        """Shortens the TTLs of servers in doubt."""
         self.revisions = Revisions(
             storage.documents, storage.staged, self.publisher, self.publishing, common.change_feed
         )

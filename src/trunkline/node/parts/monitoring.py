@@ -8,6 +8,7 @@ from trunkline.checks.host_query import Resolve
 from trunkline.checks.prober import Prober
 from trunkline.node.health_checks import HealthChecks
 from trunkline.node.host_lookups import HostLookups
+from trunkline.node.own_hosts import OwnAnswer
 from trunkline.node.parts.common import Common
 
 
@@ -23,6 +24,7 @@ class Monitoring:
         *,
         on_report: Callable[[], None],
         on_resolved: Callable[[], None],
+        answer: OwnAnswer,
     ) -> None:
         self.checks = HealthChecks(
             prober, common.place, on_report, checks_at_once, self._clock_jumped, common.observers
@@ -31,7 +33,7 @@ class Monitoring:
         self.health = self.checks.health
         """The reports of all locations, and the verdicts that follow from them."""
         self.hosts = HostLookups(
-            resolve, common.engine, common.place, common.network.destinations, on_resolved, self.checks.pass_on
+            resolve, answer, common.place, common.network.destinations, on_resolved, self.checks.pass_on
         )
         """The lookups of flattened hosts at all locations, and the resolutions that follow from them."""
 
