@@ -129,6 +129,8 @@ async def running_stage(
 
     store = SimpleNamespace(open=open_store)
     harness = NodeHarness(folder, store, listens=True, node_type=make_node, table=table, destinations=destinations)
+    # Previews state the full TTL. A doubt would come and go between two scenes, and hide or fake a change of it.
+    harness.node.monitoring.health.doubts.note = lambda report, now: None
     transport = httpx.ASGITransport(create_app(create_parts(harness.node)))
     client = httpx.AsyncClient(transport=transport, base_url="http://127.0.0.1")
     client.headers["Authorization"] = "Bearer admin"
