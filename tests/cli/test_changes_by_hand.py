@@ -90,6 +90,43 @@ def test_only_the_value_from_before_is_refused(do, commands, file, is_refused):
     assert (UNDONE in do("apply - --prune", site(**file), 14 if is_refused else 0)) == is_refused
 
 
+@pytest.mark.parametrize(
+    "change", ["disable canary", "set pool P addresses=[a]", "set pool P 'addresses=[a, {address: canary, weight: 5}]'"]
+)
+def test_a_change_is_protected_after_a_rename_and_after_its_undo(do, gtm, change):
+    do(change)
+    do("rename address canary bird")
+    renamed = json.loads(json.dumps(site()).replace("canary", "bird"))
+    assert UNDONE in do("apply - --prune", renamed, 14)
+    do(f"undo {gtm.documents().revision}")
+    assert UNDONE in do("apply - --prune", site(), 14)
+
+
+@pytest.mark.parametrize(
+    ("by_hand", "in_file", "is_refused"),
+    [
+        ("a b c", "a z", True),
+        ("a b c", "a z c", False),
+        ("a b c", "", True),
+        ("a", "z b", True),
+        ("a", "z", False),
+        ("a c", "a b", True),
+        ("a c", "a z", False),
+    ],
+)
+def test_records_that_join_or_leave_a_set_count_one_by_one(do, node, by_hand, in_file, is_refused):
+    def with_texts(texts):
+        records = [{"name": "@", "type": "TXT", "data": texts.split()}] if texts else []
+        zone = site()["zones"][0]
+        return {"zones": [zone | {"records": [*zone["records"], *records]}]}
+
+    do("apply -", with_texts("a b"))
+    with node.client() as console:
+        console.act_by_hand()
+        console.apply(with_texts(by_hand))
+    assert (UNDONE in do("apply -", with_texts(in_file), 14 if is_refused else 0)) == is_refused
+
+
 def test_a_file_may_replace_what_a_file_has_written_or_taken_over(do):
     do("apply -", site(ttl=30))
     do("apply -", site())
