@@ -37,10 +37,10 @@ def test_other_documents_are_examined(examine: Any, monkeypatch: pytest.MonkeyPa
 
 
 def test_other_documents_are_read(monkeypatch: pytest.MonkeyPatch) -> None:
-    def read_one(raw: read.RawDocument) -> read.ParsedDocument:
+    def read_one(raw: read.RawDocument, max_problems: int) -> read.ParsedDocument:
         if raw.data["name"] == "broken":
             raise KeyError("a bug")
-        return original(raw)
+        return original(raw, max_problems)
 
     original = read._parse
     monkeypatch.setattr(read, "_parse", read_one)

@@ -188,7 +188,7 @@ def test_an_invalid_line_is_reported_with_its_number(line: str, number: int, rea
 def test_all_invalid_lines_are_reported_together() -> None:
     lines = refusal(f"$TTL 60\n{TOP}a A x\nb A 192.0.2.1\nc A y\n" + "d A z\n" * 99).splitlines()
     assert [line.partition(": ")[0] for line in lines[:3]] == ["db.example:5", "db.example:7", "db.example:8"]
-    assert len(lines) == zone_reader.MAX_PROBLEMS
+    assert lines[20:] == ["db.example:26: reading stops here, after 20 problems (correct them, and try again)"]
 
 
 def test_a_missing_ttl_is_reported_once() -> None:

@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from difflib import get_close_matches
+from itertools import islice
 from typing import Any
 
 from trunkline.documents.line_names import similar_line
@@ -92,6 +93,15 @@ def run_rule(rule: Callable[..., Iterable[FieldProblem]], *arguments: Any) -> li
     except Exception as error:
         problems.append(FieldProblem("", internal_error(error)))
     return problems
+
+
+def first_problems(problems: Iterable[Problem], limit: int) -> list[Problem]:
+    """The first `limit` problems. If there is another, a last one says that reading has stopped at its place."""
+    remaining = iter(problems)
+    first = list(islice(remaining, limit))
+    if following := next(remaining, None):
+        first.append(Problem(following.place, "", Reason("reading_stopped", limit=limit)))
+    return first
 
 
 def problems_of(error: Exception, source: str) -> Sequence[Problem]:

@@ -6,6 +6,7 @@ What a node would refuse is left out and listed, so that one name never stops th
 from __future__ import annotations
 
 import re
+import sys
 import textwrap
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
@@ -118,10 +119,11 @@ def _list_unmatched_lines(config: Config, conversion: Conversion) -> None:
 def _validate(sections: Sections) -> tuple[Config, list[Problem]]:
     """The configuration, and the problems for which a node would refuse it.
 
-    The `place` of each problem is the title of an object; see `_title`.
+    The `place` of each problem is the title of an object; see `_title`. All problems are wanted, because each further
+    round of leaving things out reads everything again.
     """
     try:
-        documents = documents_of(read_data(sections, _SOURCE))
+        documents = documents_of(read_data(sections, _SOURCE, max_problems=sys.maxsize))
     except DocumentError as error:
         return Config.of(()), [_with_title(problem, sections) for problem in error.problems]
     config = Config.of(documents)

@@ -12,7 +12,7 @@ import re
 
 from trunkline.reasons.reason import Reason
 
-_COMMENT = re.compile(r'"(?:[^"\\]|\\.)*"|(?<![^\s,{}\[\]"\d])(//|/\*)')
+_COMMENT = re.compile(r'"(?:[^"\\]++|\\.)*+"|(?<![^\s,{}\[\]"\d])(//|/\*)')
 """Matches the start of a comment, in group 1. It also matches strings, to skip what looks like a comment in them."""
 
 
@@ -57,7 +57,7 @@ TYPED = re.compile(f"[{_SPECIAL_SPACES}\uff1a\uff0c{_DOUBLE_QUOTES}{_SINGLE_QUOT
 _PUNCTUATION = re.compile(
     rf"""
     # A comment, or a string in ASCII quotes.
-    (?P<kept> (?:^|(?<=\s))\#[^\n]* | (?<=[\s\[{{,:-])(?:"(?:[^"\\]|\\.)*"|'(?:[^']|'')*') )
+    (?P<kept> (?:^|(?<=\s))\#[^\n]* | (?<=[\s\[{{,:-])(?:"(?:[^"\\]++|\\.)*+"|'(?:[^']|'')*') )
     # A whole key or value in typographic quotes.
     | (?<=[\s\[{{,:\uff1a\uff0c{_SPECIAL_SPACES}])
         (?: [{_DOUBLE_QUOTES}](?P<quoted>[^{_DOUBLE_QUOTES}"\\\n]*)[{_DOUBLE_QUOTES}]

@@ -1,4 +1,4 @@
-"""Parses documents from YAML or JSON, and reports every problem with its location, field and remedy."""
+"""Parses documents from YAML or JSON, and reports each problem with its location, field and remedy."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from pydantic import ValidationError
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.document import Document, Part, parts_in
-from trunkline.documents.field_problem import problems_of
+from trunkline.documents.field_problem import first_problems, problems_of
 from trunkline.documents.kinds import SECTIONS
 from trunkline.documents.line import CustomLine
 from trunkline.documents.reading.json_errors import ascii_punctuation, json_mistake
@@ -27,6 +27,9 @@ from trunkline.errors import DocumentError, Problem
 from trunkline.reasons.reason import Reason
 
 P = TypeVar("P", bound=Part)
+
+MAX_PROBLEMS = 100
+"""Reading stops after this many problems. Describing a problem takes far longer than reading a valid document."""
 
 Known = Mapping[tuple[str, str], Document]
 """Valid documents by kind and key. Data that are exactly those of one of them need no validation, and no memory."""
@@ -64,7 +67,7 @@ Progress = Callable[[int, int], None]
 def read_texts(
     texts: Iterable[tuple[str, str]], progress: Progress = lambda done, total: None
 ) -> tuple[ParsedDocument, ...]:
-    """All documents in the `texts`, which are pairs (source name, YAML text). Raises DocumentError with all problems.
+    """All documents in the `texts`, which are pairs (source name, YAML text). Raises DocumentError.
 
     Invalid texts are parsed again with full-width punctuation replaced by ASCII.
     """
@@ -122,26 +125,30 @@ def split_texts(texts: Iterable[tuple[str, str]]) -> tuple[tuple[ParsedDocument,
 
 
 def _is_valid(raw: RawDocument) -> bool:
+    """Describes no problem, because that would take most of the time."""
+    model = SECTIONS[raw.section]
     try:
-        read_raw([raw])
-    except DocumentError:
+        return not values_too_long(_concrete_model(model, raw.data), raw.data) and bool(model.model_validate(raw.data))
+    except Exception:
         return False
-    return True
 
 
-def read_data(data: Any, source: str = "body") -> tuple[ParsedDocument, ...]:
+def read_data(data: Any, source: str = "body", max_problems: int = MAX_PROBLEMS) -> tuple[ParsedDocument, ...]:
     """All documents in parsed data: a mapping of sections to lists of documents."""
 
     def locate(path: Path) -> str:
         return ".".join(map(str, (source, *path)))
 
-    return read_raw(_raw_from_sections(data, locate))
+    return read_raw(_raw_from_sections(data, locate), max_problems=max_problems)
 
 
 def read_raw(
-    raw_documents: Iterable[RawDocument], problems: Sequence[Problem] = (), known: Known = NONE_KNOWN
+    raw_documents: Iterable[RawDocument],
+    problems: Sequence[Problem] = (),
+    known: Known = NONE_KNOWN,
+    max_problems: int = MAX_PROBLEMS,
 ) -> tuple[ParsedDocument, ...]:
-    """Validates each document. Two documents of the same kind and name are an error.
+    """Validates each document, until it has more than `max_problems`. Two of the same kind and name are an error.
 
     Equal custom lines count as one, because the files of several imported zones can have the same line.
 
@@ -151,8 +158,10 @@ def read_raw(
     by_key: dict[tuple[str, str], ParsedDocument] = {}
     document_problems: list[Problem] = []
     for raw in raw_documents:
+        if len(problems) + len(document_problems) > max_problems:
+            break
         try:
-            parsed = _unchanged(raw, known) or _parse(raw)
+            parsed = _unchanged(raw, known) or _parse(raw, max_problems)
         except Exception as error:
             document_problems.extend(problems_of(error, raw.locate(())))
             continue
@@ -164,7 +173,7 @@ def read_raw(
         if not is_shared_line:
             document_problems.append(duplicate(document, raw.locate(()), first))
     if problems or document_problems:
-        raise DocumentError([*problems, *document_problems])
+        raise DocumentError(first_problems([*problems, *document_problems], max_problems))
     return tuple(by_key.values())
 
 
@@ -183,11 +192,11 @@ def _unchanged(raw: RawDocument, known: Known) -> ParsedDocument | None:
     return None
 
 
-def _parse(raw: RawDocument) -> ParsedDocument:
+def _parse(raw: RawDocument, max_problems: int) -> ParsedDocument:
     model = SECTIONS[raw.section]
     if model is AccessDomain and (domain := domain_in_data(raw.data)):
         return ParsedDocument(domain, raw.locate)
-    document = read_document(model, raw.data, raw.locate, is_short=raw.is_short)
+    document = read_document(model, raw.data, raw.locate, is_short=raw.is_short, max_problems=max_problems)
     return ParsedDocument(document, raw.locate, coerced_booleans(document, raw.data, raw.locate))
 
 
@@ -198,7 +207,14 @@ def duplicate(document: Document, location: str, first: ParsedDocument) -> Probl
     return Problem(location, "name", reason.with_remedy(Reason("combine_both")) if is_singleton else reason)
 
 
-def read_document(model: type[P], data: Any, locate: Callable[[Path], str], *, is_short: bool = False) -> P:
+def read_document(
+    model: type[P],
+    data: Any,
+    locate: Callable[[Path], str],
+    *,
+    is_short: bool = False,
+    max_problems: int = MAX_PROBLEMS,
+) -> P:
     """Validates a document or a part of one; raises DocumentError with a problem for each invalid field.
 
     With `is_short` the data is not searched for values that are too long; see RawDocument.
@@ -213,7 +229,8 @@ def read_document(model: type[P], data: Any, locate: Callable[[Path], str], *, i
     try:
         return model.model_validate(data).compact()
     except ValidationError as error:
-        raise DocumentError([*_problems(_concrete_model(model, data), error.errors(), locate)]) from None
+        problems = _problems(_concrete_model(model, data), error.errors(include_url=False), locate)
+        raise DocumentError(first_problems(problems, max_problems)) from None
 
 
 def _concrete_model(model: type[Part], data: Mapping[str, Any]) -> type[Part]:
@@ -280,21 +297,25 @@ def _raw_from_sections(data: Any, locate: Callable[[Path], str], *, any_section:
     if not isinstance(data, Mapping):
         reason = Reason("not_sections", given=short_repr(data), names=tuple(SECTIONS))
         raise DocumentError([Problem(locate(()), "", reason)])
-    problems = []
-    for section, value in data.items():
-        if section not in SECTIONS and not (any_section and value):
-            reason = Reason("unknown_section", remedy=suggest_similar(str(section), tuple(SECTIONS)))
-            problems.append(Problem(locate((section,)), str(section), reason))
-        elif value is not None and not isinstance(value, list):
-            reason = Reason("not_a_section", given=short_repr(value))
-            problems.append(Problem(locate((section,)), section, hidden(reason) if is_secret((section,)) else reason))
-    if problems:
+    if problems := first_problems(_section_problems(data, locate, any_section=any_section), MAX_PROBLEMS):
         raise DocumentError(problems)
     return (
         RawDocument(section, item, partial(_locate_in, locate, section, index))
         for section, items in data.items()
         for index, item in enumerate(items or ())
     )
+
+
+def _section_problems(
+    data: Mapping[Any, Any], locate: Callable[[Path], str], *, any_section: bool
+) -> Iterator[Problem]:
+    for section, value in data.items():
+        if section not in SECTIONS and not (any_section and value):
+            reason = Reason("unknown_section", remedy=suggest_similar(str(section), tuple(SECTIONS)))
+            yield Problem(locate((section,)), str(section), reason)
+        elif value is not None and not isinstance(value, list):
+            reason = Reason("not_a_section", given=short_repr(value))
+            yield Problem(locate((section,)), section, hidden(reason) if is_secret((section,)) else reason)
 
 
 def _locate_in(locate: Callable[[Path], str], section: str, index: int, path: Path) -> str:

@@ -25,7 +25,8 @@ CONTENT = MaxText(65_536)
 """For the expected content of a reply."""
 
 MAX_BODY = 64 * 1024 * 1024
-"""The most bytes in a file with documents, or in a request. It is enough for 200,000 documents."""
+"""The most bytes in a file with documents, or in a request, also after aliases, $GENERATE and $INCLUDE are expanded.
+It is enough for 200,000 documents."""
 
 MAX_VALUE = 300_000
 """The most characters in a value whose field has no MaxText. The largest record has 65,535 bytes, and needs 262,911
@@ -36,3 +37,8 @@ MAX_DEPTH = 8
 
 Path = tuple[str | int, ...]
 """The fields and list indexes that lead to a value."""
+
+
+def byte_count(text: str) -> int:
+    """The size of a text in UTF-8. A surrogate counts as the one byte that it stands for."""
+    return len(text) if text.isascii() else len(text.encode(errors="replace"))

@@ -9,7 +9,7 @@ the C stack for each level of nesting, and crashes on a text with 100,000 openin
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from dataclasses import replace
 from functools import cached_property, lru_cache
 from sys import intern
@@ -27,7 +27,7 @@ from yaml.events import (
 
 from trunkline.documents.reading.decode import SURROGATE, refuse_zero_bytes, undecoded_byte_problem
 from trunkline.documents.reading.secret_values import is_near_secret, without_text
-from trunkline.documents.reading.text_length import Path
+from trunkline.documents.reading.text_length import MAX_BODY, Path, byte_count
 from trunkline.documents.reading.yaml_errors import explain
 from trunkline.errors import DocumentError, Problem
 from trunkline.reasons.reason import Reason
@@ -97,6 +97,7 @@ class YamlBuilder:
         self._with_lines = with_lines
         self._anchored: dict[str, Any] = {}
         self._repeated_values = 0
+        self._expanded_bytes = byte_count(text)
         self._next_event: Callable[[], Any]
 
     def build(self) -> Any:
@@ -207,10 +208,14 @@ class YamlBuilder:
         return self._repeated(self._anchored[event.anchor], line)
 
     def _repeated(self, value: Any, line: int) -> Any:
-        """Counts a repeated use of a value, and returns the value. Raises DocumentError if too many values repeat."""
-        self._repeated_values += _count_values(value)
-        if self._repeated_values > MAX_REPEATED:
-            raise self._error(line, Reason("yaml_aliases", limit=MAX_REPEATED))
+        """Counts a repeated use of a value, and returns the value. Raises DocumentError if too much repeats."""
+        for part in _all_values(value):
+            self._repeated_values += 1
+            self._expanded_bytes += byte_count(part) if isinstance(part, str) else 0
+            if self._repeated_values > MAX_REPEATED:
+                raise self._error(line, Reason("yaml_aliases", limit=MAX_REPEATED))
+            if self._expanded_bytes > MAX_BODY:
+                raise self._error(line, Reason("expands_too_far", limit=MAX_BODY >> 20))
         return value
 
     def _merge(self, values: dict[str, Any], line: int) -> None:
@@ -254,19 +259,17 @@ def line_of(event: Any) -> int:
     return line_index + 1
 
 
-def _count_values(data: Any) -> int:
-    """The number of lists, mappings, keys and scalars, with aliases expanded."""
-    count = 0
+def _all_values(data: Any) -> Iterator[Any]:
+    """All lists, mappings, keys and scalars, with aliases expanded."""
     pending = [data]
     while pending:
         value = pending.pop()
-        count += 1
+        yield value
         if isinstance(value, dict):
-            count += len(value)
+            yield from value
             pending += value.values()
         elif isinstance(value, list):
             pending += value
-    return count
 
 
 _SURROGATE_TO_PRIVATE_USE = {0xDC00 + byte: 0xF700 + byte for byte in range(0x80, 0x100)}

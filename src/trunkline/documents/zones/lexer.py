@@ -8,10 +8,10 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import suppress
 from typing import NamedTuple
 
 from trunkline.documents.reading.filled_lines import filled_lines
+from trunkline.documents.reading.text_length import MAX_VALUE, byte_count
 from trunkline.reasons.reason import Reason
 
 _TOKEN = re.compile(
@@ -54,6 +54,10 @@ class LexerError(ValueError):
         self.line = line
 
 
+class EntryTooLong(LexerError):
+    """An entry has more than MAX_VALUE characters, so it cannot be a valid record."""
+
+
 def not_closed(character: str) -> Reason:
     """The reason for a text that ends inside quotes, or with a backslash. `character` is that quote or backslash."""
     return Reason("quote_not_closed" if character == '"' else "nothing_escaped")
@@ -65,11 +69,17 @@ def read_entries(text: str, skip: Callable[[LexerError], None] | None = None) ->
     words: list[str] = []
     open_parentheses = 0
     indented = False
+    length = 0
     for number, line in filled_lines(text):
         if not open_parentheses:
             first_line = number
             words = []
             indented = line[:1].isspace()
+            length = 0
+        _limit_length(len(line), number)
+        length += len(line)
+        if length > MAX_VALUE:
+            raise EntryTooLong(first_line, Reason("record_not_closed", limit=MAX_VALUE))
         if not open_parentheses and not _SPECIAL_CHARACTER.search(line) and line.isascii():
             words = line.split()  # fast path
         else:
@@ -84,6 +94,11 @@ def read_entries(text: str, skip: Callable[[LexerError], None] | None = None) ->
             yield Entry(first_line, indented, words, line)
     if open_parentheses:
         raise LexerError(first_line, Reason("record_not_closed"))
+
+
+def _limit_length(length: int, line: int) -> None:
+    if length > MAX_VALUE:
+        raise EntryTooLong(line, Reason("value_too_long", count=length, limit=MAX_VALUE))
 
 
 def split_words(text: str) -> list[str]:
@@ -142,15 +157,18 @@ def to_decimal_escapes(text: str) -> tuple[str, OctalEscape | None]:
     be octal. A file without such an escape is returned unchanged, with None."""
     if "\\" not in text:
         return text, None
-    numeric_escapes = [escape for escape in _ESCAPE.finditer(text) if escape[1]]
-    if not all(_OCTAL.fullmatch(escape[1]) for escape in numeric_escapes):
+    if not all(_OCTAL.fullmatch(escape[1]) for escape in _numeric_escapes(text)):
         return text, None
-    first_octal = next((escape for escape in numeric_escapes if _must_be_octal(escape, text)), None)
+    first_octal = next((escape for escape in _numeric_escapes(text) if _must_be_octal(escape, text)), None)
     if first_octal is None:
         return text, None
     line = text.count("\n", 0, first_octal.start()) + 1
     octal = OctalEscape(line, _decode_octal(_word_at(text, first_octal.start())))
     return _ESCAPE.sub(_to_decimal, text), octal
+
+
+def _numeric_escapes(text: str) -> Iterator[re.Match[str]]:
+    return (escape for escape in _ESCAPE.finditer(text) if escape[1])
 
 
 def _word_at(text: str, position: int) -> str:
@@ -179,9 +197,10 @@ def _must_be_octal(escape: re.Match[str], text: str) -> bool:
     """Whether a numeric escape cannot be meant as decimal: it is above 255, or it is punctuation in an owner name."""
     if int(escape[1]) > 255:
         return True
+    if not _OCTAL_IN_NAMES.fullmatch(escape[1]):
+        return False
     line_start = text.rfind("\n", 0, escape.start()) + 1
-    text_before = text[line_start : escape.start()]
-    return bool(_OCTAL_IN_NAMES.fullmatch(escape[1])) and not re.search(r'[\s";]', text_before)
+    return not re.search(r'[\s";]', text[line_start : escape.start()])
 
 
 def _to_decimal(escape: re.Match[str]) -> str:
@@ -205,16 +224,49 @@ _MODIFIER = re.compile(r"\{([-+]?\d{1,10})(?:,(\d{1,3})(?:,([doxXnN]))?)?\}")
 """{offset,width,base}"""
 
 
-def record_counts(text: str) -> Iterator[tuple[int, int]]:
-    """For each entry, its line number and how many records it stands for. The records are not parsed, and errors are
-    ignored, because the reader reports them."""
-    with suppress(LexerError):
-        for entry in read_entries(text):
+class EntrySize(NamedTuple):
+    """How many records the entry on a line stands for, and how many bytes they have if it generates them."""
+
+    line: int
+    records: int
+    generated_bytes: int = 0
+
+
+def entry_sizes(text: str, max_errors: int) -> Iterator[EntrySize]:
+    """The size of each entry, without parsing its records. Raises EntryTooLong. Other errors are left to the reader,
+    which stops after `max_errors`."""
+    errors = []
+
+    def skip(error: LexerError) -> None:
+        errors.append(error)
+        if len(errors) > max_errors:
+            raise error
+
+    try:
+        for entry in read_entries(text, skip):
             if entry.indented or not entry.words[0].startswith("$"):
-                yield entry.line, 1
+                yield EntrySize(entry.line, 1)
             elif entry.words[0].upper() == "$GENERATE":
-                with suppress(ValueError):
-                    yield entry.line, len(_generated_numbers(entry.words[1:]))
+                yield _generated_size(entry)
+    except EntryTooLong:
+        raise
+    except LexerError:
+        return
+
+
+def _generated_size(entry: Entry) -> EntrySize:
+    """Each record counts as the longer of the first and the last. An offset can make the first one longer."""
+    words = entry.words[1:]
+    try:
+        numbers = _generated_numbers(words)
+        name, *ttl_class_and_type, data = words[1:]
+        first_and_last = numbers[0], numbers[-1]
+        ends = [" ".join([_expand(name, end), *ttl_class_and_type, _expand(data, end)]) for end in first_and_last]
+        longest = max(ends, key=len)
+    except ValueError:
+        return EntrySize(entry.line, 0)
+    _limit_length(len(longest), entry.line)
+    return EntrySize(entry.line, len(numbers), len(numbers) * byte_count(longest))
 
 
 def _generated_numbers(words: Sequence[str]) -> range:
@@ -257,16 +309,15 @@ def _format_number(placeholder: re.Match[str], number: int) -> str:
     value = number + int(modifier[1])
     width = int(modifier[2] or 0)
     base = modifier[3] or "d"
-    return _nibbles(value, width, base) if base in "nN" else f"{value:0{width}{base}}"
+    if base not in "nN":
+        return f"{value:0{width}{base}}"
+    if value < 0:
+        raise ValueError(Reason("not_a_modifier", given=placeholder[0]))
+    return _nibbles(value, width, base)
 
 
 def _nibbles(value: int, width: int, base: str) -> str:
     """Hexadecimal digits as labels in reverse order, as below ip6.arpa; `width` includes the dots."""
     digit_format = "x" if base == "n" else "X"
-    text = ""
-    while not text or value or len(text) < width:
-        text += format(value & 15, digit_format)
-        value >>= 4
-        if value or len(text) < width:
-            text += "."
-    return text
+    digits = f"{value:0{(width + 1) // 2}{digit_format}}"
+    return ".".join(reversed(digits)).ljust(width, ".")

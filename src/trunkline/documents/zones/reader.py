@@ -15,7 +15,9 @@ import dns.rdatatype
 from dns.rdataclass import IN
 from dns.rdatatype import RdataType
 
+from trunkline.documents.field_problem import first_problems
 from trunkline.documents.reading.decode import SURROGATE, refuse_zero_bytes, undecoded_problem
+from trunkline.documents.reading.text_length import MAX_BODY, byte_count
 from trunkline.documents.values.dns_name import to_text
 from trunkline.documents.zones import lexer, plain
 from trunkline.documents.zones.alias import ALIAS
@@ -87,6 +89,7 @@ class ZoneReader:
         self._last_ttl: int | None = None
         self._sets: dict[tuple[dns.name.Name, RdataType], _PartialSet] = {}
         self._count = 0
+        self._expanded_bytes = 0
         self._location = ""
         self._last_line = ""
         self._other_zone: Problem | None = None
@@ -147,17 +150,27 @@ class ZoneReader:
         """File and line of each record set."""
         return tuple(partial_set.location for partial_set in self._sets.values())
 
-    def _count_records(self, text: str, file: str) -> None:
-        """Refuses too many records before they are parsed, which would take a minute. Skipped records count too."""
-        for line, count in lexer.record_counts(text):
-            self._count += count
-            if self._count > MAX_RECORDS:
-                reason = Reason("too_many_records", limit=MAX_RECORDS)
-                raise DocumentError([Problem(f"{file}:{line}", "", reason)])
+    def _limit_size(self, text: str, file: str) -> None:
+        """Refuses too much before it is parsed, which would take a minute. Skipped records count too."""
+        self._add_bytes(byte_count(text), self._location or file)
+        try:
+            for line, records, generated_bytes in lexer.entry_sizes(text, MAX_PROBLEMS):
+                self._count += records
+                if self._count > MAX_RECORDS:
+                    raise DocumentError([Problem(f"{file}:{line}", "", Reason("too_many_records", limit=MAX_RECORDS))])
+                if generated_bytes:
+                    self._add_bytes(generated_bytes, f"{file}:{line}")
+        except lexer.EntryTooLong as error:
+            raise DocumentError([Problem(f"{file}:{error.line}", "", reason_of(error))]) from None
+
+    def _add_bytes(self, count: int, location: str) -> None:
+        self._expanded_bytes += count
+        if self._expanded_bytes > MAX_BODY:
+            raise DocumentError([Problem(location, "", Reason("expands_too_far", limit=MAX_BODY >> 20))])
 
     def _read(self, text: str, file: str) -> None:
         refuse_zero_bytes(text, file)
-        self._count_records(text, file)
+        self._limit_size(text, file)
         text, octal = lexer.to_decimal_escapes(text)
         if octal:
             self._location = f"{file}:{octal.line}"
@@ -180,8 +193,8 @@ class ZoneReader:
 
     def _add_problem(self, problem: Problem) -> None:
         self._problems.append(problem)
-        if len(self._problems) >= MAX_PROBLEMS:
-            raise DocumentError(self._problems) from None
+        if len(self._problems) > MAX_PROBLEMS:
+            raise DocumentError(first_problems(self._problems, MAX_PROBLEMS)) from None
 
     def _read_entry(self, entry: lexer.Entry) -> None:
         words = entry.words

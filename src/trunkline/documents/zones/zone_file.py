@@ -15,6 +15,7 @@ import dns.name
 import dns.rdata
 from dns.rdatatype import RdataType
 
+from trunkline.documents.reading.text_length import MAX_VALUE
 from trunkline.documents.values.dns_name import normalize_hosted_name
 from trunkline.documents.zones.reader import ZoneReader
 from trunkline.documents.zones.records import read_records, text_of
@@ -24,7 +25,7 @@ from trunkline.documents.zones.zone import Zone
 from trunkline.errors import DocumentError, Problem
 from trunkline.reasons.reason import Reason, reason_of
 
-_TABLE = re.compile(r'\s*("[^"\n]*"|[^,;"\n]+)(,("[^"\n]*"|[^,"\n]*)){2,}$', re.MULTILINE)
+_TABLE = re.compile(r'\s*+("[^"\n]*"|[^,;"\n]+)(,("[^"\n]*"|[^,"\n]*)){2,}$', re.MULTILINE)
 """Matches a first line with at least three values separated by commas."""
 
 HAS_ALIASES = Reason("file_has_aliases")
@@ -61,7 +62,7 @@ def read_zone_file(
     try:
         reader.read(text, location)
     except DocumentError:
-        if _TABLE.match(text):
+        if _TABLE.match(text, endpos=MAX_VALUE):
             raise DocumentError([Problem(location, "", Reason("zone_is_table"))]) from None
         raise
     zone = Zone(name=name, records=reader.record_sets())

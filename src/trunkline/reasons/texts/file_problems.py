@@ -130,8 +130,8 @@ TEXTS = {
     ),
     # Zone files
     "record_not_closed": Text(
-        "a parenthesis is not closed: write ) after the last word of the record",
-        "括号没有闭合：请在记录的最后一个词之后写 )",
+        "a parenthesis is not closed[ within {limit:,} characters]: write ) after the last word of the record",
+        "括号[在 {limit:,} 个字符内]没有闭合：请在记录的最后一个词之后写 )",
     ),
     "parenthesis_not_closed": Text("a parenthesis is not closed", "括号没有闭合"),
     "parenthesis_not_opened": Text(
@@ -310,8 +310,16 @@ TEXTS = {
         "more than {limit} records | split the zone into delegated zones",
         "超过 {limit} 条记录 | 请将区域拆分为多个委派的区域",
     ),
+    "reading_stopped": Text(
+        "reading stops here, after {limit} problems | correct them, and try again",
+        "已发现 {limit} 个问题，读取到此为止 | 请更正后重试",
+    ),
     "more_warnings": Text("{count:,} more warnings", "另有 {count:,} 条警告"),
     # Text files
+    "expands_too_far": Text(
+        "the file expands to more than {limit} MiB | repeat fewer or shorter values, or split the file",
+        "文件展开后超过 {limit} MiB | 请减少或缩短重复的值，或拆分文件",
+    ),
     "file_too_large": Text(
         "has more than {limit} MiB | split it into several files, and apply one after the other",
         "超过 {limit} MiB | 请拆分成多个文件，逐个应用",

@@ -1,0 +1,87 @@
+"""Limits count what a text expands to, and reading stops after some problems."""
+
+import pytest
+
+from trunkline.documents.reading.read import RawDocument, read_data, read_raw, read_texts
+from trunkline.documents.reading.yaml_text import read_yaml
+from trunkline.documents.zones.zone_file import read_zone_file
+from trunkline.errors import DocumentError
+
+TOP = "$TTL 60\n@ NS ns.example.net.\n"
+TOO_FAR = "the file expands to more than 64 MiB"
+
+
+def refusal_of(read, *arguments):
+    with pytest.raises(DocumentError) as refused:
+        read(*arguments)
+    return refused.value
+
+
+@pytest.mark.parametrize(
+    ("value", "line"),
+    [
+        ("x" * 60_000, 1119),
+        ("{a: [" + "x" * 60_000 + "]}", 1119),
+        ("{? " + "x" * 60_000 + "}", 1119),
+        ("汉" * 20_000, 1119),
+    ],
+    ids=["text", "nested", "key", "bytes, not characters"],
+)
+def test_aliases_count_with_their_bytes(value, line):
+    first = f"- &a {value}\n"
+    assert len(read_yaml("f", first + "- *a\n" * (line - 2))) == line - 1
+    assert str(refusal_of(read_yaml, "f", first + "- *a\n" * line)).startswith(f"f:{line}: {TOO_FAR}")
+
+
+@pytest.mark.parametrize(
+    ("entries", "start"),
+    [
+        (f"$GENERATE 1-900000 a$ TXT {'x' * 10_000}", f"f:3: {TOO_FAR}"),
+        ("$GENERATE 1-900000 a$ TXT ${0,999}", f"f:3: {TOO_FAR}"),
+        (f"$GENERATE 1-4000 a$ TXT {'x' * 10_000}\n" * 2, f"f:4: {TOO_FAR}"),
+        ('a TXT "open\n$GENERATE 1-4000000000 a$ A 192.0.2.1', "f:4: more than 1000000 records"),
+        ("$GENERATE 1-2 a$ TXT " + "${0,999}" * 400, "f:3: has 399,607 characters, and the limit is 300,000"),
+        ("$GENERATE 1-2 a$ TXT ${-5,0,n}", "f:3: ${-5,0,n} is not a valid modifier"),
+        ("a TXT " + "x" * 300_000, "f:3: has 300,006 characters, and the limit is 300,000"),
+        ("a TXT (\n" + f"{'x' * 200}\n" * 2000 + ")", "f:3: a parenthesis is not closed within 300,000 characters"),
+    ],
+    ids=["data", "width", "sum", "after an error", "one record", "endless nibbles", "a line", "many lines"],
+)
+def test_a_zone_file_is_measured_before_it_is_parsed(entries, start):
+    assert str(refusal_of(read_zone_file, TOP + entries, "example.com", "f")).startswith(start)
+
+
+def test_included_files_count_each_time():
+    comments = f"; {'x' * 250_000}\n" * 100
+    refusal = refusal_of(read_zone_file, TOP + "$INCLUDE more\n" * 3, "example.com", "f", lambda name: (name, comments))
+    assert str(refusal).startswith(f"f:5: {TOO_FAR}")
+
+
+def test_the_largest_record_can_be_written_in_escapes():
+    strings = ('"' + "\\200" * 250 + '"\n') * 255
+    assert len(read_zone_file(f"{TOP}a TXT (\n{strings})", "example.com", "f").zone.records) == 2
+
+
+def test_documents_after_the_last_problem_are_not_read():
+    documents = iter([RawDocument("pools", 1, lambda path: "here")] * 1000)
+    assert len(refusal_of(read_raw, documents).problems) == 101
+    assert len(list(documents)) > 890
+
+
+@pytest.mark.parametrize(
+    ("data", "place"),
+    [
+        ({"addresses": [{"name": "a"}] * 200}, "body.addresses.100.endpoint"),
+        ({"pools": [{"name": "a", "addresses": [{}] * 200}]}, "body.pools.0.addresses.100.address"),
+        ({f"s{number}": [] for number in range(200)}, "body.s100"),
+    ],
+    ids=["documents", "one document", "sections"],
+)
+def test_the_last_problem_says_where_reading_stopped(data, place):
+    *problems, last = refusal_of(read_data, data).problems
+    assert (len(problems), last.place, last.message) == (100, place, "reading stops here, after 100 problems")
+
+
+def test_a_hundred_problems_are_all_reported_with_their_lines():
+    problems = refusal_of(read_texts, [("f", "addresses:\n" + "- {name: a}\n" * 100)]).problems
+    assert [(problem.place, problem.field) for problem in problems] == [(f"f:{n}", "endpoint") for n in range(2, 102)]
