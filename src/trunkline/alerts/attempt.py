@@ -20,10 +20,14 @@ from trunkline.reasons.reason import Reason
 from trunkline.results.logs import DeliveryResult
 from trunkline.runtime.destinations import DEFAULT, Destinations
 from trunkline.runtime.optional_parts import ALERTS, has_alerts
+from trunkline.runtime.read_limit import ReadLimit
 from trunkline.runtime.threads import in_daemon_thread
 
 TIMEOUT = 20.0
 """Seconds that one attempt may take. A message to Lark takes six seconds, because Apprise waits for its rate limit."""
+
+READ_LIMIT = ReadLimit(body_bytes=512 * 1024, seconds=TIMEOUT)
+"""It holds for each connection, so that a message to many recipients, with a connection for each, reaches them all."""
 
 MessageType = Literal["failure", "warning", "success", "info"]
 """A critical problem, another problem, a recovery, or a test. Webhooks get it as `type`, and some services show it as
@@ -46,7 +50,7 @@ def sender(destinations: Destinations) -> Send:
         from trunkline.alerts.send import error_of, guarding
 
         with guarding(destinations):
-            return error_of(url, write, message_type)
+            return READ_LIMIT.call(error_of, url, write, message_type)
 
     return send
 

@@ -1,4 +1,4 @@
-"""Makes the connections of Apprise use the proxy and the authorities that all other connections use."""
+"""Makes the connections of Apprise use the proxy, the authorities and the limits that all other connections use."""
 
 from __future__ import annotations
 
@@ -13,7 +13,10 @@ from requests.adapters import HTTPAdapter
 
 from trunkline.errors import Unreachable
 from trunkline.runtime.proxies import name_of, proxy_for
+from trunkline.runtime.read_limit import present_limit
 from trunkline.runtime.trust import trusting_context
+
+PIECE_BYTES = 16_384
 
 
 class ProxyFailed(requests.ConnectionError):
@@ -37,10 +40,24 @@ class Adapter(HTTPAdapter):
         options["proxies"] = {"all": _url_with_password(proxy)} if proxy else {}
         request.headers.pop("Proxy-Authorization", None)  # after a redirect, Requests adds that of its own choice
         try:
-            return super().send(request, *arguments, **options)
+            response = super().send(request, *arguments, **options)
         except requests.exceptions.ProxyError as error:
             assert proxy
             raise ProxyFailed(f"no connection through the proxy {name_of(proxy)}") from error
+        if limit := present_limit():
+            _read_only_start(response, 0 if response.is_redirect else limit.body_bytes)
+        return response
+
+
+def _read_only_start(response: requests.Response, max_bytes: int) -> None:
+    """Reads the body up to a size, and drops the rest with the connection. The status still counts: a service that has
+    accepted the message must not get it again because of a long response."""
+    content = bytearray()
+    pieces = response.iter_content(PIECE_BYTES)
+    with response:
+        while len(content) < max_bytes and (piece := next(pieces, None)):
+            content += piece
+    response._content = bytes(content)
 
 
 def _usable_proxy(url: str) -> httpx.Proxy | None:

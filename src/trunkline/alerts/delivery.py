@@ -164,7 +164,7 @@ class Delivery:
         """Tries once to send all waiting alerts. Returns the error, and the alerts that are finished: delivered, or
         given up.
 
-        An attempt that times out keeps running and may still succeed, so sending again could deliver the alert twice.
+        An attempt with several connections may still succeed after its time, so sending again could deliver twice.
         The next call therefore waits for the same attempt again, which counts as another try.
         """
         if outbox.url is None:

@@ -40,6 +40,7 @@ from trunkline.alerts.refusals import reason_of, refusal_of
 from trunkline.documents.values.alert_services import TLS_PORT
 from trunkline.health.events import Message
 from trunkline.runtime.destinations import Destinations
+from trunkline.runtime.read_limit import ResponseTooLarge
 
 _ASSET = AppriseAsset(
     app_id="trunkline",
@@ -330,6 +331,7 @@ def _cause(captured: list[Any]) -> str | None:
 
 _ERROR_TEXTS: tuple[tuple[type[BaseException], str], ...] = (
     (DestinationDenied, "the start options of this node deny connections to its address"),
+    (ResponseTooLarge, "the response is too large"),
     (ssl.SSLError, "the TLS certificate is not trusted"),
     (socket.gaierror, "its name cannot be resolved"),
     (ConnectionRefusedError, "connection refused"),

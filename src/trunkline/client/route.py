@@ -14,7 +14,9 @@ from trunkline.client.node_trust import NodeTrust
 from trunkline.errors import Unreachable
 from trunkline.reasons.reason import Reason
 from trunkline.runtime.destinations import UNIX, shown_url
+from trunkline.runtime.limited_body import ACCEPTED_ENCODING, limit_body
 from trunkline.runtime.proxies import name_of, proxy_for
+from trunkline.runtime.read_limit import present_limit
 from trunkline.runtime.trusted_authority import TrustedAuthority
 
 CONNECTION_BROKEN = (httpx.ReadError, httpx.WriteError, httpx.CloseError, httpx.RemoteProtocolError)
@@ -59,6 +61,8 @@ class Route:
         proxy = None if direct or transport else proxy_for(url)
         self._proxy_name = name_of(proxy) if proxy else None
         self.http = httpx.Client(timeout=timeout, transport=transport, trust_env=False, proxy=proxy, verify=tls)
+        self.http.headers.update(ACCEPTED_ENCODING)
+        self.http.event_hooks["response"].append(_apply_read_limit)
 
     def request(self, method: str, path: str, *, is_repeatable: bool, **options: Any) -> httpx.Response:
         """Sends a request, and again if the connection breaks and the request `is_repeatable`. Raises NoResponse."""
@@ -80,3 +84,9 @@ class Route:
         """The error for a request without a response. It names the proxy, which may be the cause."""
         remedy = Reason("check_proxy") if self._proxy_name else None
         return Unreachable(Reason(code, url=self.url, proxy=self._proxy_name, remedy=remedy, **parameters))
+
+
+def _apply_read_limit(response: httpx.Response) -> None:
+    """Nodes and agents make their requests under a limit. Commands and other programs have none."""
+    if limit := present_limit():
+        limit_body(response, limit.body_bytes)

@@ -214,9 +214,9 @@ def unpack_table(archive: bytes, folder: Path) -> None:
     """
     folder.mkdir(parents=True)
     try:
-        with tarfile.open(fileobj=io.BytesIO(archive)) as tar:
+        with tarfile.open(fileobj=io.BytesIO(archive), mode="r:") as tar:  # compressed or sparse files could be huge
             for member in tar:
-                is_expected = member.isreg() and _GENERATION_FILE_NAME.fullmatch(member.name)
+                is_expected = member.isreg() and not member.issparse() and _GENERATION_FILE_NAME.fullmatch(member.name)
                 content = tar.extractfile(member) if is_expected else None
                 if content is None:
                     raise LineTableUnreadable(Reason("not_part_of_line_table", name=repr(member.name)))

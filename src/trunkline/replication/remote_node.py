@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from functools import partial
@@ -34,6 +34,7 @@ from trunkline.replication.source import (
 )
 from trunkline.results.nodes import Member
 from trunkline.runtime.destinations import shown_url
+from trunkline.runtime.read_limit import FROM_NODE
 from trunkline.runtime.threads import in_daemon_thread
 from trunkline.runtime.trusted_authority import TrustedAuthority
 from trunkline.store.contract import IdempotencyKey, Recheck, Revision, Write
@@ -140,8 +141,8 @@ class RemoteNode:
         request = replace(request, token=key)
         if diff_request := await self._with_diffs(request):
             with suppress(BadRequest):  # the other node runs a release without diffs, or a diff does not fit
-                return await in_daemon_thread(partial(self._send_write, diff_request))
-        return await in_daemon_thread(partial(self._send_write, request))
+                return await _ask(partial(self._send_write, diff_request))
+        return await _ask(partial(self._send_write, request))
 
     async def _with_diffs(self, request: WriteRequest) -> DiffRequest | None:
         keys = large_keys(request.edits)
@@ -184,7 +185,7 @@ class RemoteNode:
     async def public_revision(self) -> Revision | None:
         """Reads the revision of the other node from /readyz, which needs no token. Returns None if that fails."""
         try:
-            readiness = await in_daemon_thread(partial(self._role_requests.json, "GET", "/readyz"))
+            readiness = await _ask(partial(self._role_requests.json, "GET", "/readyz"))
             return REVISION.validate_python(readiness["revision"])
         except (TrunklineError, LookupError, TypeError, ValidationError):
             return None
@@ -216,7 +217,7 @@ class RemoteNode:
         request = partial(
             self._large_transfers.json, "POST", "/v1/nodes/promote", {"name": name}, timeout=PROMOTE_TIMEOUT
         )
-        response = await in_daemon_thread(request)
+        response = await _ask(request)
         return int(response["revision"])
 
     async def note(self, status: Member) -> tuple[Member, ...]:
@@ -238,15 +239,13 @@ class RemoteNode:
 
     async def line_table(self) -> tuple[bytes, float]:
         """The line table of the other node; see `exchange.read_shared_table`."""
-        response = await in_daemon_thread(partial(self._large_transfers.request, "GET", "/v1/replication/line_table"))
+        response = await _ask(partial(self._large_transfers.request, "GET", "/v1/replication/line_table"))
         return response.content, float(response.headers[SINCE_HEADER])
 
     async def send_line_table(self, archive: bytes, since: float) -> None:
         """Sends a line table for the other node to use; see `exchange.take_shared_table`."""
         path = "/v1/replication/line_table"
-        await in_daemon_thread(
-            partial(self._large_transfers.request, "POST", path, content=archive, params={"since": since})
-        )
+        await _ask(partial(self._large_transfers.request, "POST", path, content=archive, params={"since": since}))
 
     async def relay(self, name: str, messages: Sequence[Reports]) -> None:
         """Sends check results of any locations, as the node `name`."""
@@ -254,7 +253,7 @@ class RemoteNode:
         content = REPORTS.dump_json(tuple(messages))
         timeout = 2 * LONG_POLL_SECONDS + count * SECONDS_PER_REPORT
         path = "/v1/replication/reports"
-        await in_daemon_thread(self._http.post_compressed, path, content, params={"name": name}, timeout=timeout)
+        await _ask(partial(self._http.post_compressed, path, content, params={"name": name}, timeout=timeout))
 
     async def reports(self, name: str, *, anew: bool) -> tuple[Reports, ...]:
         """New check results of all locations except `name`; waits for some time if there are none yet.
@@ -277,8 +276,13 @@ class RemoteNode:
         return await self._request(self._http, KNOWN_DEMAND, "POST", "/demand", content=content, headers=JSON_CONTENT)
 
     async def _request(self, http: HttpConnection, shape: TypeAdapter[T], method: str, path: str, **options: Any) -> T:
-        response = await in_daemon_thread(partial(http.request, method, f"/v1/replication{path}", **options))
+        response = await _ask(partial(http.request, method, f"/v1/replication{path}", **options))
         try:
             return shape.validate_json(response.content)
         except ValidationError as error:
             raise NotTrunkline(Reason("not_a_node_to_follow", url=shown_url(self.url), error=str(error))) from None
+
+
+async def _ask(request: Callable[[], T]) -> T:
+    """Makes a blocking request in a thread, within the limits for the responses of nodes."""
+    return await in_daemon_thread(FROM_NODE.call, request)

@@ -22,6 +22,7 @@ from trunkline.documents.sign_in import SignIn, is_provider_url
 from trunkline.errors import NotReady, Unauthorized, Unreachable
 from trunkline.reasons.reason import Reason, reason_of
 from trunkline.runtime.destinations import Destinations, shown_url
+from trunkline.runtime.limited_body import limit_body
 from trunkline.runtime.proxies import proxy_for
 from trunkline.runtime.trust import trusting_context
 
@@ -132,15 +133,15 @@ class Provider:
 
     async def _request(self, method: str, url: str, **options: Any) -> tuple[int, JsonObject]:
         """The status and the body of the response. The body is empty unless it is a JSON object."""
-        content = b""
         try:
             async with asyncio.timeout(TIMEOUT):
                 await self._require_permitted(httpx.URL(url).host)
                 async with self._client_for(url) as http, http.stream(method, url, **options) as response:
-                    async for chunk in response.aiter_bytes():
-                        content += chunk
-                        if len(content) > MAX_RESPONSE:
-                            return response.status_code, {}
+                    limit_body(response, MAX_RESPONSE)
+                    try:
+                        content = await response.aread()
+                    except httpx.DecodingError:
+                        content = b""
         except TimeoutError:
             raise NotReady(Reason("provider_silent", url=shown_url(url), seconds=int(TIMEOUT))) from None
         except (httpx.HTTPError, httpx.InvalidURL) as error:

@@ -17,11 +17,17 @@ from trunkline.client.tls import CLIENT_CERTIFICATE, tls_context
 from trunkline.errors import TrunklineError, Unauthorized, Unreachable
 from trunkline.reasons.reason import Reason
 from trunkline.replication.etcd.transaction import Item, Range, Result, Transaction, encoded, ranges_in, reads_of
+from trunkline.runtime.deadline import deadline
+from trunkline.runtime.limited_body import ACCEPTED_ENCODING, limit_body
 from trunkline.runtime.shielded import shielded
 from trunkline.runtime.threads import is_set_within
 
 TIMEOUT = 6.0
 """Seconds until etcd counts as unreachable. The election of a new leader takes about two seconds."""
+
+MAX_RESPONSE = 256 << 20
+"""The most bytes of a response. The largest real one has 100 values of 1 MB in Base64. A watch that has delivered so
+much ends, and is begun again."""
 
 NEXT_MEMBER_AFTER = 1.0
 """Seconds without a response after which the request is also sent to the next member."""
@@ -86,15 +92,17 @@ class _Response:
 
 
 class _Transport(httpx.AsyncHTTPTransport):
-    """Raises ConnectError if a member closes a connection as soon as it is made. AnyIO, which httpx uses, raises
-    AttributeError in that case."""
+    """Limits each response to MAX_RESPONSE. Raises ConnectError if a member closes a connection as soon as it is made.
+    AnyIO, which httpx uses, raises AttributeError in that case."""
 
     async def handle_async_request(self, request: httpx.Request) -> httpx.Response:
         """Sends a request."""
         try:
-            return await super().handle_async_request(request)
+            response = await super().handle_async_request(request)
         except AttributeError as error:
             raise httpx.ConnectError("the connection was closed at once") from error
+        limit_body(response, MAX_RESPONSE)
+        return response
 
 
 class EtcdClient:
@@ -103,7 +111,7 @@ class EtcdClient:
     def __init__(self, urls: Sequence[str], user: str = "", password: str = "") -> None:
         self.urls = tuple(urls)
         transport = _Transport(verify=_tls_verification(urls), trust_env=False)
-        self._http = httpx.AsyncClient(timeout=TIMEOUT, transport=transport)
+        self._http = httpx.AsyncClient(timeout=TIMEOUT, transport=transport, headers=ACCEPTED_ENCODING)
         self._login = EtcdLogin(self._http, user, password)
         self._last_member = 0
         """The index in `urls` of the member that last responded successfully."""
@@ -325,7 +333,9 @@ class EtcdLogin:
             login.exception()  # marks an error as retrieved, so asyncio does not log it; the waiting requests raise it
 
     async def _log_in(self, url: str) -> None:
-        response = await self._http.post(f"{url}/v3/auth/authenticate", json=self._account)
+        """It outlives the requests that wait for it, so it has a time limit of its own."""
+        async with deadline(TIMEOUT, lambda: httpx.ReadTimeout("the login takes too long")):
+            response = await self._http.post(f"{url}/v3/auth/authenticate", json=self._account)
         body = _json_of(response)
         message = body.get("message", "")
         if body.get("code") == INVALID_ARGUMENT:
@@ -367,12 +377,12 @@ class EtcdWatch:
         if since < self._last_since:
             await self.close()  # etcd has lost data, so the changes that the watch has reported no longer count
         self._last_since = since
-        deadline = time.monotonic() + within
-        while self._changed < since and time.monotonic() < deadline:
+        ends = time.monotonic() + within
+        while self._changed < since and time.monotonic() < ends:
             self._event.clear()
             if self._following is None:
                 self._following = asyncio.create_task(self._follow(since))
-            if await is_set_within(self._event, min(deadline - time.monotonic(), POLL_INTERVAL)):
+            if await is_set_within(self._event, min(ends - time.monotonic(), POLL_INTERVAL)):
                 continue
             item = await self._etcd.get(self._key)
             last_known_change = since - 1
