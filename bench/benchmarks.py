@@ -79,6 +79,10 @@ BENCHMARKS = {
         "from the export of 1,000 names to a comparison with PowerDNS; fails unless it finds just what was planted",
         "python -m changes.moving",
     ),
+    "oversized": Benchmark(
+        "files and requests beyond the limits, and an endless webhook; fails above 3 s of CPU time, or 10 MiB",
+        "python -m scale.oversized",
+    ),
     "patches": Benchmark(
         "the CPU time and memory that each patch of a library saves; --instructions needs valgrind",
         "python -m startup.patches",

@@ -9,19 +9,23 @@ from typing import Any
 
 from pydantic import TypeAdapter
 
+from trunkline.alerts.attempt import READ_LIMIT as ALERT_LIMIT
 from trunkline.api import activity, pagination
 from trunkline.checks.agent_protocol import MAX_REPORTS
 from trunkline.console.line_table import MAX_FILE_SIZE
-from trunkline.control.transfers.exchange import MAX_MEGABYTES
+from trunkline.control.sign_in import provider
+from trunkline.control.transfers.exchange import MAX_MEGABYTES, TRANSFER_TIMEOUT
 from trunkline.documents.document import Name
-from trunkline.documents.reading import text_length, yaml_text
+from trunkline.documents.reading import read, text_length, yaml_text
 from trunkline.documents.validation.check import MAX_LIST_LENGTH
 from trunkline.documents.zones import reader, records
 from trunkline.importers.by_line import sheet_limits
 from trunkline.line_tables.formats import text
 from trunkline.line_tables.formats.format import MAX_ROWS
 from trunkline.lines.layer import MAX_DISTINCT_FACTS
+from trunkline.replication.etcd import client as etcd
 from trunkline.results.line_table import MAX_FILE_BYTES
+from trunkline.runtime.read_limit import FROM_NODE
 
 ENGINE = Path(__file__).parents[1] / "engine" / "src"
 BOUNDS = ("ge", "gt", "le", "min_length", "max_length")
@@ -81,20 +85,22 @@ def limits() -> Iterator[str]:
 def _tables() -> dict[str, dict[str, float | str]]:
     return {
         "Configuration": {
-            "a file, or the body of a request": f"{text_length.MAX_BODY >> 20} MiB",
+            "a file or the body of a request, also after expansion": f"{text_length.MAX_BODY >> 20} MiB",
             "characters of an object's name": TypeAdapter(Name).json_schema()["maxLength"],
             "characters of a value without a limit of its own": text_length.MAX_VALUE,
             "levels of lists and mappings in YAML": yaml_text.MAX_DEPTH,
             "values that aliases repeat in one YAML file": yaml_text.MAX_REPEATED,
+            "problems after which reading stops": read.MAX_PROBLEMS,
             "pools of an access domain, or addresses of a pool, whatever the settings allow": MAX_LIST_LENGTH,
         },
         "Zones": {
             "bytes of a domain name (RFC 1035)": 255,
             "bytes of a label (RFC 1035)": 63,
             "bytes of a record set": records.MAX_SET_SIZE,
+            "characters of a line or a record in a zone file": text_length.MAX_VALUE,
             "records in a zone file": reader.MAX_RECORDS,
+            "problems after which reading a zone file stops": reader.MAX_PROBLEMS,
             "`$INCLUDE` in a zone file": reader.MAX_INCLUDES,
-            "a transfer from a primary server": f"{MAX_MEGABYTES} MB",
         },
         "Exports of other providers": {
             "a file": f"{text_length.MAX_BODY >> 20} MiB",
@@ -118,6 +124,16 @@ def _tables() -> dict[str, dict[str, float | str]]:
             "lines of a text, including comments": text.MAX_LINES,
             "bytes of one line": text.MAX_LINE_BYTES - 1,
             "different combinations of values in a layer": MAX_DISTINCT_FACTS,
+        },
+        "Responses of other programs": {
+            "bytes that are used of a response to an alert": ALERT_LIMIT.body_bytes,
+            "bytes that a connection for an alert may deliver": 2 * ALERT_LIMIT.body_bytes,
+            "seconds of such a connection": ALERT_LIMIT.seconds,
+            "a response of the identity provider": f"{provider.MAX_RESPONSE >> 20} MiB in {provider.TIMEOUT:g} s",
+            "a response of etcd": f"{etcd.MAX_RESPONSE >> 20} MiB in {etcd.TIMEOUT:g} s",
+            "a transfer from a primary server": f"{MAX_MEGABYTES} MB in {TRANSFER_TIMEOUT:g} s",
+            "a node's response to a node or an agent": f"{FROM_NODE.body_bytes >> 30} GiB",
+            "its seconds": f"{FROM_NODE.seconds:g}, and 1 for each {number(FROM_NODE.slowest_rate)} bytes",
         },
         "HTTP API": {
             "entries in one page of a list": pagination.MAX_LIMIT,
