@@ -5,6 +5,7 @@ import pytest
 from tests.support import given
 from trunkline.control.lookup import find_keys
 from trunkline.control.other_ways import OtherWays
+from trunkline.documents.pool import Override
 from trunkline.documents.servers import Servers
 from trunkline.errors import DocumentError
 from trunkline.health.resolution import NOTHING_RESOLVED
@@ -67,6 +68,7 @@ def test_a_drain_of_a_half_named_server_names_the_other_version(label):
         given.pool("six", ["first", "second"], type="IPv6"),
         given.domain(pools=["four"]),
         given.domain(pools=["six"], type="AAAA"),
+        Override(name="a0", state="drain", reason="disks"),
     )
     (gap,) = OtherWays(config, NOTHING_RESOLVED).gaps("a0")
     assert "IPv6 are unchanged: first " in gap.because

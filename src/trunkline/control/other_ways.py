@@ -6,11 +6,13 @@ import time
 from collections import defaultdict, deque
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cached_property
+from typing import NamedTuple
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.documents.drains.overlapping_drains import drains_of
 from trunkline.documents.pool import Address
+from trunkline.documents.servers import Server
 from trunkline.documents.sites import Site
 from trunkline.documents.zones.zone import Zone
 from trunkline.health.resolution import Resolutions
@@ -19,10 +21,17 @@ from trunkline.reasons.shell import shell_arguments
 from trunkline.results.status import DrainGap, GapKind
 
 MAX_NAMED_RECORDS = 5
-"""The most records that a gap lists by name."""
+"""The most records or addresses that a gap lists by name."""
 
 _OTHER_VERSION = {"IPv4": ("IPv6", "AAAA"), "IPv6": ("IPv4", "A")}
 """For each IP version: the other, and its record type."""
+
+
+class _Rest(NamedTuple):
+    """The addresses in use that still lead to a server, and the names of their servers."""
+
+    addresses: tuple[str, ...]
+    servers: Sequence[str]
 
 
 class OtherWays:
@@ -37,37 +46,59 @@ class OtherWays:
                 self._addresses[target].append(address.name)
         self._gaps: dict[str, tuple[DrainGap, ...]] = {}
         self._left_out: dict[Site, list[str]] = {}
+        self._rests: dict[Server, _Rest] = {}
+        self._records_to: dict[frozenset[str], list[str]] = {}
 
     def is_for(self, config: Config, resolutions: Resolutions) -> bool:
         """Whether it was made from these objects."""
         return self._config is config and self._resolutions is resolutions
 
     def gaps(self, name: str) -> tuple[DrainGap, ...]:
-        """What a drain of this address leaves in the answers."""
+        """What the drain of this address leaves in the answers."""
+        return *self._gap_of_server(name, MAX_NAMED_RECORDS), *self._own_gaps(name)
+
+    def gaps_of_all(self, names: Iterable[str]) -> Iterator[tuple[str, DrainGap]]:
+        """The gaps of several drained addresses. The rest of a server is named once, but completely."""
+        for first, *others in self._config.servers.grouped(names).values():
+            yield from ((first, gap) for gap in self._gap_of_server(first, None))
+            yield from ((name, gap) for name in (first, *others) for gap in self._own_gaps(name))
+
+    def sharing(self, server: Server) -> set[str]:
+        """The addresses that lead to a server."""
+        targets = {target for address in server.addresses for target in self._targets(address)}
+        return {name for target in targets for name in self._addresses[target]}
+
+    def _rest_of(self, server: Server) -> _Rest:
+        if server not in self._rests:
+            in_use = tuple(sorted(filter(self._is_in_use, self.sharing(server))))
+            self._rests[server] = _Rest(in_use, self._config.servers.names(in_use))
+        return self._rests[server]
+
+    def _gap_of_server(self, name: str, max_named: int | None) -> Iterator[DrainGap]:
+        servers = self._config.servers
+        server = servers.of(name)
+        rest = self._rest_of(server)
+        if not rest.addresses:
+            return
+        named = rest.addresses[:max_named]
+        more = len(rest.addresses) - len(named) or None
+        arguments = rest.servers if server.is_named or more else named
+        command = f"trunkline drain --reason '…' {shell_arguments(*arguments)}"
+        if server.is_named:
+            reason = Reason("drain_same_server", server=server.name, names=named, more=more, command=command)
+            yield DrainGap.of(GapKind.UNCERTAIN, servers.retitled(reason))
+        else:
+            endpoint = self._config.addresses[name].endpoint
+            reason = Reason("drain_same_endpoint", endpoint=endpoint, names=named, more=more, command=command)
+            yield DrainGap.of(GapKind.UNCERTAIN, reason)
+
+    def _own_gaps(self, name: str) -> tuple[DrainGap, ...]:
         if name not in self._gaps:
             self._gaps[name] = tuple(self._find_gaps(name))
         return *self._gaps[name], *self._gaps_of_site(name)
 
-    def sharing(self, name: str) -> set[str]:
-        """The other addresses that lead to the server of this one."""
-        addresses = self._config.servers.of(name).addresses
-        targets = {target for address in addresses for target in self._targets(address)}
-        return {other for target in targets for other in self._addresses[target]} - {name}
-
     def _find_gaps(self, name: str) -> Iterator[DrainGap]:
         address = self._config.addresses[name]
-        targets = self._targets(address)
-        servers = self._config.servers
-        server = servers.of(name)
-        if in_use := tuple(sorted(filter(self._is_in_use, self.sharing(name)))):
-            arguments = servers.names(in_use) if server.is_named else in_use
-            command = f"trunkline drain --reason '…' {shell_arguments(*arguments)}"
-            reason = Reason("drain_same_endpoint", endpoint=address.endpoint, names=in_use, command=command)
-            if server.is_named:
-                reason = servers.retitled(
-                    Reason("drain_same_server", server=server.name, names=in_use, command=command)
-                )
-            yield DrainGap.of(GapKind.UNCERTAIN, reason)
         if untouched := self._of_other_version(address):
             named = tuple(untouched[:MAX_NAMED_RECORDS])
             more = len(untouched) - len(named) or None
@@ -75,11 +106,16 @@ class OtherWays:
             yield DrainGap.of(GapKind.RECORDS, Reason("drain_one_version", version=version, names=named, more=more))
         if zones := self._copied_zones(name):
             yield DrainGap.of(GapKind.UNCERTAIN, Reason("drain_not_in_copies", zones=zones, name=name))
-        if records := [name for name, data in self._records if not targets.isdisjoint(data)]:
+        if records := self._records_of(frozenset(self._targets(address))):
             named = tuple(records[:MAX_NAMED_RECORDS])
             more = len(records) - len(named) or None
             reason = Reason("drain_static_records", endpoint=address.endpoint, names=named, more=more)
             yield DrainGap.of(GapKind.RECORDS, reason)
+
+    def _records_of(self, targets: frozenset[str]) -> list[str]:
+        if targets not in self._records_to:
+            self._records_to[targets] = [name for name, data in self._records if not targets.isdisjoint(data)]
+        return self._records_to[targets]
 
     @cached_property
     def _records(self) -> list[tuple[str, set[str]]]:
@@ -108,13 +144,13 @@ class OtherWays:
         if address.type not in _OTHER_VERSION:
             return []
         version, record_type = _OTHER_VERSION[address.type]
-        if version in config.servers.of(address.name).types.values():
+        if version in config.servers.of(address.name).endpoints:
             return []
         twins = (config.access_domains.get(f"{domain.name}/{record_type}") for domain in self._domains_of(address.name))
         pools = {ref.pool for twin in twins if twin and twin.enabled for ref in twin.pools}
         members = (config.addresses[ref.address] for pool in pools for ref in config.pools[pool].addresses)
         names = sorted({member.name for member in members if member.enabled and member.type == version})
-        names = [name for name in names if address.type not in config.servers.of(name).types.values()]
+        names = [name for name in names if address.type not in config.servers.of(name).endpoints]
         return [] if any(map(self._is_taken_out, names)) else names
 
     def _targets(self, address: Address) -> set[str]:
@@ -135,10 +171,13 @@ class OtherWays:
         domains = (self._config.access_domains[key] for kind, key in dependents if kind == AccessDomain.kind)
         return [domain for domain in domains if domain.enabled]
 
+    @cached_property
+    def _has_copies(self) -> bool:
+        return any(zone.secondaries for zone in self._config.zones.values())
+
     def _copied_zones(self, name: str) -> tuple[str, ...]:
         """The zones with secondary servers in which the address is used."""
-        has_copies = any(zone.secondaries for zone in self._config.zones.values())
-        if not (has_copies and self._config.addresses[name].enabled):
+        if not (self._has_copies and self._config.addresses[name].enabled):
             return ()
         zones = (self._config.zone_of(domain.name) for domain in self._domains_of(name))
         return tuple(sorted({zone.name for zone in zones if zone and zone.secondaries}))

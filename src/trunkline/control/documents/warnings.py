@@ -162,6 +162,5 @@ def warn_of_other_ways(
     drained = [name for name in names if config.overrides[name].state == "drain" and name in config.addresses]
     if not drained:
         return
-    ways = OtherWays(config, resolutions)
-    for name in drained:
-        yield from (Problem(f"{Override.kind} {name}", "", gap.reason) for gap in ways.gaps(name))
+    for name, gap in OtherWays(config, resolutions).gaps_of_all(drained):
+        yield Problem(f"{Override.kind} {name}", "", gap.reason)
