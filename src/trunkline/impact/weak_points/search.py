@@ -4,7 +4,7 @@ unnoticed. The search is a generator of short steps, so that its caller can paus
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Callable, Collection, Container, Hashable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Container, Hashable, Iterable, Iterator, Mapping, Sequence, Set
 from dataclasses import dataclass
 from itertools import combinations
 from math import comb
@@ -30,8 +30,8 @@ MAX_CACHED_TRIALS = 5000
 
 Steps = Iterator[None]
 
-Buckets = Mapping[tuple[Layout, tuple[int | None, ...]], Sequence[Group]]
-"""Groups by their layout and by the positions that the failing addresses have in it."""
+Buckets = Mapping[tuple[Layout, tuple[tuple[int, str], ...]], Sequence[Group]]
+"""Groups by their layout, and by the position and name of each failing address that they have."""
 
 
 @dataclass(frozen=True)
@@ -233,7 +233,7 @@ class Search:
             if is_single and failure.kind != "pool" and failure.name not in self._server_members:
                 self._note_unnoticed(failure)
             return
-        addresses = tuple(statuses)
+        addresses = statuses.keys()
         is_split = is_known_path and statuses[failure.name].is_split
         known_gains = self.overloads.path_gains(failure.name, statuses[failure.name]) if is_split else None
         if known_gains:
@@ -243,8 +243,8 @@ class Search:
             gains = Gains()
             buckets = self._buckets(failures, addresses)
         trials = []
-        for (layout, positions), groups in buckets.items():
-            trial = self._trial(layout, _by_position(positions, statuses.values()))
+        for (layout, failing), groups in buckets.items():
+            trial = self._trial(layout, {position: statuses[name] for position, name in failing})
             trials.append((trial, groups))
             if self.overloads.is_possible:
                 gains.add(trial, groups)
@@ -263,7 +263,7 @@ class Search:
             self._trials[key] = layout.trial(statuses)
         return self._trials[key]
 
-    def _buckets(self, failures: Sequence[Failure], addresses: tuple[str, ...]) -> Buckets:
+    def _buckets(self, failures: Sequence[Failure], addresses: Set[str]) -> Buckets:
         """The groups that must be decided again if these addresses fail."""
         if len(addresses) == 1:
             (name,) = addresses
@@ -343,8 +343,7 @@ class Search:
         cause = self._why_unnoticed(failure)
         affected_groups: list[Group] = []
         queries = 0.0
-        for (layout, (position,)), groups in self._buckets([failure], (name,)).items():
-            assert position is not None
+        for (layout, ((position, _),)), groups in self._buckets([failure], {name}).items():
             views = layout.healthy.views_served_by(position)
             if failure.line:
                 views = [view for view in views if failure.line in view]
@@ -384,16 +383,15 @@ def _simplest_first(pair: Sequence[Failure]) -> int:
     return sum(failure.kind != "server" for failure in pair)
 
 
-def _into_buckets(groups: Iterable[Group], addresses: Sequence[str]) -> Buckets:
-    buckets: defaultdict[tuple[Layout, tuple[int | None, ...]], list[Group]] = defaultdict(list)
+def _into_buckets(groups: Iterable[Group], addresses: Set[str]) -> Buckets:
+    """A server may have thousands of addresses, and so may a group. Only the fewer of them are searched."""
+    buckets: defaultdict[tuple[Layout, tuple[tuple[int, str], ...]], list[Group]] = defaultdict(list)
     for group in groups:
-        buckets[group.layout, tuple(map(group.positions.get, addresses))].append(group)
+        positions = group.positions
+        names = addresses if len(addresses) < len(positions) else positions
+        failing = tuple([(positions[name], name) for name in names if name in positions and name in addresses])
+        buckets[group.layout, failing].append(group)
     return buckets
-
-
-def _by_position(positions: Iterable[int | None], statuses: Iterable[Status]) -> dict[int, Status]:
-    """Each status by the position of its address. Addresses without a position are left out."""
-    return {position: status for position, status in zip(positions, statuses, strict=True) if position is not None}
 
 
 def _queries_from(group: Group, trial: Trial, views: Collection[View]) -> float:
