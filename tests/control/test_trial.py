@@ -487,3 +487,18 @@ async def test_a_server_that_returns_is_tried_for_the_names_that_have_left_it(co
     moving = given.domain(PAY, ["Web"], public_names=[PAY], fail_over_alone=True)
     async with company({(FIRST, PAY): status}, disabled, moving, given.left_addresses(FIRST, f"{PAY}/A")) as (node, _):
         assert bool((await plan(node, [address("first", FIRST)])).harm) == is_harm
+
+
+async def test_a_write_is_foreseen_and_compared_once_although_its_trial_interrupts_it(company, monkeypatch):
+    calls = []
+
+    def count(owner, name):
+        original = getattr(owner, name)
+        monkeypatch.setattr(owner, name, lambda *arguments: calls.append(name) or original(*arguments))
+
+    async with company({}) as (node, servers):
+        count(planning, "forecast")
+        count(trial.Comparison, "_derive_pages")
+        await request(node, guarded([given.override("first", "drain")]))
+        assert servers.asked
+        assert calls == ["forecast", "_derive_pages"]

@@ -9,6 +9,7 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Sequence
 from dataclasses import replace
+from functools import partial
 from typing import NamedTuple
 
 from trunkline.control.documents.change import ConfigChange, Consent
@@ -27,6 +28,7 @@ from trunkline.impact.present import Present
 from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason, several
 from trunkline.results.harm import Harm
+from trunkline.runtime.memory import Latest
 
 MAX_TRIAL_ROUNDS = 3
 """How often a trial looks for its requests: a write that passes it meanwhile may call for further ones."""
@@ -61,6 +63,8 @@ class Guard:
         self._trial = Trial(node, change, principal)
         self._rounds = 0
         self._looked_up: Present | None = None
+        self._forecast = Latest[tuple[Present, Sequence[Transition]]]()
+        """It still holds after a trial during which neither the configuration nor the answers have changed."""
         self.foreseen: Foreseen | None = None
         """Of the latest attempt. None if that is harmless whatever the configuration and the health of servers."""
 
@@ -83,7 +87,8 @@ class Guard:
             present = replace(present, new_hosts=self._looked_up.new_hosts, parent_has_ds=self._looked_up.parent_has_ds)
         elif needs_lookups(present, prepared):
             raise NeedsTrial(prepared)
-        present, transitions = foresee(present, prepared)
+        basis = prepared.before, present.state, present.waiting, present.lost_pages
+        present, transitions = self._forecast.of(basis, partial(foresee, present, prepared))
         findings = self._trial.judge(transitions, may_ask=self._rounds < MAX_TRIAL_ROUNDS)
         if findings is None:
             raise NeedsTrial(prepared, transitions)

@@ -28,6 +28,7 @@ from trunkline.impact.trial.findings import Findings
 from trunkline.impact.trial.responses import Request, Result
 from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason, reason_of
+from trunkline.runtime.memory import Latest
 
 MAX_REQUESTS = 128
 """The most distinct requests of one trial, besides those for comparison. One that fails is sent a second time.
@@ -63,6 +64,7 @@ class Trial:
         self._requests_left = MAX_REQUESTS
         self._may_connect = principal.role is not Role.VIEWER
         self._results: dict[Request, Result] = {}
+        self._comparisons = Latest[list[Comparison]]()
         self._sent: dict[Request, asyncio.Task[None]] = {}
         self._only_connected: dict[Request, Reason] = {}
         self._pauses: defaultdict[str, asyncio.Lock] = defaultdict(asyncio.Lock)
@@ -116,7 +118,10 @@ class Trial:
         return {(request.page.name, request.endpoint): result for request, result in responses if request.page}
 
     def _compare(self, transitions: Sequence[Transition]) -> list[Comparison]:
-        return [Comparison(step, self._watched, self._results) for step in transitions]
+        """A write is judged before and after its requests, usually with the same transitions."""
+        return self._comparisons.of(
+            (transitions,), lambda: [Comparison(step, self._watched, self._results) for step in transitions]
+        )
 
     def _findings_of(self, comparisons: Sequence[Comparison]) -> Findings:
         findings = Findings(self._node.place)
