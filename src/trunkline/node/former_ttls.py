@@ -9,6 +9,7 @@ from typing import NamedTuple
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, differences
 from trunkline.documents.pool import Address, Pool
+from trunkline.runtime.memory import Latest
 
 
 class FormerTtl(NamedTuple):
@@ -33,6 +34,7 @@ class FormerTtls:
 
     def __init__(self) -> None:
         self._config = Config()
+        self._present = Latest[Mapping[str, int]]()
         self._former: Mapping[str, FormerTtl] = {}
         self._before_start: Mapping[str, int] = {}
 
@@ -46,7 +48,11 @@ class FormerTtls:
 
     def saved(self) -> SavedTtls:
         """What to save; may be called from another thread."""
-        present = self._before_start or _longest_ttls(self._config.access_domains.values(), self._config)
+        config = self._config
+        basis = config.access_domains, config.pools, config.addresses
+        present = self._before_start or self._present.of(
+            basis, lambda: _longest_ttls(config.access_domains.values(), config)
+        )
         return SavedTtls(self._former, present)
 
     def note(self, config: Config, now: float) -> None:

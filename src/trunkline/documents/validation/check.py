@@ -23,6 +23,7 @@ from trunkline.documents.field_problem import (
     missing,
     run_rule,
 )
+from trunkline.documents.kind_names import OPERATIONS
 from trunkline.documents.line import CustomLine
 from trunkline.documents.line_names import is_state
 from trunkline.documents.maintenance import Maintenance
@@ -335,7 +336,7 @@ def _affected(config: Config, changed: Collection[Key] | None) -> Iterable[Docum
     if changed is None or any(kind in KINDS_AFFECTING_ALL for kind, _ in changed):
         return config.documents.values()
     keys = set(changed)
-    affected = config.dependents(keys)
+    affected = keys | config.dependents(key for key in keys if key[0] not in OPERATIONS)  # no rule reads those
     for key in keys:
         if key in config.documents:
             affected.update(_neighbours(config.documents[key]))

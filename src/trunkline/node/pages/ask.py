@@ -149,11 +149,11 @@ class PageRequests(Loop):
             """A drained server is asked only to see a repair."""
             if visit in self.running:
                 return False
-            check = sign_of_life(visit)
-            if check and (self.counts.is_candidate(visit) or visit in faulty or self.counts.is_left(visit)):
+            is_candidate = self.counts.is_candidate(visit)
+            if (is_candidate or visit in faulty or self.counts.is_left(visit)) and sign_of_life(visit):
                 return True
             self.counts.interrupt(visit)
-            if not self.counts.is_candidate(visit):
+            if not is_candidate:
                 faults.unused_at[visit] = now
             if self._is_up_only_elsewhere(visit.task):
                 faults.obstacles[visit] = Reason("no_passed_check")
