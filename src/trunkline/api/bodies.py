@@ -26,6 +26,7 @@ from trunkline.documents.zones.zone_file import keep_fields, read_zone_file
 from trunkline.errors import BadRequest, Problem
 from trunkline.node.store_session import StoreSession
 from trunkline.reasons.reason import Reason
+from trunkline.results.documents import Plan
 
 T = TypeVar("T")
 
@@ -206,7 +207,10 @@ def encode_in_parts(value: Any) -> bytes:
     for number, field in enumerate(fields(value)):
         body.write(b'%b"%b":' % (b"," if number else b"", field.name.encode()))
         member = getattr(value, field.name)
-        body.writelines(json_list(_batches(member)) if isinstance(member, tuple) else [encode(member, type(member))])
+        if isinstance(member, tuple):
+            body.writelines(json_list(_batches(member)))
+        else:
+            body.write(encode_in_parts(member) if isinstance(member, Plan) else encode(member, type(member)))
     body.write(b"}")
     return body.getvalue()
 

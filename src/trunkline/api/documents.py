@@ -154,9 +154,11 @@ async def apply_documents(
     """Objects that are not sent stay as they are, unless `prune` is set. Exported overrides, silences and one-time
     maintenance beside other objects are left out with a warning, unless their address is created too; to write them,
     omit their field `by`. To restore a value from before a change by hand is harm. With the header `Trunkline-By-Hand`,
-    this request is such a change itself, and so is the PUT or DELETE of an object. Other writes always are."""
+    this request is such a change itself, and so is the PUT or DELETE of an object. Other writes always are. With the
+    header `Prefer: plan`, the result has a field `plan`, which is made after the write."""
     with operation(), gc_paused():
         change = await _read_apply(request.http, request.node, request.caller, teams, prune=prune)
+        change = replace(change, wants_plan=request.http.headers.get("prefer") == "plan")
         result = await request.submit(change, Precondition(store_revision=expected))
         return await respond_in_parts(result, etag=result.revision)
 

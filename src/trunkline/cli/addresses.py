@@ -22,7 +22,7 @@ from trunkline.cli.output import Output, count, first_names, with_count
 from trunkline.cli.spaced_names import address_names
 from trunkline.cli.titles import name_of
 from trunkline.client import Client
-from trunkline.client.drains import apply_orders
+from trunkline.client.drains import apply_orders, for_each
 from trunkline.documents.values.ip_text import is_address
 from trunkline.errors import DocumentError, NotFound, NotReady, TrunklineError
 from trunkline.reasons.reason import reason_of
@@ -69,28 +69,17 @@ def read_tag(text: str) -> str:
     return text.strip()
 
 
-def plan_overrides(client: Client, addresses: Iterable[str], state: str, reason: str, duration: str | None) -> Plan:
+def plan_overrides(client: Client, addresses: Sequence[str], state: str, reason: str, duration: str | None) -> Plan:
     """What `put_overrides` would change. Raises the same errors as `put_overrides`."""
-    return client.plan([override_document(name, state, reason, duration, time.time()) for name in addresses])
+    return client.plan(for_each(addresses, override_document(addresses[0], state, reason, duration, time.time())))
 
 
 def put_overrides(
-    client: Client,
-    addresses: Iterable[str],
-    state: str,
-    reason: str,
-    duration: str | None,
-    *,
-    alert: bool = False,
-    tag: str | None = None,
-    for_site: bool = False,
+    client: Client, addresses: Sequence[str], state: str, reason: str, duration: str | None
 ) -> ApplyResult:
     """Writes the overrides of these addresses in one revision."""
-    now = client.node_time()
-    overrides = (override_document(name, state, reason, duration, now) for name in addresses)
-    options = {"alert": alert, "tag": tag, "for_site": for_site}
-    documents = [override.model_copy(update=options) for override in overrides]
-    return apply_orders(client, documents, why=reason)
+    override = override_document(addresses[0], state, reason, duration, client.node_time())
+    return apply_orders(client, for_each(addresses, override), why=reason)
 
 
 def override_document(
@@ -301,14 +290,14 @@ def _names_meant_by(client: Client, text: str) -> Sequence[str]:
             print_error(
                 f"{text} is the endpoint of {len(names)} addresses, and means all of them: {first_names(names, 2)}"
             )
-        _warn_of_same_endpoint(client, text, names)
+            _warn_of_same_endpoint(client, text, set(names))
         return names
     if LIKE_ENDPOINT.search(text):
         _warn_of_same_endpoint(client, text, [name])
     return [name]
 
 
-def _warn_of_same_endpoint(client: Client, text: str, names: Sequence[str]) -> None:
+def _warn_of_same_endpoint(client: Client, text: str, names: Collection[str]) -> None:
     """Warns if `text` means only the addresses with these names, although it is the endpoint of others too."""
     bodies = client.list("address", contains=text).body
     if others := [body["name"] for body in bodies if body["endpoint"] == text and body["name"] not in names]:

@@ -56,13 +56,18 @@ def confirm_harm(
         yield confirmed
 
 
+def guard_of(consent: Consent, confirmed: Harm | None = None) -> AbstractContextManager[None]:
+    """A write in this block raises HarmRefused if it does other harm than the user has confirmed."""
+    from trunkline.client.harm import accepting_harm, refusing_harm  # slow to import
+
+    return accepting_harm() if consent.accepts_all else refusing_harm(confirmed, accept_loss=consent.names)
+
+
 @contextmanager
 def guarded(consent: Consent, confirmed: Harm | None = None) -> Iterator[None]:
     """Ends the command if the node finds that a write in this block does other harm than the user has confirmed."""
-    from trunkline.client.harm import accepting_harm, refusing_harm  # slow to import
-
     try:
-        with accepting_harm() if consent.accepts_all else refusing_harm(confirmed, accept_loss=consent.names):
+        with guard_of(consent, confirmed):
             yield
     except HarmRefused as error:
         if confirmed:

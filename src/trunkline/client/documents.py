@@ -208,6 +208,12 @@ class DocumentClient(HttpConnection):
         content = _json_content(documents, is_part=bool(teams))
         return self.write(results.documents.ApplyResult, "POST", "/v1/apply", query, **content)
 
+    def apply_with_plan(self, documents: Documents, *, why: str = "") -> results.documents.PlannedResult:
+        """Like `plan` and `apply`, but the write comes first."""
+        content = _json_content(documents, is_part=False)
+        content["headers"] = {**content.get("headers", {}), "Prefer": "plan"}
+        return self.write(results.documents.PlannedResult, "POST", "/v1/apply", {"why": why}, **content)
+
     def plan(self, documents: Documents, *, prune: bool = False, teams: Sequence[str] = ()) -> results.documents.Plan:
         """What `apply` would change, without a write."""
         query = {"prune": prune, "team": list(teams)}

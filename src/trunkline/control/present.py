@@ -28,5 +28,11 @@ async def read_present(node: Node) -> Present:
     """The answers, health checks and counted queries of a node now. Raises NotReady before the first publication."""
     present = present_without_queries(node)
     counted = await asyncio.to_thread(node.traffic.queries.read)
-    learned = await asyncio.to_thread(learned_capacities, present.state, counted, node.watches.stated_loads.utilisation)
-    return replace(present, counted=counted, learned=learned)
+    return await with_learned_capacities(replace(present, counted=counted), node)
+
+
+async def with_learned_capacities(present: Present, node: Node) -> Present:
+    """Adds the capacities that follow from the counted queries."""
+    utilisation = node.watches.stated_loads.utilisation
+    learned = await asyncio.to_thread(learned_capacities, present.state, present.counted, utilisation)
+    return replace(present, learned=learned)

@@ -177,6 +177,13 @@ class ApplyResult(_Warned):
 
 
 @dataclass(frozen=True)
+class PlannedResult(ApplyResult):
+    """A result with the plan that the write has carried out. It has none if nothing was written."""
+
+    plan: Plan | None = None
+
+
+@dataclass(frozen=True)
 class RecordedChange:
     """An object before and after a write.
 

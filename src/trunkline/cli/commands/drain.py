@@ -7,7 +7,7 @@ import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from functools import partial
-from typing import TYPE_CHECKING, Annotated
+from typing import TYPE_CHECKING, Annotated, TypeVar
 
 import typer
 from rich.text import Text
@@ -20,7 +20,6 @@ from trunkline.cli.addresses import (
     Selection,
     Sites,
     override_document,
-    put_overrides,
     read_tag,
     select_addresses,
     statuses_of,
@@ -28,7 +27,7 @@ from trunkline.cli.addresses import (
 from trunkline.cli.change_output import print_warnings
 from trunkline.cli.consent import Consent
 from trunkline.cli.errors import DRAIN_UNCERTAIN, print_error
-from trunkline.cli.harm import confirm_harm, previewing, print_harm
+from trunkline.cli.harm import confirm_harm, guard_of, previewing, print_harm
 from trunkline.cli.hints import hint
 from trunkline.cli.node_client import NodeClient
 from trunkline.cli.options import DryRun, read_duration
@@ -38,9 +37,9 @@ from trunkline.cli.schedule import At, Repeats, TimeZone, describe_schedule, rea
 from trunkline.cli.session import Session
 from trunkline.cli.tables import describe_other_drain
 from trunkline.client import Client, accepting_harm
-from trunkline.client.drains import DrainPreview, apply_orders, preview_drain
+from trunkline.client.drains import DrainPreview, apply_orders, for_each, preview_drain
 from trunkline.documents.drains.drain_tags import SITE_TAG, given_tag
-from trunkline.errors import Conflict, NotReady, Problem
+from trunkline.errors import Conflict, HarmRefused, NotReady, Problem
 from trunkline.reasons.reason import Reason, several
 from trunkline.reasons.shell import shell_word
 
@@ -50,6 +49,7 @@ if TYPE_CHECKING:
     from trunkline.results.harm import Harm
     from trunkline.results.status import OtherDrain, OverrideStatus
 
+R = TypeVar("R")
 
 COUNTDOWN_INTERVAL = 10.0
 """Seconds between two updates of the countdown."""
@@ -67,6 +67,10 @@ CACHE_MARGIN = 1.0
 """Seconds for which a resolver may use a record beyond its TTL, because it counts in whole seconds."""
 
 MAX_SIMILAR_GAPS = 3
+
+MAX_PREVIEWED_FIRST = 100
+"""A drain of more addresses is written before its plan is made, because that would double the time until users leave.
+If the node refuses it for harm, the plan comes first after all."""
 
 MAX_RETRIES = 10
 """How often maintenance is previewed again, because other writes came between its preview and its write."""
@@ -137,16 +141,31 @@ def drain(
     if dry_run:
         _print_dry_run(session, selection, schedule, make_preview())
         return
-    with _previewed(session, selection, schedule, make_preview, consent=consent, is_brief=wait) as shown:
-        shown_harm, shown_warnings = shown
-        if schedule:
+    previewed = partial(_previewed, session, selection, schedule, make_preview, consent=consent, is_brief=wait)
+    if schedule:
+        with previewed() as (_, shown_warnings):
             _plan_maintenance(session, selection, schedule, shown_warnings, consent)
-            return
-        earlier_overrides = _overrides(session.client, names)
-        for_site = bool(sites) and tag != SITE_TAG
-        result = put_overrides(
-            session.client, names, "drain", reason, duration, alert=alert, tag=tag, for_site=for_site
-        )
+        return
+
+    def write(apply: Callable[..., R]) -> tuple[Mapping[str, OverrideStatus], R]:
+        """Also returns the overrides before the write."""
+        earlier = _overrides(session.client, _with_override(session.client, names))
+        override = override_document(names[0], "drain", reason, duration, session.client.node_time(), tag)
+        override = override.model_copy(update={"alert": alert, "for_site": bool(sites) and tag != SITE_TAG})
+        return earlier, apply(for_each(names, override), why=reason)
+
+    result: ApplyResult | None = None
+    if len(names) > MAX_PREVIEWED_FIRST:
+        with suppress(HarmRefused, NotReady), guard_of(consent):
+            earlier_overrides, planned = write(session.client.apply_with_plan)
+            result = planned
+            shown_harm = None
+            shown_warnings = planned.plan.warnings if planned.plan else ()
+            if planned.plan:
+                _print_preview(session, selection, None, DrainPreview(planned.plan), is_brief=wait)
+    if result is None:
+        with previewed() as (shown_harm, shown_warnings):
+            earlier_overrides, result = write(session.client.apply)
     print_harm(result.harm, shown_harm)
     print_warnings(result, shown_warnings)
     is_told = result.harm and any(group.effect == "no_order" for group in result.harm.groups)
@@ -194,16 +213,22 @@ def _previewed(
         with accepting_harm():
             yield None, ()
         return
+    _print_preview(session, selection, schedule, preview, is_brief=is_brief)
+    with confirm_harm(lambda: make_preview().plan, consent, first=preview.plan) as confirmed:
+        if not confirmed:
+            print_harm(preview.plan.harm)
+        yield confirmed or preview.plan.harm, preview.plan.warnings
+
+
+def _print_preview(
+    session: Session, selection: Selection, schedule: Maintenance | None, preview: DrainPreview, *, is_brief: bool
+) -> None:
     if session.as_json:
         overloads = [load.warning for load in preview.plan.traffic.addresses if load.warning]
         for warning in (*preview.plan.further_warnings, *overloads):
             print_error(f"warning: {warning}")
     else:
         session.print(None, _render_preview(preview, selection, schedule, is_brief=is_brief))
-    with confirm_harm(lambda: make_preview().plan, consent, first=preview.plan) as confirmed:
-        if not confirmed:
-            print_harm(preview.plan.harm)
-        yield confirmed or preview.plan.harm, preview.plan.warnings
 
 
 def _render_preview(
@@ -321,7 +346,7 @@ def _write_maintenance(
     requires the revision that was previewed.
     """
     series = schedule.starting_with(schedule.upcoming)  # or the node would keep what an equal series has skipped
-    maintenances = [series.model_copy(update={"name": name}) for name in names]
+    maintenances = for_each(names, series)
     if not consent.refuses:
         return apply_orders(client, maintenances, why=schedule.reason)
 
@@ -354,6 +379,12 @@ def _plan_maintenance(
     else:
         lines.append(selection.hint("to cancel it", "trunkline undrain --planned"))
     session.print(result, lines)
+
+
+def _with_override(client: Client, names: Sequence[str]) -> list[str]:
+    """Those of the addresses that have an override. The statuses of thousands of others would delay a drain."""
+    overridden = {body["name"] for body in client.list("override").body}
+    return [name for name in names if name in overridden]
 
 
 def _overrides(client: Client, names: Sequence[str]) -> Mapping[str, OverrideStatus]:

@@ -146,7 +146,7 @@ def _run(client: Client, server: str, before: Situation, reason: str, duration: 
     revision = None
     moved: tuple[Moved, ...] = ()
     try:
-        result = put_overrides(client, before.endpoints, "down", reason, duration)
+        result = put_overrides(client, [*before.endpoints], "down", reason, duration)
         revision = result.revision
         print_warnings(result)
         published_after = time.monotonic() - monotonic_start

@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 import time
 from collections.abc import Iterable, Sequence
-from dataclasses import replace
+from dataclasses import fields, replace
 from operator import attrgetter
 
 from trunkline.control.delegation.parent_zone import parents_have_ds
@@ -47,7 +47,7 @@ from trunkline.impact.weak_points.created import WEAK_POINT_CODES, warn_of_weak_
 from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason
 from trunkline.results.answers import AnswerChange
-from trunkline.results.documents import ApplyResult, Plan
+from trunkline.results.documents import ApplyResult, Plan, PlannedResult
 from trunkline.results.traffic import Loads
 from trunkline.runtime.audit import audited
 from trunkline.snapshot.compile import Compiled
@@ -175,6 +175,8 @@ async def with_consequences(
     node: Node,
     trial: Trial,
     transitions: Sequence[Transition] = (),
+    *,
+    wants_plan: bool = False,
 ) -> ApplyResult:
     """The result of a write, with its trial, harm and side effects. `earlier` is the node before the write, if it
     answered then. `transitions` are those that were foreseen."""
@@ -188,7 +190,13 @@ async def with_consequences(
         warnings = with_side_effects(result.warnings, transitions)
         return replace(result, harm=harm, warnings=(*findings.warnings(), *warnings))
 
-    return await asyncio.to_thread(describe)
+    result = await asyncio.to_thread(describe)
+    if not (wants_plan and earlier):
+        return result
+    reports = node.monitoring.health.reports.copy()
+    carried_out = await asyncio.to_thread(_plan, earlier, prepared, Forecast(*transitions), Findings(), reports)
+    values = {field.name: getattr(result, field.name) for field in fields(result) if field.init}
+    return PlannedResult(**values, plan=carried_out)
 
 
 def _transitions_of_write(
