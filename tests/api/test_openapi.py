@@ -65,7 +65,7 @@ OTHERS = {
     "/v1/me", "/v1/logins",
     "/v1/logs/alerts", "/v1/logs/deliveries", "/v1/logs/switches", "/v1/logs/standings", "/v1/logs/tables",
     "/v1/logs/incidents", "/v1/logs/incidents/{id}", "/v1/availability", "/v1/incident-record", "/v1/servers/groups",
-    "/v1/logs/moments", "/v1/undo", "/v1/undrain", "/v1/plan/undrain",
+    "/v1/logs/moments", "/v1/undo", "/v1/undrain", "/v1/plan/undrain", "/v1/fail-back", "/v1/plan/fail-back",
     "/v1/servers", "/v1/servers/titles", "/v1/servers/add", "/v1/servers/change", "/v1/servers/remove",
     "/v1/plan/servers/add", "/v1/plan/servers/change", "/v1/plan/servers/remove",
     "/v1/servers/site", "/v1/servers/statuses", "/v1/servers/retire", "/v1/plan/servers/retire",

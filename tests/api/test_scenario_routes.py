@@ -33,7 +33,7 @@ def test_scenarios_are_listed_with_their_parameters(gtm: Client) -> None:
     assert [one.name for one in scenarios] == list(SCENARIOS)
     assert all(one.summary for one in scenarios)
     (standby,) = (one.parameters for one in scenarios if one.name == "active_standby")
-    assert standby["properties"]["sequence_mode"]["enum"] == ["preemptive", "non_preemptive"]
+    assert standby["properties"]["sequence_mode"]["enum"] == ["preemptive", "non_preemptive", "manual_failback"]
     assert "$ref" not in str(scenarios)
 
 

@@ -97,6 +97,7 @@ REFUSED: dict[str, tuple[str, Any]] = {
     "PATCH /access_domains/{name}": ("/access_domains/www.shop.example.com", {"ttl": 5}),
     "DELETE /access_domains/{name}": ("/access_domains/www.shop.example.com?with_unused=true", None),
     "POST /plan/access_domains": ("/plan/access_domains", {"keys": None, "ttl": 5}),
+    **{f"POST {path}": (f"{path}?name=www.example.org", None) for path in ("/fail-back", "/plan/fail-back")},
     "POST /undrain": ("/undrain", {"addresses": ["b2"]}),
     "POST /plan/undrain": ("/plan/undrain", {"addresses": ["b2"]}),
     **{f"POST {path}": (path, SHARING_OF_B) for path in ("/share", "/plan/share")},

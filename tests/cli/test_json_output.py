@@ -11,7 +11,7 @@ import typer
 
 from tests.cli.conftest import Run
 from tests.support.generated_files import write_xdb
-from tests.support.given import override
+from tests.support.given import domain, override
 from trunkline.cli.errors import TEST_FAILED
 from trunkline.client import Client
 from trunkline.documents.contact_group import ContactGroup
@@ -45,6 +45,7 @@ TYPED = [
     "silence server-mobile --reason known --for 2h",
     "unsilence server-unicom",
     "undrain server-unicom",
+    "fail-back db.example.com --to Telecom",
     "share --pools-of gtm.example.com",
     "unshare shop.example.com",
     "brake",
@@ -131,6 +132,9 @@ def test_a_command_prints_json(run_json: Any, gtm: Client, typed: str, request: 
     gtm.put(NOBODY)
     if "PORT" in typed:
         typed = typed.replace("PORT", request.getfixturevalue("refusing_port"))
+    if typed.startswith("fail-back"):
+        gtm.put(domain("db.example.com", ["Mobile", "Telecom"], policy="sequence", sequence_mode="manual_failback"))
+        gtm.put(override("server-telecom", "up"))
     if typed.startswith("unshare"):
         gtm.set_up("custom", {"name": "shop.example.com", "pools_of": "gtm.example.com"})
         gtm.apply([override(body["name"], "up") for body in gtm.list("address").body])

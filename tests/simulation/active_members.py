@@ -1,6 +1,7 @@
 """Random stories of a non-preemptive list, with restarts. `make simulation ACTIVE_MEMBERS=1` plays only these.
 
-Answers leave the active member only when it is down and another is up, and nodes in contact have the same one.
+Answers leave the active member only when it is down and another is up, and nodes in contact have the same one. With
+manual_failback, no node ever moves to an earlier member.
 """
 
 import argparse
@@ -20,6 +21,7 @@ from tests.simulation.play import play
 from tests.simulation.story import Story, loses_power, loses_uplink, site_loses_power, stops
 from tests.support import given
 from tests.support.in_process_node import FragileStore
+from trunkline.documents.active_members import moved_to
 from trunkline.documents.node_documents import ActiveMember
 from trunkline.errors import Conflict, StoreNotWritable, TrunklineError, Unreachable
 from trunkline.node.loops.active_members import ActiveMembers, SplitMembers
@@ -37,8 +39,10 @@ MISTAKES = {
         "trunkline.node.unwritten_changes.UnwrittenChange.is_failover": False,
         "trunkline.replication.unwritten_messages._stored_failovers": AsyncMock(return_value=[]),
     },
+    "reunion": {"trunkline.node.unwritten_changes.lead_of": lambda document, other: 0},
 }
-"""The fallback ignores the active member; a failover without the store is only in the memory of one node."""
+"""The fallback ignores the active member; a failover without the store is only in the memory of one node; with
+manual_failback, the stored or the latest failover counts, even if another has come further."""
 
 PRIMARY, STANDBY = server_of("mobile"), server_of("telecom")
 NODES = beside("mobile", "ns1", references="working"), beside("telecom", "ns2", references="working")
@@ -49,6 +53,8 @@ SETTLING = 45.0
 """Seconds in which the checks see a change, and the nodes connect again."""
 
 LONG_POLL = 5.0
+
+MANUAL = "manual_failback"
 
 SPLIT = "active_members_differed"
 
@@ -128,19 +134,18 @@ async def run_with_primary(location, store, engine, folder, network, addresses):
         await run_node(location, store, engine, folder, network, addresses)
 
 
-def list_of_addresses(installation):
-    yield given.pool("all", installation.servers, policy="sequence", sequence_mode="non_preemptive")
-    yield given.domain(configuration.NAME, ["all"])
-    yield ActiveMember(name="pool all", member=PRIMARY)
+def list_of_addresses(mode, installation):
+    pool = given.pool("all", installation.servers, policy="sequence", sequence_mode=mode)
+    yield from (pool, given.domain(configuration.NAME, ["all"]), moved_to(PRIMARY, pool, None))
 
 
-def list_of_pools(installation):
+def list_of_pools(mode, installation):
     yield from (given.pool(server, [server]) for server in installation.servers)
-    yield given.domain(configuration.NAME, installation.servers, policy="sequence", sequence_mode="non_preemptive")
-    yield ActiveMember(name=f"access_domain {configuration.NAME}/A", member=PRIMARY)
+    domain = given.domain(configuration.NAME, installation.servers, policy="sequence", sequence_mode=mode)
+    yield from (domain, moved_to(PRIMARY, domain, None))
 
 
-def play_with_list(story, log=None):
+def play_with_list(story, log=None, mode="non_preemptive"):
     """The seed selects the kind of list, and whether the nodes have a primary or have lost their store."""
     health_loops = HealthNode._all_loops
 
@@ -151,7 +156,7 @@ def play_with_list(story, log=None):
         ]
 
     with (
-        patch.object(configuration, "_steering", list_of_pools if story.seed % 2 else list_of_addresses),
+        patch.object(configuration, "_steering", partial(list_of_pools if story.seed % 2 else list_of_addresses, mode)),
         patch.object(HealthNode, "_all_loops", all_loops),
         patch("tests.simulation.play.FragileStore", PrimaryStore if story.seed % 4 >= 2 else LostStore),
         patch("tests.simulation.play.run_node", run_with_primary),
@@ -173,7 +178,8 @@ def draw(seed):
 class Judge:
     """Knows the truth, and the answers of the nodes."""
 
-    def __init__(self, story, record):
+    def __init__(self, story, record, mode="non_preemptive"):
+        self.mode = mode
         self.story = story
         self.record = record
         self.nodes = [node.name for node in story.installation.nodes]
@@ -201,6 +207,7 @@ class Judge:
 
     def complaints(self):
         yield from self.record.errors
+        order = list(self.story.installation.servers)
         for node in self.nodes:
             for before, after in pairwise(self.record.answers[node]):
                 left = min(before.servers["users-abroad"])
@@ -208,6 +215,8 @@ class Judge:
                 at = after.since
                 if others:
                     yield f"{at:.1f} s: {node} answers with several members"
+                elif self.mode == MANUAL and order.index(entered) < order.index(left):
+                    yield f"{at:.1f} s: {node} moves back from {left} to {entered}"
                 elif left != entered and not (
                     self.is_failover(left, entered, at) or self.is_reunion(node, entered, at)
                 ):
@@ -228,12 +237,17 @@ class Judge:
         return [answers.since for history in self.record.answers.values() for answers in history if answers.since > 15]
 
 
-def complaints_about(seed, mistake=None, log=None):
+def mode_of(seed):
+    return MANUAL if seed % 8 >= 4 else "non_preemptive"
+
+
+def complaints_about(seed, mistake=None, log=None, mode=None):
     story = draw(seed)
+    mode = mode or mode_of(seed)
     with ExitStack() as stack:
         for target, replacement in MISTAKES.get(mistake, {}).items():
             stack.enter_context(patch(target, replacement))
-        return list(Judge(story, play_with_list(story, log)).complaints())
+        return list(Judge(story, play_with_list(story, log, mode), mode).complaints())
 
 
 def main():
@@ -243,10 +257,13 @@ def main():
     parser.add_argument("--first", type=int, default=1, help="the seed of the first story")
     parser.add_argument("--workers", type=int, help="the number of processes; by default one for each core")
     parser.add_argument("--mistake", choices=MISTAKES, help="plant this mistake, which some stories must find")
+    parser.add_argument("--mode", choices=["non_preemptive", MANUAL], help="by default, the seed selects it")
     options = parser.parse_args()
     is_single = options.seed is not None
     seeds = [options.seed] if is_single else range(options.first, options.first + options.stories)
-    judge_story = partial(complaints_about, mistake=options.mistake, log=print if is_single else None)
+    judge_story = partial(
+        complaints_about, mistake=options.mistake, log=print if is_single else None, mode=options.mode
+    )
     broken = 0
     with ProcessPoolExecutor(options.workers) as pool:
         for seed, complaints in zip(seeds, pool.map(judge_story, seeds), strict=True):

@@ -4,12 +4,12 @@ from itertools import pairwise
 
 import pytest
 
-from tests.simulation.active_members import PRIMARY, STANDBY, TWO_SITES, Judge, play_with_list
+from tests.simulation.active_members import MANUAL, PRIMARY, STANDBY, TWO_SITES, Judge, complaints_about, play_with_list
 from tests.simulation.story import Story, loses_power, loses_uplink, stops
 
 
-def judged(story):
-    judge = Judge(story, play_with_list(story))
+def judged(story, mode="non_preemptive"):
+    judge = Judge(story, play_with_list(story, mode=mode), mode)
     assert list(judge.complaints()) == [], str(story)
     return judge
 
@@ -67,3 +67,19 @@ def test_sites_that_lose_each_other_agree_afterwards_and_send_an_alert():
     judge = judged(Story(TWO_SITES, (loses_uplink("ns1").at(20, 100),), 200))
     assert (judge.answer("ns1", 110), judge.answer("ns2", 110)) == ({PRIMARY}, {STANDBY})
     assert has_split_alert(judge)
+
+
+@pytest.mark.parametrize("seed", [2, 3], ids=["addresses", "pools"])
+def test_with_manual_failback_a_restart_of_the_standby_is_an_outage_and_no_return(seed):
+    faults = stops(PRIMARY).at(20, 50), stops(STANDBY).at(130, 60)
+    judge = judged(Story(TWO_SITES, faults, 260, seed), MANUAL)
+    assert servers_of(judge, "ns1") == servers_of(judge, "ns2") == [PRIMARY, STANDBY]
+    assert any(f"is on its standby {STANDBY}" in alert.title for alert in judge.record.alerts)
+    critical = [sent.title for sent in judge.record.messages if sent.type == "failure"]
+    assert critical == [f"www.example.com is down for all users ({STANDBY} is down: refused)"]
+
+
+@pytest.mark.slow_cases
+@pytest.mark.parametrize("seed", [2, 3])
+def test_with_manual_failback_no_random_story_moves_the_name_back(seed):
+    assert complaints_about(seed, mode=MANUAL) == []

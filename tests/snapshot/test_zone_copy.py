@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from ipaddress import ip_address
+from typing import Any
 
 import dns.message
 import dns.name
@@ -10,6 +11,7 @@ import dns.rdatatype
 import pytest
 from hypothesis import given as cases
 
+from tests.support import given
 from tests.support.given import (
     active_member,
     address,
@@ -24,10 +26,12 @@ from tests.support.given import (
     zone,
 )
 from tests.support.random_configs import Situation, situations
+from trunkline.documents.active_members import Owner, moved_to
 from trunkline.documents.config import Config
 from trunkline.documents.document import Document
 from trunkline.documents.values.dns_name import text_to_wire
 from trunkline.documents.zones.keys import SigningKey, ZoneKeys
+from trunkline.documents.zones.serial import copied_revisions, have_same_zones
 from trunkline.snapshot.compile import Compiler
 from trunkline.snapshot.zone_copy import ZoneCopy, copy_zone
 
@@ -171,3 +175,15 @@ def test_the_copy_of_a_signed_zone_has_no_keys() -> None:
     key = SigningKey(private="01" * 32, public="02" * 64, made=0, announced=True)
     signed = config(zone(dnssec=True), ZoneKeys(name="example.com", keys=(key,), since=0))
     assert contents(copied(signed)).keys() == {("example.com", "SOA"), ("example.com", "NS")}
+
+
+@pytest.mark.parametrize("owner_kind", ["pool", "access_domain"])
+def test_secondaries_follow_a_failover_that_only_an_operator_takes_back(owner_kind: str) -> None:
+    manual: dict[str, Any] = {"policy": "sequence", "sequence_mode": "manual_failback"}
+    owner: Owner = pool("P", ["a", "b"], **manual) if owner_kind == "pool" else domain(pools=["a", "b"], **manual)
+    others = [domain(pools=["P"])] if owner_kind == "pool" else [pool("a", ["a"]), pool("b", ["b"])]
+    before = given.config(given.zone(secondaries=["192.0.2.53"]), given.monitor(), AB, owner, others)
+    after = before.changed([moved_to("b", owner, None)], (), before.revision + 1)
+    assert contents(copied(after))["gtm.example.com", "A"][1] == {"192.0.2.2"}
+    assert not have_same_zones(before, after)
+    assert copied_revisions(after)["example.com"] > copied_revisions(before)["example.com"]

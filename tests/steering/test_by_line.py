@@ -139,6 +139,13 @@ def test_an_override_applies_to_all_lines(state, answer):
     assert answers["mobile"][0] == answers["default"][0] == {answer}
 
 
+def test_with_manual_failback_all_lines_get_the_same_member():
+    domain = given.domain(pools=["Mobile", "Telecom"], policy="sequence", sequence_mode="manual_failback")
+    config = tutorial(domain, given.active_member(domain, "Mobile"))
+    answers = responses(config, {("telecom", "mobile"), ("unicom", "mobile")})
+    assert [response for response, _ in answers.values()] == [{"mobile"}] * len(answers)
+
+
 def test_an_active_member_stays_for_the_lines_that_reach_it():
     domain = given.domain(pools=["Mobile", "Telecom"], policy="sequence", sequence_mode="non_preemptive")
     config = tutorial(domain, given.active_member(domain, "Mobile"))

@@ -105,8 +105,12 @@ def test_the_active_member_is_kept_while_none_is_available(down: str) -> None:
 WITHOUT_ACTIVE_MEMBER: list[tuple[str, dict[str, Any]]] = [
     ("another policy", {"policy": "weight"}),
     ("another mode", {"sequence_mode": "preemptive"}),
-    ("disabled", {"enabled": False}),
 ]
+
+
+def test_a_disabled_list_keeps_its_active_member() -> None:
+    assert to_write(between_pools(active_member(domain(), "P2"), enabled=False)) == ([], [])
+    assert to_write(inside_a_pool(active_member(pool("P"), "a2"), enabled=False)) == ([], [])
 
 
 @pytest.mark.parametrize(

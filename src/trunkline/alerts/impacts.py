@@ -10,6 +10,7 @@ from math import nextafter
 from trunkline.alerts.alert import IncidentTitle
 from trunkline.alerts.servers import ServerPart
 from trunkline.documents.access_domain import SteeringSettings
+from trunkline.documents.active_members import remaining_pools
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import BAD, Event
 from trunkline.documents.line_names import lines_in
@@ -325,7 +326,7 @@ class Impacts:
         """
         config = self._situation.config
         statuses = self._situation.availability.pools
-        names = [ref.pool for ref in settings.pools if ref.pool in statuses]
+        names = [ref.pool for ref in remaining_pools(settings, config) if ref.pool in statuses]
         available = {name for name in names if statuses[name].anywhere.available}
         if is_problem:
             return missed_pools(settings, config, {name for name in names if statuses[name].has_service})

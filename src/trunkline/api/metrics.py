@@ -19,6 +19,7 @@ from trunkline.api.problem_series import Labels, problem_series
 from trunkline.control.line_table.status import age_in_days
 from trunkline.control.status import status_counts
 from trunkline.control.traffic import present_loads
+from trunkline.documents.active_members import lists_on_standby
 from trunkline.documents.config import Config
 from trunkline.errors import NotReady
 from trunkline.health.status import Status
@@ -367,6 +368,8 @@ class _StatusMetrics(Collector):
         yield gauge("pool_available", "1 if the pool is available.", pools, "pool")
         enabled_pools = {name: pool.enabled for name, pool in config.pools.items()}
         yield gauge("pool_enabled", "1 if the pool is enabled.", enabled_pools, "pool")
+        help_text = "1 while the active member of the access domain, or of one of its pools, is not the first."
+        yield gauge("on_standby", help_text, dict.fromkeys(lists_on_standby(config), True), "access_domain")
         for section, count in self.counts.items():
             unavailable = count.enabled - count.available
             disabled = count.total - count.enabled

@@ -175,6 +175,14 @@ class DocumentClient(HttpConnection):
         body = {"addresses": [*addresses], "planned": planned, "series": series, "tag": tag, "untagged": untagged}
         return self.read(results.documents.Plan, "POST", "/v1/plan/undrain", json=body)
 
+    def fail_back(self, name: str, *, to: str | None = None, why: str = "") -> results.documents.ApplyResult:
+        """Makes the first member of a name's sequence active, or the member `to`. Raises NotFound if it is already."""
+        return self.write(results.documents.ApplyResult, "POST", "/v1/fail-back", {"name": name, "to": to, "why": why})
+
+    def plan_fail_back(self, name: str, *, to: str | None = None) -> results.documents.Plan:
+        """What `fail_back` would change, without a write."""
+        return self.read(results.documents.Plan, "POST", "/v1/plan/fail-back", {"name": name, "to": to})
+
     def rename(
         self, kind: str, key: str, new: str, *, why: str = "", expected: int | None = None, store: int | None = None
     ) -> results.documents.ApplyResult:
@@ -318,10 +326,13 @@ def read_documents(text: str, source: str = "text") -> list[Document]:
     return [parsed.document for parsed in read_texts([(source, text)])]
 
 
-def sections_of(documents: Iterable[Document], *, is_part: bool = False, short: bool = False) -> dict[str, list[Json]]:
+def sections_of(
+    documents: Iterable[Document], *, is_part: bool = False, short: bool = False, with_modes: bool = False
+) -> dict[str, list[Json]]:
     """Documents by section, as in a file or a request. In the part of a team, a zone may have no records.
 
     `short` omits all defaults. That suits a file, but not a request: a node of another release has other defaults.
+    `with_modes` states the mode of each sequence all the same, as databases need it.
     """
     from trunkline.documents.access_domain import AccessDomain  # slow to import
 
@@ -346,6 +357,10 @@ def sections_of(documents: Iterable[Document], *, is_part: bool = False, short: 
             body = fields_of(document)
             if body.get("alert_groups", ()) is None:  # a node of the previous release refuses null
                 del body["alert_groups"]
+        if body.get("policy") == "sequence":
+            has_chosen_mode = "sequence_mode" in document.model_fields_set and not short
+            if with_modes or has_chosen_mode:
+                body.setdefault("sequence_mode", "preemptive")
         if is_part and document.kind == "zone":
             if "records" in document.model_fields_set:
                 body.setdefault("records", [])

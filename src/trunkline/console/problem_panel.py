@@ -38,6 +38,7 @@ from trunkline.console.servers.actions import Action
 from trunkline.console.take_out.actions import (
     SHORT_OVERRIDE,
     end_silence,
+    fail_back,
     force_up,
     put_back,
     put_site_back,
@@ -47,8 +48,10 @@ from trunkline.console.take_out.drain import drain_address, drain_servers, drain
 from trunkline.console.take_out.whole_servers import own_addresses, servers_of
 from trunkline.console.teams import if_addresses_are_owned
 from trunkline.documents.drains.drain_tags import SITE_TAG
+from trunkline.impact.name_counts import names_of
 from trunkline.reasons.reason import Reason
 from trunkline.results.problem_kinds import MAX_LISTED_ADDRESSES
+from trunkline.results.problem_types import ON_STANDBY
 from trunkline.results.problems import ListedProblem, ProblemList
 from trunkline.results.servers import ServerStatus
 
@@ -329,9 +332,12 @@ def _incident_path(problem: ListedProblem) -> str:
 
 def _actions(ctx: PageContext, problem: ListedProblem) -> Iterator[tuple[str, Action]]:
     """The buttons. Several addresses are drained, put back and silenced together."""
+    t = ctx.t
+    if problem.id == ON_STANDBY.kind.id_of(ON_STANDBY.code) and ctx.may_change("access_domain"):
+        for domain_name in sorted(names_of(problem.examples)):
+            yield t("Fail back {name} …", name=domain_name), partial(fail_back, ctx, domain_name)
     if not (problem.addresses and ctx.may_change("override")):
         return
-    t = ctx.t
     name, *others = problem.addresses
     has_recovered = problem.kind == "flapping" and not problem.cause  # it may have taken over from another server
     may_drain = problem.kind in KINDS_TO_DRAIN and not (problem.overridden or has_recovered)

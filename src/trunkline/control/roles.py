@@ -13,7 +13,7 @@ from trunkline.documents.document import Document
 from trunkline.documents.kind_names import KINDS_WITH_TEAM, OPERATIONS, SECTION_OF
 from trunkline.documents.line import CustomLine
 from trunkline.documents.monitors.monitor import Location, Monitor
-from trunkline.documents.node_documents import BrakeRelease
+from trunkline.documents.node_documents import ActiveMember, BrakeRelease
 from trunkline.documents.pool import Address, Pool
 from trunkline.documents.role import Role
 from trunkline.documents.settings import Settings
@@ -37,8 +37,8 @@ OPERATOR_KINDS = frozenset(
 """The kinds that operators may write. Two kinds are left to admins: settings, which affect the whole node, and contact
 groups, which contain secrets."""
 
-OPERATOR_INTERNAL_KINDS = frozenset({BrakeRelease.kind, ZoneKeys.kind, AcceptedGap.kind})
-"""Internal objects that operators write when they release the brake, roll a key or accept a gap."""
+OPERATOR_INTERNAL_KINDS = frozenset({BrakeRelease.kind, ZoneKeys.kind, AcceptedGap.kind, ActiveMember.kind})
+"""Internal objects that operators write when they release the brake, roll a key, accept a gap or fail back."""
 
 VIEWER_KINDS = OPERATOR_KINDS | {Settings.kind, Team.kind}
 """Kinds that viewers read. Other kinds are for admins."""

@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from trunkline.documents.access_domain import AccessDomain, SteeringSettings
 from trunkline.documents.config import Config
-from trunkline.documents.node_documents import list_name
+from trunkline.documents.node_documents import ActiveMember, list_name
 from trunkline.documents.pool import Pool
+from trunkline.documents.reference import AddressReference, PoolReference
 from trunkline.policies import find_policy
 
 Owner = AccessDomain | Pool
@@ -14,7 +17,12 @@ Owner = AccessDomain | Pool
 
 def is_non_preemptive(owner: SteeringSettings | Pool) -> bool:
     """Whether the active member stays active when an earlier one in the list recovers."""
-    return owner.sequence_mode == "non_preemptive" and find_policy(owner.policy).keeps_active
+    return owner.sequence_mode != "preemptive" and find_policy(owner.policy).keeps_active
+
+
+def is_manual(owner: SteeringSettings | Pool) -> bool:
+    """Whether only an operator moves the list to an earlier member."""
+    return owner.sequence_mode == "manual_failback" and find_policy(owner.policy).keeps_active
 
 
 def has_non_preemptive_list(domain: SteeringSettings, config: Config) -> bool:
@@ -22,10 +30,87 @@ def has_non_preemptive_list(domain: SteeringSettings, config: Config) -> bool:
     return is_non_preemptive(domain) or any(is_non_preemptive(config.pools[ref.pool]) for ref in domain.pools)
 
 
+def has_manual_list(domain: SteeringSettings, config: Config) -> bool:
+    """Whether the access domain or one of its pools has the mode manual_failback."""
+    return is_manual(domain) or any(is_manual(config.pools[ref.pool]) for ref in domain.pools)
+
+
+def lists_of(domain: AccessDomain, config: Config) -> list[Owner]:
+    """The non-preemptive ones among an access domain and its pools."""
+    owners: list[Owner] = [domain, *(config.pools[ref.pool] for ref in domain.pools)]
+    return list(filter(is_non_preemptive, owners))
+
+
+def member_names(owner: SteeringSettings | Pool) -> tuple[str, ...]:
+    """The addresses of a pool, or the pools of an access domain, in their order."""
+    if isinstance(owner, Pool):
+        return tuple(name for _, name in sorted((ref.serial, ref.address) for ref in owner.addresses))
+    return tuple(name for _, name in sorted((ref.serial, ref.pool) for ref in owner.pools))
+
+
 def active_member(owner: Owner, config: Config) -> str | None:
     """The stored active member of the owner's list. None if none is stored, or if the list always returns to its first
-    available member."""
-    if not is_non_preemptive(owner):
+    available member.
+
+    A node that has missed a rename may have chosen a member by its former name. The position then counts.
+    """
+    active = config.active_members.get(list_name(owner.kind, owner.key)) if is_non_preemptive(owner) else None
+    if active is None:
         return None
-    active = config.active_members.get(list_name(owner.kind, owner.key))
-    return active.member if active else None
+    if active.position is None or active.member in (names := member_names(owner)):
+        return active.member
+    return names[min(active.position, len(names) - 1)] if names else None
+
+
+def active_position(owner: Owner, config: Config) -> int:
+    """The number of members before the active one."""
+    active = active_member(owner, config)
+    names = member_names(owner) if active else ()
+    return names.index(active) if active in names else 0
+
+
+def left_members(owner: SteeringSettings | Pool, config: Config) -> Sequence[str]:
+    """The members that get no users until an operator fails back, whatever their health is."""
+    if not is_manual(owner):
+        return ()
+    if not isinstance(owner, Owner):  # names with the same settings move together
+        keys = (key for ref in owner.pools[:1] for key in config.domains_of_pool.get(ref.pool, ()))
+        domains = (domain for domain in map(config.access_domains.__getitem__, keys) if domain.settings is owner)
+        return next((left_members(domain, config) for domain in domains), ())
+    return member_names(owner)[: active_position(owner, config)]
+
+
+def remaining_pools(domain: SteeringSettings, config: Config) -> Sequence[PoolReference]:
+    """The pools of an access domain, without its `left_members`."""
+    left = left_members(domain, config)
+    return [ref for ref in domain.pools if ref.pool not in left] if left else domain.pools
+
+
+def remaining_addresses(pool: Pool, config: Config) -> Sequence[AddressReference]:
+    """The addresses of a pool, without its `left_members`."""
+    left = left_members(pool, config)
+    return [ref for ref in pool.addresses if ref.address not in left] if left else pool.addresses
+
+
+def moved_to(member: str, owner: Owner, former: ActiveMember | None) -> ActiveMember:
+    """The object that makes a member the active one, in place of the `former` object."""
+    name = list_name(owner.kind, owner.key)
+    if not is_manual(owner):
+        return ActiveMember(name=name, member=member)
+    position = member_names(owner).index(member)
+    if former is None or former.position is None:
+        return ActiveMember(name=name, member=member, position=position)
+    is_return = position < former.position or (position == former.position and member != former.member)
+    return ActiveMember(name=name, member=member, position=position, returns=former.returns + is_return)
+
+
+def lists_on_standby(config: Config) -> dict[str, Owner]:
+    """By the key of each enabled access domain that has one: a list whose active member is not the first."""
+    lists: dict[str, Owner] = {}
+    for name in sorted(config.active_members):  # access domains come before pools
+        kind, _, key = name.partition(" ")
+        owner = config.documents.get((kind, key))
+        if isinstance(owner, Owner) and owner.enabled and active_position(owner, config):
+            keys = config.domains_of_pool.get(key, ()) if isinstance(owner, Pool) else [key]
+            lists |= {key: owner for key in keys if config.access_domains[key].enabled and key not in lists}
+    return lists

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from trunkline.documents.access_domain import SteeringSettings
+from trunkline.documents.active_members import has_manual_list
 from trunkline.documents.config import Config
 from trunkline.documents.pool import Address
 
@@ -18,8 +19,10 @@ def states_utilisation(address: Address, config: Config) -> bool:
 
 
 def wants_spill_over(domain: SteeringSettings, config: Config) -> bool:
-    """Whether spill-over is switched on for an access domain, by its own field or by the settings."""
-    return config.settings.spill_over if domain.spill_over is None else domain.spill_over
+    """Whether spill-over is switched on for an access domain, by its own field or by the settings. With
+    manual_failback it never is, because all clients must use one server."""
+    is_on = config.settings.spill_over if domain.spill_over is None else domain.spill_over
+    return is_on and not has_manual_list(domain, config)
 
 
 def spills_over(domain: SteeringSettings, config: Config) -> bool:

@@ -18,6 +18,13 @@ class ActiveMember(Document):
 
     name: str = Field(description="the owner of the list: `access_domain gtm.example.com/A`, or `pool Global`")
     member: str = Field(description="name of the active pool or address")
+    position: int | None = Field(None, description="with manual_failback: the number of members before it")
+    returns: int = Field(0, description="with manual_failback: how often operators have lowered the position")
+
+    @property
+    def progress(self) -> tuple[int, int] | None:
+        """With manual_failback, it grows with each move. So nodes agree on the latest one without clocks or a store."""
+        return None if self.position is None else (self.returns, self.position)
 
 
 def list_name(kind: str, key: str) -> str:

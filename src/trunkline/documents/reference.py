@@ -107,7 +107,7 @@ AddressReferences = Annotated[tuple[AddressReference, ...], WrapValidator(number
 
 DEFAULT_POLICY = "round_robin"
 
-SequenceMode = Literal["preemptive", "non_preemptive"]
+SequenceMode = Literal["preemptive", "non_preemptive", "manual_failback"]
 
 
 def _validate_policy(name: str) -> str:
@@ -144,7 +144,7 @@ PoolPolicyName = Annotated[str, AfterValidator(_validate_pool_policy), Field(jso
 POOL_POLICIES = ", ".join(_pool_policies())
 SEQUENCE_MODE = (
     "with the policy sequence: preemptive returns to an earlier member when it recovers, "
-    "non_preemptive stays with the active one"
+    "non_preemptive stays with the active one until that fails, and manual_failback leaves every return to an operator"
 )
 
 

@@ -57,7 +57,8 @@ def delayed(keys: Collection[Key], answered: Config, newest: Config) -> set[Key]
     - If a staged change deletes or renames an address, the address's override stays in effect until the change applies.
       So does the failover of a deleted name.
     - Nodes determine active members and last good addresses from other documents. While those documents differ between
-      nodes, each node would overwrite what another has written.
+      nodes, each node would overwrite what another has written. That cannot happen with manual_failback, whose
+      failovers must never wait.
     - The serial of a zone increases together with its records.
     """
     if not keys:
@@ -75,7 +76,18 @@ def delayed(keys: Collection[Key], answered: Config, newest: Config) -> set[Key]
             return bool(staged)
         if kind == Ranking.kind and changes_rankings:
             return True
+        if kind == ActiveMember.kind and _is_manual_failover(answered, newest, name):
+            return False
         owners = {*answered.referrers(kind, name), *newest.referrers(kind, name)}
         return kind in (ActiveMember.kind, Ranking.kind, LastGood.kind) and not affected_by_staged.isdisjoint(owners)
 
     return {key for key in keys if waits(*key)}
+
+
+def _is_manual_failover(answered: Config, newest: Config, name: str) -> bool:
+    """Whether this list has moved on, and no operator has moved it back."""
+    old = answered.active_members.get(name)
+    new = newest.active_members.get(name)
+    if not (old and old.progress and new and new.progress):
+        return False
+    return new.returns == old.returns and new.progress > old.progress

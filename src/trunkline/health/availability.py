@@ -9,10 +9,15 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Collection, Container, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from functools import cache, cached_property
+from functools import cached_property
 
-from trunkline.documents.access_domain import SteeringSettings
-from trunkline.documents.active_members import is_non_preemptive
+from trunkline.documents.access_domain import AccessDomain, SharedSettings, SteeringSettings
+from trunkline.documents.active_members import (
+    is_non_preemptive,
+    left_members,
+    remaining_addresses,
+    remaining_pools,
+)
 from trunkline.documents.config import Config, Key
 from trunkline.documents.containers.copy_on_write import with_changes
 from trunkline.documents.containers.index import names_by_kind
@@ -184,8 +189,8 @@ def _some_lines_down(addresses: Mapping[str, Status]) -> Reason:
 
 
 def _pool_status(pool: Pool, config: Config, addresses: Mapping[str, Status]) -> Status:
-    """The status of a pool, in which disabled addresses do not count. Without enabled addresses, it is unavailable."""
-    enabled = [ref.address for ref in pool.addresses if config.addresses[ref.address].enabled]
+    """The status of a pool, in which disabled and left addresses do not count. Without others, it is unavailable."""
+    enabled = [ref.address for ref in remaining_addresses(pool, config) if config.addresses[ref.address].enabled]
     up = {name for name in enabled if addresses[name].available}
     health, reason = _judge_pool(pool, enabled, up, addresses)
     if not pool.enabled:
@@ -215,12 +220,13 @@ def _judge_pool(pool: Pool, enabled: list[str], up: set[str], addresses: Mapping
 
 def domain_status(domain: SteeringSettings, config: Config, pools: Mapping[str, Status]) -> Status:
     """The status of an access domain. If no pool is available, the fallback answers."""
-    up = {ref.pool for ref in domain.pools if pools[ref.pool].anywhere.available}
-    split_pools = [ref.pool for ref in domain.pools if pools[ref.pool].lines]
-    passing = {ref.pool for ref in domain.pools if pools[ref.pool].has_service}
+    refs = remaining_pools(domain, config)
+    up = {ref.pool for ref in refs if pools[ref.pool].anywhere.available}
+    split_pools = [ref.pool for ref in refs if pools[ref.pool].lines]
+    passing = {ref.pool for ref in refs if pools[ref.pool].has_service}
     if not passing:
         health = Health.EXCEPTIONAL
-    elif split_pools or len(up) < len(domain.pools):
+    elif split_pools or len(up) < len(refs):
         health = Health.OK_ALERT
     else:
         health = Health.OK
@@ -228,9 +234,9 @@ def domain_status(domain: SteeringSettings, config: Config, pools: Mapping[str, 
         return Status(health, False, DISABLED)
     if not domain.pools:
         return Status(health, False, Reason("no_pool"))
-    if not any(can_serve(config.pools[ref.pool], config) for ref in domain.pools):
+    if not any(can_serve(config.pools[ref.pool], config) for ref in refs):
         return Status(health, False, steps(NO_ENABLED_ADDRESS, Reason("zone_records")))
-    if not passing and any(pools[ref.pool].tolerating(SIDELINED_RANKS[-1]).anywhere.available for ref in domain.pools):
+    if not passing and any(pools[ref.pool].tolerating(SIDELINED_RANKS[-1]).anywhere.available for ref in refs):
         return Status(health, False, Reason("only_unsteady"), unsteady=True)
     if not passing:
         return Status(health, False, Reason("fallback_active"))
@@ -239,10 +245,10 @@ def domain_status(domain: SteeringSettings, config: Config, pools: Mapping[str, 
     if not up and (is_non_preemptive(domain) or all(is_non_preemptive(config.pools[name]) for name in passing)):
         return Status(Health.EXCEPTIONAL, False, Reason("fallback_active"))  # the active member stays, even if dead
     if not up:
-        statuses = (pools[ref.pool] for ref in domain.pools)
+        statuses = (pools[ref.pool] for ref in refs)
         some_fail = any(pool.tolerating(Rank.PASSING) != pool.tolerating(Rank.FAILING_OFTEN) for pool in statuses)
         return Status(health, True, Reason("only_unsteady" if some_fail else "held_but_passing"))
-    down = tuple(ref.pool for ref in domain.pools if ref.pool not in up)
+    down = tuple(ref.pool for ref in refs if ref.pool not in up)
     reasons = [Reason("some_pools_down", pools=down)] if down else []
     reasons += (Reason("pool_down_for", pool=name, lines=pools[name].down_lines) for name in split_pools)
     return Status(health, True, several(reasons) if reasons else Reason("all_pools_available"))
@@ -279,8 +285,9 @@ def lines_without_pool(domain: SteeringSettings, config: Config, available_pools
 def missed_pools(domain: SteeringSettings, config: Config, available_pools: Collection[str]) -> frozenset[str]:
     """The pools whose recovery would help the clients who get the fallback. `available_pools` are the available pools
     of this access domain."""
-    if not available_pools:
-        return frozenset(ref.pool for ref in domain.pools)
+    remaining = frozenset(ref.pool for ref in remaining_pools(domain, config))
+    if remaining.isdisjoint(available_pools):
+        return remaining
     unserved = lines_without_pool(domain, config, available_pools)
     if not unserved:
         return frozenset()
@@ -301,10 +308,18 @@ class DomainStatuses(Mapping[str, Status]):
     ) -> None:
         self._domains = config.access_domains
         self._exceptions = exceptions or {}
-        self._status_of = cache(lambda settings: domain_status(settings, config, pools))
+        self._config = config
+        self._pools = pools
+        self._known: dict[tuple[SharedSettings, Sequence[str]], Status] = {}
 
     def __getitem__(self, key: str) -> Status:
-        return self._exceptions.get(key) or self._status_of(self._domains[key].settings)
+        return self._exceptions.get(key) or self._status_of(self._domains[key])
+
+    def _status_of(self, domain: AccessDomain) -> Status:
+        situation = domain.settings, left_members(domain, self._config)
+        if situation not in self._known:
+            self._known[situation] = domain_status(domain, self._config, self._pools)
+        return self._known[situation]
 
     def __iter__(self) -> Iterator[str]:
         return iter(self._domains)
@@ -317,9 +332,9 @@ class DomainStatuses(Mapping[str, Status]):
         yield from ((status, 1) for status in self._exceptions.values())
         others = (domain.settings for key, domain in self._domains.items() if key not in self._exceptions)
         for settings, count in Counter(others).items():
-            yield self._status_of(settings), count
+            yield domain_status(settings, self._config, self._pools), count
 
 
 def can_serve(pool: Pool, config: Config) -> bool:
     """Whether the pool has anything to answer with, if health is ignored."""
-    return pool.enabled and any(config.addresses[ref.address].enabled for ref in pool.addresses)
+    return pool.enabled and any(config.addresses[ref.address].enabled for ref in remaining_addresses(pool, config))

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from pathlib import Path
 
+from trunkline.documents.node_documents import ActiveMember
 from trunkline.documents.role import MemberRole
 from trunkline.joining.restored_node import BackupNodes, member_for, read_nodes
 from trunkline.joining.service import find_service
@@ -35,6 +36,8 @@ def describe(restored: Restored, state: Path) -> Iterator[str]:
         yield f"layers added to the built-in line table: {', '.join(restored.layers)}"
     if restored.former:
         yield f"the replaced files are kept in {restored.former}"
+    if any(row.kind == ActiveMember.kind for row in restored.contents.documents):
+        yield "sequences have the active members of the backup: correct later failovers with `trunkline fail-back --to`"
     if member is None:
         yield f"next: start the node, and {REVOKE_AGAIN}"
         return

@@ -38,6 +38,7 @@ from trunkline.results.problem_types import (
     CHECKS_OFTEN_FAIL,
     DISABLED_NAMES,
     NAME_FAILED_OVER,
+    ON_STANDBY,
     OVERLOAD,
     SPILLING,
     WITHOUT_PAGE,
@@ -265,7 +266,7 @@ def _rows_of(problem: NodeProblem, sources: ProblemSources) -> Iterator[ListedPr
         if not statuses or any(status and status.anywhere.available for status in statuses):
             yield _about_servers(row, addresses) if addresses else row
         return
-    if problem.type is NAME_FAILED_OVER:
+    if problem.type in (NAME_FAILED_OVER, ON_STANDBY):
         yield _about_names(row, problem, sources)
         return
     pages = (page for page in sources.lost_pages.pages if WITHOUT_PAGE.get(page.problem_type) is problem.type)
@@ -277,7 +278,7 @@ def _rows_of(problem: NodeProblem, sources: ProblemSources) -> Iterator[ListedPr
 
 
 def _about_names(row: ListedProblem, problem: NodeProblem, sources: ProblemSources) -> ListedProblem:
-    """Adds the names that have failed over alone, and their incident."""
+    """Adds the names that have failed over, and their incident if they have one."""
     keys = sorted(problem.objects.get("access_domain", ()))
     incident = newest_with(problem.failing, sources.open_incidents.values())
     examples = tuple(keys[:MAX_EXAMPLES])

@@ -23,7 +23,7 @@ from trunkline.node.disk.unwritten_file import UnwrittenFile
 from trunkline.node.late_writes import is_orphan, next_write, read_last_writes
 from trunkline.node.overruled_members import OverruledMembers
 from trunkline.node.problems import Problems
-from trunkline.node.unwritten_changes import FAILOVER_KINDS, StoredVersion, UnwrittenChange, UnwrittenChanges
+from trunkline.node.unwritten_changes import FAILOVER_KINDS, StoredVersion, UnwrittenChange, UnwrittenChanges, lead_of
 from trunkline.node.unwritten_changes import SYSTEM_USER as SYSTEM_USER
 from trunkline.reasons.reason import Reason, reason_of
 from trunkline.results.problem_types import STORE_FAILS
@@ -465,11 +465,23 @@ class StoreSession:
         self.unwritten.note_all_stored(config)
         if self.unwritten.merge(saved_changes, config):
             self._has_new_changes.set()
+        self._keep_failovers(config)
         self.config = self.unwritten.applied_to(config)
         self._followed.notify()
         self.has_documents = True
         self.written = 0.0
         await self._follower().documents_changed()
+
+    def _keep_failovers(self, config: Config) -> None:
+        """A promoted or restored store may lack a failover. With manual_failback, this node writes it again."""
+        lost: dict[Key, Document | None] = {
+            (known.kind, name): known
+            for name, known in self.config.active_members.items()
+            if lead_of(known, config.active_members.get(name)) > 0 and (known.kind, name) not in self.unwritten.by_key
+        }
+        if lost:
+            self.unwritten.add(lost, config, by=SYSTEM_USER, why=str(Reason("change_active_members")), at=time.time())
+            self._has_new_changes.set()
 
 
 def _parsed(edits: Iterable[Edit], documents: Mapping[Key, Document]) -> Parsed:

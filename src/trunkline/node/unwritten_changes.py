@@ -5,6 +5,8 @@ Nodes pass some of them on to each other, so two rules decide which change of a 
 - Of two unwritten changes, the later one counts.
 - A write to the store that the change's author did not know takes precedence over the change.
 
+With manual_failback, the active member with the greater `progress` counts instead, so that no reunion moves users back.
+
 Tokens have stricter rules, which need neither clocks nor revisions. Both may differ between nodes after a promotion.
 
 - A sign-in gives way to every other change of its token, written or not. So it replaces and restores no token.
@@ -50,6 +52,14 @@ def nonce_of_write(revision: Revision, key: Key) -> str:
     """The nonce under which all nodes pass on the same stored change."""
     _, name = key
     return f"{revision} {name}"
+
+
+def lead_of(document: Document | None, other: Document | None) -> int:
+    """1 if an active member with manual_failback has come further than the other, -1 if it is behind, and else 0."""
+    if not (isinstance(document, ActiveMember) and isinstance(other, ActiveMember)):
+        return 0
+    ours, theirs = document.progress, other.progress
+    return (ours > theirs) - (ours < theirs) if ours and theirs else 0
 
 
 class Stamp(NamedTuple):
@@ -120,11 +130,18 @@ class UnwrittenChange:
                 versions.append(version)
         return replace(self, superseded=tuple(versions[:MAX_SUPERSEDED_CHANGES]))
 
+    def is_later_than(self, other: UnwrittenChange) -> bool:
+        """Whether it counts in place of another change of its document."""
+        lead = lead_of(self.document, other.document)
+        return lead > 0 if lead else self.stamp > other.stamp
+
     def is_outdated_by(self, stored: StoredVersion) -> bool:
         """Whether others have written the document since. The expiry of an earlier override does not count."""
         if self.is_revocation:
             revoked_hashes = {version.hash for version in self.superseded if isinstance(version, Token)}
             return isinstance(stored.document, Token) and stored.document.hash not in revoked_hashes
+        if lead := lead_of(stored.document, self.document):
+            return lead > 0
         if stored.revision <= self.base or stored.document in (self.document, *self.superseded):
             return False
         can_expire = self.is_shared and not (self.token or self.is_failover)
@@ -217,7 +234,7 @@ class UnwrittenChanges:
             if present and written and present.is_outdated_by(written):  # as the nodes with the store decide
                 self.end(present)
                 present = None
-            if present and present.stamp > change.stamp:
+            if present and present.is_later_than(change):
                 self.by_key[present.key] = present.superseding(change)
                 self._remember_end(change)
                 continue

@@ -112,7 +112,7 @@ class Policy:
     several: bool = False
     """Whether an answer can have several members. If so, a list cannot mix IP addresses and domain names."""
     keeps_active: bool = False
-    """Whether it supports `sequence_mode: non_preemptive`: the active member stays as long as it is available."""
+    """Whether it supports `sequence_mode`, with which the active member can stay as long as it is available."""
     can_stick: bool = False
     """Whether it supports `sticky`: a client network always gets the same member."""
 

@@ -1,6 +1,6 @@
 """Chooses the first available member by serial.
 
-With `sequence_mode: non_preemptive`, the active member (the one that was chosen last) stays while it is available.
+Unless `sequence_mode` is `preemptive`, the active member (the one that was chosen last) stays while it is available.
 """
 
 from __future__ import annotations

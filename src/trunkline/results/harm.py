@@ -13,6 +13,7 @@ Effect = Literal[
     "no_server",
     "dead_server",
     "no_host",
+    "other_member",
     "no_validation",
     "no_location",
     "no_updates",
@@ -44,6 +45,7 @@ class HarmedNames:
                  worse on all its servers
     dead_server  they begin to be answered with a server that is known to be down, or that does worse in the trial
     no_host      they begin to use a flattened host that has no IP address
+    other_member their clients leave the active member of a sequence
 
     The other effects are lost settings, and have no names: no_validation, no_location, no_updates, no_secondaries,
     no_watch, no_alerts, no_sign_in, no_by_line, no_rate_limit, and no_order for a drain, planned maintenance or a

@@ -243,6 +243,9 @@ MEMBERS_SPLIT = ProblemType("active_members_differed", kinds.NODE, alert_delay=0
 MEMBERS_APART = ProblemType("active_members_apart", kinds.NOTICE, shared=True)
 """The non-preemptive lists for A and AAAA of a name have different active members."""
 
+ON_STANDBY = ProblemType("on_standby", kinds.FAILOVER, shared=True, alert_delay=0.0)
+"""The active member of a non-preemptive list is not its first."""
+
 UNREPLICATED = ProblemType("unreplicated_writes", kinds.NODE)
 """This node had writes that the other nodes never got."""
 

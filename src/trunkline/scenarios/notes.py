@@ -7,6 +7,7 @@ from collections.abc import Iterable, Iterator
 from itertools import islice
 
 from trunkline.documents.access_domain import AccessDomain
+from trunkline.documents.active_members import is_manual
 from trunkline.documents.config import Config
 from trunkline.documents.editing.sharing import MAX_NAMES
 from trunkline.documents.failover_time import domain_failover
@@ -42,6 +43,8 @@ def notes_on(created: Config, after: Config) -> Iterator[Reason]:
     for domain in islice(created.access_domains.values(), 1):  # all names and record types have the same times
         if domain.pools:
             yield promise(domain, after)
+        if is_manual(domain):
+            yield Reason("only_operator_returns", name=domain.name)
         for monitor in created.monitors.values():
             if isinstance(monitor, WebMonitor) and monitor.host:
                 path = None if monitor.path == "/" else monitor.path

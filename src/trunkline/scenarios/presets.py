@@ -10,6 +10,7 @@ from pydantic import Field, model_validator
 
 from trunkline.documents.access_domain import RecordType
 from trunkline.documents.document import Weight
+from trunkline.documents.monitors.known_ports import DATABASE_PORTS
 from trunkline.documents.reading.read import read_document
 from trunkline.documents.reference import SEQUENCE_MODE, SequenceMode
 from trunkline.reasons.reason import Reason
@@ -47,18 +48,26 @@ class ActiveStandby(ServerScenario):
 
     primary: Endpoints = Field(("127.1.1.1",), description="addresses of the primary data centre")
     standby: Endpoints = Field(("127.2.2.2",), description="addresses of the standby data centre")
-    sequence_mode: SequenceMode = Field("preemptive", description=SEQUENCE_MODE)
+    sequence_mode: SequenceMode = Field(
+        "preemptive", description=f"{SEQUENCE_MODE}. For the usual ports of databases, the default is manual_failback"
+    )
+
+    @property
+    def _mode(self) -> SequenceMode:
+        """A database's former primary may return without the latest writes."""
+        is_open = "sequence_mode" not in self.model_fields_set
+        return "manual_failback" if is_open and self.port in DATABASE_PORTS else self.sequence_mode
 
     @model_validator(mode="after")
     def _keeps_users_together(self) -> Self:
         are_pairs = all(2 * sum(":" in ip for ip in site) == len(site) for site in (self.primary, self.standby))
-        if self.sequence_mode == "non_preemptive" and len(self.types) > 1 and not are_pairs:
-            raise ValueError(Reason("non_preemptive_versions"))
+        if self._mode != "preemptive" and len(self.types) > 1 and not are_pairs:
+            raise ValueError(Reason("non_preemptive_versions", mode=self._mode))
         return self
 
     def access_domain_fields(self, record_type: RecordType) -> Mapping[str, Any]:
         """The policy sequence, with its mode."""
-        return {**super().access_domain_fields(record_type), "sequence_mode": self.sequence_mode}
+        return {**super().access_domain_fields(record_type), "sequence_mode": self._mode}
 
     def pools(self) -> Iterable[PoolPlan]:
         """Primary-DC and Backup-DC."""

@@ -3,6 +3,8 @@
 For an access domain, the copy has the answer that a client on the line `default` gets when all checks succeed. So the
 copy depends on documents only, and the same serial always means the same records. The IP addresses of flattened hosts
 are the exception, as they are not in the documents. When they change, the serial is raised by an offset.
+
+A list with manual_failback has its active member in the copy, because the former primary must get no clients.
 """
 
 from __future__ import annotations
@@ -15,8 +17,9 @@ from typing import TypeVar
 from dns.rdatatype import RdataType
 
 from trunkline.documents.access_domain import AccessDomain, SharedSettings
+from trunkline.documents.active_members import active_member
 from trunkline.documents.config import Config
-from trunkline.documents.node_documents import ActiveMember, LastGood, LeftAddresses, Ranking
+from trunkline.documents.node_documents import LastGood, LeftAddresses, Ranking
 from trunkline.documents.pool import Override
 from trunkline.documents.silence import Silence
 from trunkline.documents.values.dns_name import text_to_wire
@@ -49,7 +52,7 @@ MAX_COPIED_ADDRESSES = 100
 MADE_BY_SIGNING = frozenset({RdataType.DNSKEY, RdataType.CDS, RdataType.CDNSKEY})
 """Apex records that signing adds. The copy is unsigned, so it omits them."""
 
-_NOT_COPIED = (Override.kind, Silence.kind, ActiveMember.kind, Ranking.kind, LastGood.kind, LeftAddresses.kind)
+_NOT_COPIED = (Override.kind, Silence.kind, Ranking.kind, LastGood.kind, LeftAddresses.kind)
 """Documents that describe the current state."""
 
 
@@ -121,16 +124,17 @@ def _access_domain_records(zone: Zone, config: Config, resolutions: Resolutions)
     domains.sort(key=lambda domain: domain.key, reverse=True)  # AAAA before A, so that the CNAME for A wins
     stateless = _without_state(config)
     availability = _all_up(domains, stateless, resolutions)
-    by_settings: dict[SharedSettings, RecordSet | None] = {}
+    by_settings: dict[tuple[SharedSettings, str | None], RecordSet | None] = {}
     cname_sets = []
     for domain in domains:
-        if domain.settings not in by_settings:
+        settings = domain.settings, active_member(domain, stateless)
+        if settings not in by_settings:
             lines = (DEFAULT,) if DEFAULT in configured_lines(domain, stateless) else ()
             choice = choose(domain, lines, stateless, availability)
             if choice and (hosts := dict(flattened_addresses(domain, stateless))):
                 choice = flatten(choice, hosts, (DEFAULT,), Availability(resolutions=resolutions))
-            by_settings[domain.settings] = _record_set(domain, choice) if choice else None
-        record_set = by_settings[domain.settings]
+            by_settings[settings] = _record_set(domain, choice) if choice else None
+        record_set = by_settings[settings]
         if record_set and record_set.type == RdataType.CNAME:
             cname_sets.append((text_to_wire(domain.name), record_set))
         elif record_set:
@@ -145,6 +149,7 @@ def _is_in(domain: AccessDomain, zone: Zone, config: Config) -> bool:
 def _without_state(config: Config) -> Config:
     """The documents without those that describe the current state, such as overrides."""
     state_keys = [(kind, key) for kind in _NOT_COPIED for key in config.sorted_keys(kind)]
+    state_keys += [(active.kind, active.name) for active in config.active_members.values() if not active.progress]
     if not state_keys:
         return config
     return config.changed([], state_keys, config.revision)  # puts nothing, and removes these keys

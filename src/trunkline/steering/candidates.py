@@ -1,7 +1,8 @@
 """The lists that a policy chooses from: the pools of an access domain, or the addresses of a pool.
 
 The policy `sequence` answers with the first available member, which is called the active member. With
-`sequence_mode: non_preemptive`, the active member is stored, and stays active when an earlier member recovers.
+`sequence_mode: non_preemptive`, the active member is stored, and stays active when an earlier member recovers. With
+`manual_failback`, the earlier members are not even in the list.
 """
 
 from __future__ import annotations
@@ -12,12 +13,12 @@ from operator import attrgetter
 from typing import Literal
 
 from trunkline.documents.access_domain import AccessDomain, SharedSettings
-from trunkline.documents.active_members import Owner, active_member
+from trunkline.documents.active_members import Owner, active_member, remaining_addresses, remaining_pools
 from trunkline.documents.config import Config
 from trunkline.documents.node_documents import LineOrder, list_name
 from trunkline.documents.pool import Pool
 from trunkline.documents.reference import Share
-from trunkline.health.availability import can_serve
+from trunkline.health.availability import Availability, can_serve
 from trunkline.health.status import Status
 from trunkline.lines.catalogue import DEFAULT, ancestors, canonical
 from trunkline.policies import find_policy
@@ -37,12 +38,23 @@ _LIST_ORDER = attrgetter("serial", "name")
 
 def pool_members(domain: AccessDomain, config: Config, statuses: Mapping[str, Status]) -> list[Member]:
     """The enabled pools of an access domain that have an enabled address, ordered by serial and name."""
-    return _members("pool", (ref for ref in domain.pools if can_serve(config.pools[ref.pool], config)), statuses)
+    refs = remaining_pools(domain, config)
+    return _members("pool", (ref for ref in refs if can_serve(config.pools[ref.pool], config)), statuses)
 
 
 def address_members(pool: Pool, config: Config, statuses: Mapping[str, Status]) -> list[Member]:
     """The enabled addresses of a pool, ordered by serial and name."""
-    return _members("address", (ref for ref in pool.addresses if config.addresses[ref.address].enabled), statuses)
+    refs = remaining_addresses(pool, config)
+    return _members("address", (ref for ref in refs if config.addresses[ref.address].enabled), statuses)
+
+
+def available_members(owner: Owner, config: Config, availability: Availability) -> list[str]:
+    """The names of the available members of a list, in their order."""
+    if isinstance(owner, Pool):
+        members = address_members(owner, config, availability.in_pool(owner).addresses)
+    else:
+        members = pool_members(owner, config, availability.pools)
+    return [member.name for member in members if member.available]
 
 
 class CandidateList:

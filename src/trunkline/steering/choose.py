@@ -16,7 +16,14 @@ from dataclasses import replace
 from functools import lru_cache
 
 from trunkline.documents.access_domain import AccessDomain
-from trunkline.documents.active_members import Owner, has_non_preemptive_list
+from trunkline.documents.active_members import (
+    Owner,
+    has_manual_list,
+    has_non_preemptive_list,
+    is_manual,
+    lists_of,
+    remaining_pools,
+)
 from trunkline.documents.config import Config
 from trunkline.documents.line_names import lines_in
 from trunkline.documents.reference import Share
@@ -34,6 +41,7 @@ from trunkline.steering.candidates import (
     BestLines,
     CandidateList,
     address_members,
+    available_members,
     best_line,
     canonical_lines,
     pool_members,
@@ -56,6 +64,7 @@ from trunkline.steering.fallback import (
     AMONG_RESPONDING,
     AS_IF_UP,
     NOTHING_AVAILABLE,
+    all_down_of,
     all_up_availabilities,
     fallback_choice,
     last_good_availability,
@@ -297,7 +306,19 @@ def _seen_on_own_lines(
     """The availability for a client on these lines; None if no pool is available for them."""
     addresses = address_statuses(domain, config, availability.seen_from(lines))
     pools = {ref.pool: pool_status(config.pools[ref.pool], config, addresses) for ref in domain.pools}
-    return Availability(addresses, pools) if any(pool.available for pool in pools.values()) else None
+    seen = Availability(addresses, pools)
+    if has_manual_list(domain, config) and _would_part(domain, config, seen, availability.anywhere):
+        return None
+    return seen if any(pools[ref.pool].available for ref in remaining_pools(domain, config)) else None
+
+
+def _would_part(domain: AccessDomain, config: Config, seen: Availability, anywhere: Availability) -> bool:
+    """Whether some clients would leave a member that a list with manual_failback keeps for the others. They would
+    write to a second database, and return from it when their line recovers."""
+    return any(
+        available_members(owner, config, seen)[:1] != available_members(owner, config, anywhere)[:1]
+        for owner in filter(is_manual, lists_of(domain, config))
+    )
 
 
 def _choose_by_line(
@@ -402,10 +423,11 @@ def _choose_fallback(
     domain: AccessDomain, members: Members, views: Iterable[Lines], config: Config, availability: Availability
 ) -> Choices:
     """The choices when no pool is available."""
-    if domain.all_down == "as_if_up":
+    all_down = all_down_of(domain, config)
+    if all_down == "as_if_up":
         choices = _choose_as_if_up(domain, views, config, availability)
         return _as_fallback(choices, Rule.AS_IF_UP, (NOTHING_AVAILABLE, AS_IF_UP))
-    last_available = last_good_availability(domain, config) if domain.all_down == "last_good" else None
+    last_available = last_good_availability(domain, config) if all_down == "last_good" else None
     if last_available is None:
         return dict.fromkeys(map(tuple, views), fallback_choice(domain, members, config))
     members = pool_members(domain, config, last_available.pools)

@@ -6,7 +6,13 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 
 from trunkline.documents.access_domain import AccessDomain
-from trunkline.documents.active_members import active_member, has_non_preemptive_list, is_non_preemptive
+from trunkline.documents.active_members import (
+    active_member,
+    has_manual_list,
+    has_non_preemptive_list,
+    is_non_preemptive,
+    remaining_addresses,
+)
 from trunkline.documents.config import Config
 from trunkline.documents.pool import Pool
 from trunkline.documents.reference import Judgement
@@ -33,9 +39,15 @@ ASSUMED_UP = Status(Health.OK, True, AS_IF_UP)
 WITHOUT_IPS = Status(Health.EXCEPTIONAL, False, Reason("host_gives_no_ips"))
 
 
+def all_down_of(domain: AccessDomain, config: Config) -> str:
+    """The `all_down` that applies. With manual_failback, clients keep the active member: a record of `all_down_records`
+    or of the other IP version could be that of the former primary."""
+    return "all_addresses" if has_manual_list(domain, config) else domain.all_down
+
+
 def fallback_choice(domain: AccessDomain, pools: Members, config: Config) -> Choice:
     """The choice for all clients. `pools` are those with an enabled address, ordered by serial."""
-    match domain.all_down:
+    match all_down_of(domain, config):
         case "servfail":  # resolvers then try another name server, or answer with stale data (RFC 8767)
             steps = NOTHING_AVAILABLE, Reason("servfail")
             return Choice(Draw.FAIL, pools=(), line=None, rule=Rule.SERVFAIL, steps=steps)
@@ -208,7 +220,7 @@ def _whole_pool(domain: AccessDomain, pools: Members, config: Config) -> Choice:
 def _all_addresses(pool: Member, config: Config) -> ChosenPool:
     """The enabled addresses of a pool. Those that an operator forced down are left out, unless no others remain.
     A non-preemptive pool has only its active address, or else its first."""
-    refs = sorted(config.pools[pool.name].addresses, key=lambda ref: (ref.serial, ref.address))
+    refs = sorted(remaining_addresses(config.pools[pool.name], config), key=lambda ref: (ref.serial, ref.address))
     enabled = [ref for ref in refs if config.addresses[ref.address].enabled]
     serving = [ref for ref in enabled if _may_serve(ref.address, config)] or enabled
     if is_non_preemptive(config.pools[pool.name]):

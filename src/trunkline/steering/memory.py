@@ -12,14 +12,22 @@ from itertools import pairwise
 from typing import NamedTuple
 
 from trunkline.documents.access_domain import AccessDomain
-from trunkline.documents.active_members import Owner, active_member, is_non_preemptive
+from trunkline.documents.active_members import (
+    Owner,
+    active_member,
+    is_manual,
+    is_non_preemptive,
+    left_members,
+    member_names,
+    moved_to,
+)
 from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
 from trunkline.documents.node_documents import ActiveMember, LastGood, list_name
 from trunkline.documents.pool import Address, Pool
 from trunkline.health.availability import Availability, can_serve
 from trunkline.policies.policy import Member
-from trunkline.steering.candidates import address_members, pool_members
+from trunkline.steering.candidates import address_members, available_members, pool_members
 
 _OTHER_TYPE = {"A": "AAAA", "AAAA": "A"}
 
@@ -65,13 +73,14 @@ def documents_to_store(
             continue
         situation, stem = _situation_of(owner, config, held)
         if situation not in decided:
-            lists = sorted(filter(is_free, _moving_with(owner, config)), key=lambda owner: owner.key)
+            lists = sorted(filter(is_free, moving_with(owner, config)), key=lambda owner: owner.key)
             members = _next_for_all(lists, config, availability) or _next_active(owner, config, availability)
-            decided[situation] = {active.name.removeprefix(stem): active.member for active in members}
+            decided[situation] = {key.removeprefix(stem): member for key, member in members.items()}
         for ending, member in decided[situation].items():
-            active = config.active_members.get(stem + ending)
-            if active is None or active.member != member:
-                active = ActiveMember(name=stem + ending, member=member)
+            moving = config.pools[ending] if isinstance(owner, Pool) else config.access_domains[stem + ending]
+            active = config.active_members.get(list_name(moving.kind, moving.key))
+            if active is None or active_member(moving, config) != member:
+                active = moved_to(member, moving, active)
             wanted_documents[active.kind, active.name] = active
     for domain in domains:
         if domain.all_down != "last_good":
@@ -87,59 +96,24 @@ def documents_to_store(
 
 def _situation_of(owner: Owner, config: Config, held: Collection[str]) -> tuple[Hashable, str]:
     """All that decides the next member of a list, so that thousands of names with the same pools need one decision.
-    Also returns the beginning that the names of their lists do not have in common."""
+    Also returns the beginning that the keys of their lists do not have in common."""
     if isinstance(owner, Pool):
         return owner.name, ""
     situation: Hashable = owner.type, owner.settings, active_member(owner, config)
     twin = config.access_domains.get(f"{owner.name}/{_OTHER_TYPE.get(owner.type)}")
     if twin and twin.enabled and twin.key not in held and config.team_of(twin) == config.team_of(owner):
         situation = situation, twin.settings, active_member(twin, config)
-    return situation, list_name(owner.kind, owner.name)
+    return situation, owner.name
 
 
-def inherited_members(before: Config, after: Config, keys: Iterable[str]) -> list[ActiveMember]:
-    """The active members with which these access domains begin if they have none, or have got other pools. Without
-    them, they would lead to the former primary.
-
-    They follow a name with the same pools and no other team, or else stay with the servers of their own name.
-    """
-    domains = (after.access_domains[key] for key in keys if key in after.access_domains)
-    beginning = [
-        domain for domain in domains if _keeps_active(domain) and active_member(domain, after) not in _pools(domain)
-    ]
-    by_pools = _active_by_pools(after) if beginning else {}
-    inherited = []
-    for domain in beginning:
-        pools = _pools(domain)
-        owners = after.team_of(domain), None
-        members = [member for member, team in by_pools.get(pools, ()) if team in owners] or _on_former_servers(
-            domain, before, after
-        )
-        if position := max(map(pools.index, members), default=0):
-            inherited.append(_as_active(domain, pools[position]))
-    return inherited
-
-
-def _pools(domain: AccessDomain) -> tuple[str, ...]:
-    return tuple(name for _, name in sorted((ref.serial, ref.pool) for ref in domain.pools))
-
-
-def _active_by_pools(config: Config) -> dict[tuple[str, ...], _Users]:
+def active_by_pools(config: Config) -> dict[tuple[str, ...], _Users]:
     """The access domains of each non-preemptive list of pools."""
     by_pools: dict[tuple[str, ...], _Users] = {}
     for name, active in sorted(config.active_members.items()):
         domain = config.access_domains.get(name.partition(" ")[2])
-        if domain and _keeps_active(domain) and active.member in _pools(domain):
-            by_pools.setdefault(_pools(domain), {}).setdefault((active.member, config.team_of(domain)), domain)
+        if domain and _keeps_active(domain) and active.member in member_names(domain):
+            by_pools.setdefault(member_names(domain), {}).setdefault((active.member, config.team_of(domain)), domain)
     return by_pools
-
-
-def _on_former_servers(domain: AccessDomain, before: Config, after: Config) -> Iterator[str]:
-    """The pools of the access domain whose servers were active for its name, with any record type."""
-    for former in before.domains_named(domain.name):
-        if active := before.pools.get(active_member(former, before) or ""):
-            servers = {_machine_of(before.addresses[ref.address], after) for ref in active.addresses}
-            yield from (name for name, of_pool in _servers_by_member(domain, after).items() if of_pool <= servers)
 
 
 def active_addresses(config: Config) -> set[str]:
@@ -160,7 +134,7 @@ def lists_apart(config: Config) -> list[tuple[Owner, Owner]]:
     owners = (config.documents.get((kind, key)) for kind, _, key in keys)
     pairs = ((owner, twin) for owner in owners if isinstance(owner, Owner) for twin in _twins(owner, config))
     apart = [(owner, twin) for owner, twin in pairs if owner.key < twin.key and _are_apart(owner, twin, config)]
-    for users in _active_by_pools(config).values():
+    for users in active_by_pools(config).values():
         by_member = {member: domain for (member, _), domain in users.items()}
         apart += pairwise(by_member.values())
     return apart
@@ -169,7 +143,7 @@ def lists_apart(config: Config) -> list[tuple[Owner, Owner]]:
 def untied_pools(domain: AccessDomain, config: Config) -> Iterator[tuple[Pool, Owner]]:
     """The pools of an access domain, each with a twin that would move together with it if both had one owner."""
     for pool in filter(_keeps_active, config.pools_of([domain])):
-        tied = _moving_with(pool, config)
+        tied = moving_with(pool, config)
         twins = (twin for twin in _twins(pool, config) if twin not in tied)
         yield from ((pool, twin) for twin in twins if _have_same_servers(pool, twin, config))
 
@@ -225,7 +199,7 @@ def _twins(owner: Owner, config: Config, *, of_one_team: bool = False) -> Iterat
     return filter(_keeps_active, filter(counts, twins.values()))
 
 
-def _moving_with(owner: Owner, config: Config) -> Sequence[Owner]:
+def moving_with(owner: Owner, config: Config) -> Sequence[Owner]:
     """The list, and all that are tied to it. A pool can have another twin in each name that uses it."""
     lists = [owner]
     seen = {owner.key}
@@ -253,33 +227,27 @@ def _servers_by_member(owner: Owner, config: Config) -> dict[str, frozenset[_Mac
     return {pool.name: frozenset().union(*_servers_by_member(pool, config).values()) for pool in usable}
 
 
-def _next_for_all(lists: Sequence[Owner], config: Config, availability: Availability) -> list[ActiveMember]:
-    """The members with servers that are available in all of several lists; empty if there are none. If the active
-    members differ, the later one stays, because a failover has led to it."""
+def _next_for_all(lists: Sequence[Owner], config: Config, availability: Availability) -> dict[str, str]:
+    """The members with servers that are available in all of several lists, by the keys of the lists; empty if there
+    are none. If the active members differ, the later one stays, because a failover has led to it."""
     if len(lists) < 2:
-        return []
+        return {}
     available = []
     active = set()
     for owner in lists:
         servers = _servers_by_member(owner, config)
         current = active_member(owner, config) or ""
         members: dict[frozenset[_Machine], str] = {}
-        for name in _available_members(owner, config, availability):
+        for name in available_members(owner, config, availability.anywhere):
             if name == current or servers[name] not in members:
                 members[servers[name]] = name
         available.append(members)
         active.add(servers.get(current))
     shared = [servers for servers in available[0] if all(servers in members for members in available)]
     if not shared:
-        return []
+        return {}
     chosen = next((servers for servers in reversed(shared) if servers in active), shared[0])
-    return [_as_active(owner, members[chosen]) for owner, members in zip(lists, available, strict=True)]
-
-
-def _available_members(owner: Owner, config: Config, availability: Availability) -> list[str]:
-    if isinstance(owner, Pool):
-        return [member.name for member in _addresses_of(owner, config, availability) if member.available]
-    return [member.name for member in pool_members(owner, config, availability.anywhere.pools) if member.available]
+    return {owner.key: members[chosen] for owner, members in zip(lists, available, strict=True)}
 
 
 def _addresses_of(pool: Pool, config: Config, availability: Availability) -> list[Member]:
@@ -287,15 +255,14 @@ def _addresses_of(pool: Pool, config: Config, availability: Availability) -> lis
     return address_members(pool, config, availability.in_pool(pool).anywhere.addresses)
 
 
-def _next_active(owner: Owner, config: Config, availability: Availability) -> list[ActiveMember]:
-    """The current active member if it is still available, otherwise the first available one. Empty if there is none."""
-    available = _available_members(owner, config, availability)
+def _next_active(owner: Owner, config: Config, availability: Availability) -> dict[str, str]:
+    """The current active member if it is still available, otherwise the first available one. If there is none, only
+    manual_failback has a result: the member that clients get meanwhile."""
+    members = available_members(owner, config, availability.anywhere)
+    if not members and is_manual(owner):
+        members = [name for name in _servers_by_member(owner, config) if name not in left_members(owner, config)]
     current = active_member(owner, config) or ""
-    return [_as_active(owner, current if current in available else available[0])] if available else []
-
-
-def _as_active(owner: Owner, member: str) -> ActiveMember:
-    return ActiveMember(name=list_name(owner.kind, owner.key), member=member)
+    return {owner.key: current if current in members else members[0]} if members else {}
 
 
 def _available_addresses(domain: AccessDomain, config: Config, availability: Availability) -> tuple[str, ...]:
@@ -308,26 +275,21 @@ def _available_addresses(domain: AccessDomain, config: Config, availability: Ava
 
 
 def _obsolete(config: Config) -> Iterator[Key]:
-    """The keys of the stored objects to delete. An object is obsolete if its access domain or pool is deleted, disabled
-    or no longer needs it. An active member is also obsolete if it was removed from its list."""
-    owners: Mapping[str, Mapping[str, Owner]] = {AccessDomain.kind: config.access_domains, Pool.kind: config.pools}
+    """The keys of the stored objects to delete, because their access domain or pool no longer needs them.
+
+    An active member outlasts a time in which its list is disabled. With manual_failback, a standby even outlasts the
+    deletion of its list, so that an undo does not lead to the former primary.
+    """
     for name, active in config.active_members.items():
         kind, _, key = name.partition(" ")
-        owner = owners.get(kind, {}).get(key)
-        if (
-            owner is None
-            or not owner.enabled
-            or not is_non_preemptive(owner)
-            or active.member not in _member_names(owner)
-        ):
+        owner = config.documents.get((kind, key))
+        if isinstance(owner, Owner):
+            is_needed = active_member(owner, config) in member_names(owner)
+        else:
+            is_needed = bool(active.position)
+        if not is_needed:
             yield active.kind, active.key
     for key, last_good in config.last_good.items():
         domain = config.access_domains.get(key)
         if domain is None or not domain.enabled or domain.all_down != "last_good":
             yield last_good.kind, last_good.key
-
-
-def _member_names(owner: Owner) -> list[str]:
-    if isinstance(owner, Pool):
-        return [ref.address for ref in owner.addresses]
-    return [ref.pool for ref in owner.pools]

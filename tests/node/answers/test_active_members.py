@@ -92,7 +92,7 @@ async def test_active_member_chosen_during_a_store_failure_is_stored_afterwards(
         )
         assert harness.query("one.example.com") == {P2}
         vars(harness.store).update(dict.fromkeys(failure))
-        await wait_until(lambda: not harness.node.problems.present)
+        await wait_until(lambda: [problem.code for problem in harness.node.problems.present] == ["on_standby"])
         await wait_until(lambda: stored_active_members(harness), lambda members: members == ["P2"])
         assert harness.query("one.example.com") == {P2}
 

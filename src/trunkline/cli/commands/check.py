@@ -16,6 +16,7 @@ from trunkline.documents.line_references import with_line_codes
 from trunkline.documents.reading.long_texts import texts_too_long
 from trunkline.documents.reading.secrecy import HIDDEN
 from trunkline.documents.validation.check import check, refused_names
+from trunkline.documents.validation.databases import missing_modes
 from trunkline.documents.validation.warn import warn
 from trunkline.documents.zones.secondary_zone import has_only_settings
 from trunkline.errors import DocumentError, Problem
@@ -45,6 +46,7 @@ def check_paths(
     # Only the first of these checks that finds problems is reported. `{}` stands for the stored documents: there are
     # none, so all documents count as new.
     problems = texts_too_long(documents, {}) or refused_names(documents, {}) or problems
+    problems = problems or list(missing_modes(documents, config))
     if not problems:
         problems = [
             problem

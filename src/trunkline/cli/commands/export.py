@@ -6,6 +6,7 @@ import marshal
 import re
 from collections.abc import Iterable, Iterator
 from functools import lru_cache
+from itertools import chain
 from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
@@ -17,6 +18,7 @@ from trunkline.cli.output_encoding import print_data
 from trunkline.cli.session import Session, print_json
 from trunkline.client import Json, sections_of
 from trunkline.documents.kind_names import KINDS_WITH_SECRETS, SECTION_OF
+from trunkline.documents.monitors.known_ports import DATABASE_PORTS
 from trunkline.documents.reading.secrecy import HIDDEN
 from trunkline.runtime.memory import gc_paused
 
@@ -60,21 +62,32 @@ def export(session: Session, with_secrets: WithSecrets = None, teams: Teams = No
 def sections_to_yaml(sections: Json) -> str:
     """The text of a YAML file for documents by section, as the node returns them."""
     newer_sections = [section for section in sections if section not in SECTION_OF.values()]
+    with_modes = _has_database(sections)
     texts = []
     for section in (*SECTION_OF.values(), *newer_sections):
         if bodies := sections.get(section):
-            items = "".join(_list_items(section, bodies))
+            items = "".join(_list_items(section, bodies, with_modes=with_modes))
             texts.append(f"{section}:\n{items}")
     return "\n".join(texts)
 
 
 def documents_to_yaml(documents: Iterable[Document]) -> str:
     """The text of a YAML file with these objects."""
+    documents = list(documents)
     sections = sections_of(documents, short=True)
+    if _has_database(sections):
+        sections = sections_of(documents, short=True, with_modes=True)
     return "\n".join(f"{section}:\n{''.join(map(_list_item, bodies))}" for section, bodies in sections.items())
 
 
-def _list_items(section: str, bodies: list[Json]) -> Iterator[str]:
+def _has_database(sections: Json) -> bool:
+    """Whether the usual port of a database is checked. `apply` may then need the modes of sequences."""
+    references = (ref for address in sections.get("addresses", ()) for ref in address.get("monitors", ()))
+    checks = chain(sections.get("monitors", ()), references)
+    return any(isinstance(check, dict) and check.get("port") in DATABASE_PORTS for check in checks)
+
+
+def _list_items(section: str, bodies: list[Json], *, with_modes: bool) -> Iterator[str]:
     """The objects without their defaults. One that only a newer node understands stays as the node has sent it."""
     from trunkline.documents.kinds import SECTIONS  # slow to import
     from trunkline.documents.reading.newer import read_if_known
@@ -83,7 +96,7 @@ def _list_items(section: str, bodies: list[Json]) -> Iterator[str]:
     if section == "zones":  # a team's part has no settings, so it must not get those of an earlier release
         bodies = [body if "ttl" in body else {**body, "watch_delegation": True} for body in bodies]
     documents = [read_if_known(model, body) if model else None for body in bodies]
-    short_bodies = iter(sections_of(filter(None, documents), short=True).get(section, ()))
+    short_bodies = iter(sections_of(filter(None, documents), short=True, with_modes=with_modes).get(section, ()))
     for document, body in zip(documents, bodies, strict=True):
         yield _list_item(next(short_bodies)) if document else to_yaml([body])
 

@@ -124,7 +124,11 @@ STATUS_THRESHOLD = Field(
 SEQUENCE_MODE = Field(
     "sequence_mode",
     "When an earlier one recovers",
-    choices={"preemptive": "Return to it", "non_preemptive": "Stay with the current one"},
+    choices={
+        "preemptive": "Return to it",
+        "non_preemptive": "Stay with the current one",
+        "manual_failback": "Only an operator returns to it",
+    },
     applies=_policy_has("keeps_active"),
 )
 STICKY = Field("sticky", "Sticky: a client network always gets the same one", applies=can_stick)

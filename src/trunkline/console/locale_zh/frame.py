@@ -210,7 +210,7 @@ WORDS = {
     "evaluation_count": "连续失败次数",
     "host": "主机名",
     "seconds; the TTL of every answer": "应答记录的 TTL，单位秒",
-    "with the policy sequence: preemptive returns to an earlier member when it recovers, non_preemptive stays with the active one": "用于顺序策略：靠前的成员恢复后，preemptive 切回，non_preemptive 保持当前成员",
+    "with the policy sequence: preemptive returns to an earlier member when it recovers, non_preemptive stays with the active one until that fails, and manual_failback leaves every return to an operator": "用于顺序策略：靠前的成员恢复后，preemptive 切回，non_preemptive 保持当前成员直到其故障，manual_failback 仅由运维人员切回",
     "nameservers": "NS 服务器",
     "prefix": "名称前缀",
     "pool_names": "地址池名称",

@@ -70,7 +70,11 @@ MAIN_FIELDS = (
     Field("addresses", "Addresses"),
     Field("centres", "Addresses"),
     Field("weights", "Weights of the data centres", "such as 3, 1; empty: equal"),
-    SEQUENCE_MODE,
+    Field(
+        SEQUENCE_MODE.name,
+        SEQUENCE_MODE.label,
+        choices={"": "Return to it, unless it is a database", **SEQUENCE_MODE.choices},
+    ),
     Field("pool_names", "Pool names", "optional; one for each pool, separated by commas"),
     Field("servers_of", "Or the servers of this name", "such as www.example.com; the checks stay separate"),
 )

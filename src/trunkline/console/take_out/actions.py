@@ -98,6 +98,12 @@ async def end_silence(ctx: PageContext, *addresses: str) -> ApplyResult:
     return await ctx.write(ctx.client.unsilence, names)
 
 
+async def fail_back(ctx: PageContext, name: str) -> None:
+    """Moves a name back from its standby, after a preview."""
+    plan = await ctx.call(ctx.client.plan_fail_back, name)
+    await confirm_write(ctx, plan, ctx.client.fail_back, name, subject=ctx.t("Fail back {name}", name=name))
+
+
 async def put_back(ctx: PageContext, *addresses: str) -> None:
     """Removes the overrides of the addresses after a preview, and of all that were drained with them on a server."""
     name, *others = await with_same_orders(ctx, addresses, OUT)

@@ -6,11 +6,12 @@ from collections.abc import Collection, Container, Iterator, Sequence
 from typing import TypeVar
 
 from trunkline.documents.access_domain import AccessDomain
+from trunkline.documents.active_members import active_member, active_position
 from trunkline.documents.capacity import spills_over
 from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
 from trunkline.documents.editing.rename import with_new_names
-from trunkline.documents.node_documents import ActiveMember, Ranking, list_name
+from trunkline.documents.node_documents import list_name
 from trunkline.documents.pool import Address, Override, Pool
 from trunkline.documents.reference import Share
 from trunkline.reasons.reason import Reason
@@ -41,11 +42,9 @@ class CopyComparison:
             yield Reason("copy_is_sticky")
         if spills_over(copy, config) or spills_over(original, config):
             yield Reason("copy_spills_over")
-        key = ActiveMember.kind, list_name(copy.kind, copy.key)
-        if active := config.documents.get(key):
-            other = config.active_members.get(list_name(original.kind, original.key))
-            if other and with_new_names(active, self.originals) != other.model_copy(update={"name": active.name}):
-                yield Reason("copy_has_other_member", name=copy.key, other=original.key)
+        are_stored = active_member(copy, config) and active_member(original, config)
+        if are_stored and active_position(copy, config) != active_position(original, config):
+            yield Reason("copy_has_other_member", name=copy.key, other=original.key)
 
     def _of_pools(self, copy: Pool, original: Pool) -> Iterator[Reason]:
         config = self._config
@@ -58,11 +57,11 @@ class CopyComparison:
             return
         for share, other in zip(ours, theirs, strict=True):
             yield from self._of_addresses(config.addresses[share.address], config.addresses[other.address])
-        for kind in (ActiveMember.kind, Ranking.kind):
-            state = config.documents.get((kind, list_name(copy.kind, copy.name)))
-            other_state = config.documents.get((kind, list_name(original.kind, original.name)))
-            if state and with_new_names(state, self.originals) != other_state:
-                yield Reason("copy_has_other_member", name=copy.name, other=original.name)
+        ranking = config.rankings.get(list_name(copy.kind, copy.name))
+        other_ranking = config.rankings.get(list_name(original.kind, original.name))
+        has_other_ranking = ranking and with_new_names(ranking, self.originals) != other_ranking
+        if has_other_ranking or active_position(copy, config) != active_position(original, config):
+            yield Reason("copy_has_other_member", name=copy.name, other=original.name)
 
     def _of_addresses(self, copy: Address, original: Address) -> Iterator[Reason]:
         config = self._config

@@ -187,6 +187,8 @@ def _unchanged(raw: RawDocument, known: Known) -> ParsedDocument | None:
     document = known.get((model.kind, key)) if isinstance(key, str) else None
     if model is AccessDomain and raw.data.get("type") == "AAAA" and "all_down" not in raw.data:
         return None  # see AccessDomain.leaves_all_down_open
+    if document and "sequence_mode" not in raw.data and "sequence_mode" in document.model_fields_set:
+        return None  # see missing_modes
     if document and repr(raw.data) in (repr(document.for_any_release()), repr(document.without_defaults())):
         return ParsedDocument(document, raw.locate)
     return None

@@ -253,7 +253,7 @@ def _target_names(domain: AccessDomain, config: Config) -> set[str]:
 def _warnings_of_members(field: str, owner: SteeringSettings | Pool, members: Sequence[Share]) -> FieldProblems:
     """Warns if a pool or access domain has settings that its policy ignores, or lacks some that the policy needs."""
     policy = find_policy(owner.policy)
-    if owner.sequence_mode == "non_preemptive" and not policy.keeps_active:
+    if owner.sequence_mode != "preemptive" and not policy.keeps_active:
         reason = Reason("sequence_mode_ignored", policy=policy.name, policies=policies_with("keeps_active"))
         yield FieldProblem("sequence_mode", reason)
     if not policy.by_weight and len({member.weight for member in members}) > 1:

@@ -18,7 +18,7 @@ from types import MappingProxyType
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, Key, differences
 from trunkline.documents.document import Document
-from trunkline.documents.node_documents import KeptSerial, Promotion, SerialSkip, ZoneDeletion
+from trunkline.documents.node_documents import ActiveMember, KeptSerial, Promotion, SerialSkip, ZoneDeletion, list_name
 from trunkline.documents.pool import Address, Pool
 from trunkline.documents.values.dns_name import with_parents
 from trunkline.documents.zones.keys import ZoneKeys
@@ -208,10 +208,14 @@ def copied_revisions(
     if not newest_by_zone:
         return newest_by_zone
 
+    def active_revision(kind: str, key: str) -> int:
+        active = config.active_members.get(list_name(kind, key))
+        return revisions[ActiveMember.kind, active.name] if active and active.progress else 0
+
     @cache
     def pool_revision(name: str) -> int:
         addresses = [revisions[Address.kind, ref.address] for ref in config.pools[name].addresses]
-        return max([revisions[Pool.kind, name], *addresses])
+        return max(revisions[Pool.kind, name], active_revision(Pool.kind, name), *addresses)
 
     are_zones_known = newest_by_zone.keys() <= before.keys()
     domain_keys = changed if are_zones_known else config.access_domains
@@ -221,7 +225,8 @@ def copied_revisions(
             continue
         for name in _enclosing_zones(domain.name, newest_by_zone):
             pool_revisions = [pool_revision(ref.pool) for ref in domain.pools] if domain.enabled else []
-            newest_by_zone[name] = max(newest_by_zone[name], revisions[AccessDomain.kind, key], *pool_revisions)
+            own_revisions = revisions[AccessDomain.kind, key], active_revision(AccessDomain.kind, key)
+            newest_by_zone[name] = max(newest_by_zone[name], *own_revisions, *pool_revisions)
     for zone in config.zones:
         for name in _enclosing_zones(zone, newest_by_zone):
             newest_by_zone[name] = max(newest_by_zone[name], revisions[Zone.kind, zone])
@@ -244,6 +249,7 @@ def have_same_zones(before: Config, after: Config) -> bool:
         after.access_domains is before.access_domains
         and after.pools is before.pools
         and after.addresses is before.addresses
+        and after.active_members is before.active_members
         and after.zone_deletions is before.zone_deletions
     )
 

@@ -8,6 +8,7 @@ from heapq import nsmallest
 
 from trunkline.impact.changes.forecast import Transition
 from trunkline.impact.changes.losses import Loss, Losses, find_losses, lines_to_name
+from trunkline.impact.changes.moved_names import is_edit, moved_keys
 from trunkline.impact.changes.safeguards import Safeguards
 from trunkline.impact.changes.services import Service
 from trunkline.impact.load.counted import Counted
@@ -34,6 +35,7 @@ _EFFECTS: Mapping[Service, Effect] = {
     Service.NO_SERVER: "no_server",
     Service.DEAD_SERVER: "dead_server",
     Service.NO_HOST: "no_host",
+    Service.OTHER_MEMBER: "other_member",
 }
 """From the worst to the mildest. A name is listed only with its worst effect."""
 
@@ -42,6 +44,7 @@ _CODES: Mapping[Effect, tuple[str, str]] = {
     "no_server": ("name_loses_server", "names_lose_server"),
     "dead_server": ("name_gets_dead_server", "names_get_dead_server"),
     "no_host": ("name_gets_unresolved_host", "names_get_unresolved_host"),
+    "other_member": ("name_changes_member", "names_change_member"),
 }
 """For each effect, two reason codes: the sentence about one name, and the sentence about several names."""
 
@@ -69,7 +72,10 @@ def find_harm(transitions: Sequence[Transition], lost: Safeguards, trial: Findin
 
 def _losses_in(transition: Transition) -> Losses:
     before, after, keys, zones, indirect = transition
-    return find_losses(before.state, after.state, keys, zones, indirect)
+    losses = find_losses(before.state, after.state, keys, zones, indirect)
+    for key in moved_keys(transition) if is_edit(transition) else ():
+        losses.by_key.setdefault(key, Loss(Service.OTHER_MEMBER))
+    return losses
 
 
 def _groups_of_names(losses: Losses, before: Present, trial: Findings | None = None) -> Iterator[HarmedNames]:

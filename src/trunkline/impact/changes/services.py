@@ -27,10 +27,11 @@ class Service(IntEnum):
     """What clients get, from the best to the worst."""
 
     WORKS = 0
-    NO_HOST = 1
-    DEAD_SERVER = 2
-    NO_SERVER = 3
-    NO_ANSWER = 4
+    OTHER_MEMBER = 1
+    NO_HOST = 2
+    DEAD_SERVER = 3
+    NO_SERVER = 4
+    NO_ANSWER = 5
 
 
 class Outcome(NamedTuple):

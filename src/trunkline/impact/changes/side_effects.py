@@ -6,6 +6,7 @@ from collections.abc import Iterable, Iterator, Sequence
 
 from trunkline.errors import Problem
 from trunkline.impact.changes.forecast import Transition
+from trunkline.impact.changes.moved_names import is_edit, moved_keys
 from trunkline.reasons.reason import Reason
 
 MAX_NAMED = 5
@@ -35,16 +36,8 @@ def _warn_of_wildcards(transition: Transition, warnings: Iterable[Problem]) -> I
 
 
 def _warn_of_lasting_failovers(transition: Transition) -> Iterator[Problem]:
-    """Names whose non-preemptive lists get another active member, although they still have the former one."""
-    before = transition.before.state.config
-    after = transition.after.state.config
-    if before.active_members is after.active_members:
-        return
-    moved = []
-    for name, old in before.active_members.items():
-        new = after.active_members.get(name, old)
-        if new.member != old.member and (old.member in after.pools or old.member in after.addresses):
-            moved.append(new)
-    if keys := sorted(after.dependent_names((new.kind, new.key) for new in moved).get("access_domain", ())):
+    """Names that a drain or a forced state moves to another active member. For an edit, that is harm."""
+    has_orders = transition.before.state.config.overrides is not transition.after.state.config.overrides
+    if has_orders and not is_edit(transition) and (keys := sorted(moved_keys(transition))):
         more = len(keys[MAX_NAMED:]) or None
         yield Problem("", "", Reason("failover_lasts", names=tuple(keys[:MAX_NAMED]), more=more))

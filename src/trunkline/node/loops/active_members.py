@@ -1,21 +1,24 @@
 """Stores the active members of sequences and the last available addresses, after each publication that changes them.
-Reports the lists for which nodes have used different active members."""
+Reports the names on their standby, and the lists for which nodes have used different active members."""
 
 from __future__ import annotations
 
 import asyncio
 from collections import defaultdict
-from collections.abc import Callable, Collection
+from collections.abc import Callable, Collection, Sequence
 from operator import attrgetter
 
 from trunkline.documents.active_members import active_member
 from trunkline.documents.config import Config
+from trunkline.documents.document import Document
 from trunkline.documents.node_documents import ActiveMember
 from trunkline.node.loops.loop import DerivedChange, Loop, Now, Outcome, Trigger
 from trunkline.node.overruled_members import Overruled
 from trunkline.node.problems import Finding
 from trunkline.node.publisher import MAX_WAIT_FOR_WRITER, Publisher
+from trunkline.node.standbys import Standbys
 from trunkline.node.store_session import StoreSession
+from trunkline.node.unwritten_changes import lead_of
 from trunkline.reasons.reason import Reason
 from trunkline.results.problem_types import MEMBERS_APART, MEMBERS_SPLIT
 from trunkline.runtime.threads import wait_for_operations
@@ -44,6 +47,7 @@ class ActiveMembers(Loop):
         self._tidied: Config | None = None
         """The last configuration that was searched for obsolete active members and last available addresses."""
         self._findings: list[Finding] = []
+        self._standbys = Standbys()
 
     def note_recompiled(self, keys: Collection[str]) -> None:
         """Called with the access domains that a publication recompiled."""
@@ -65,6 +69,9 @@ class ActiveMembers(Loop):
         )
         if tidy and not put:  # otherwise the next configuration decides
             self._findings = await asyncio.to_thread(_findings_in, config) if config.active_members else []
+        put = await self._without_manual_failovers(put)
+        if tidy:
+            await asyncio.to_thread(self._standbys.follow, config)
         if any(document.kind == ActiveMember.kind and document.key in config.active_members for document in put):
             await self._documents.meet_others()  # or a node that has just come back may never see that they differed
 
@@ -73,7 +80,21 @@ class ActiveMembers(Loop):
             self._tidied = config
 
         change = DerivedChange(config, REASON, put, deleted, is_urgent=True, waits_for_rollout=True)
-        return Outcome(change, on_written=finish, findings=self._findings)
+        return Outcome(change, on_written=finish, findings=[*self._findings, *self._standbys.findings])
+
+    async def _without_manual_failovers(self, put: Sequence[Document]) -> list[Document]:
+        """Applies the failovers of manual_failback at once, and returns the other objects. The store gets them as soon
+        as it can. If they waited for it, a primary that recovers meanwhile would get its clients back."""
+        failovers = [active for active in put if isinstance(active, ActiveMember) and active.position]
+        present = self._documents.config.active_members
+        if new := [active for active in failovers if _is_ahead(active, present.get(active.name))]:
+            await self._documents.change_without_store(new, (), why=str(REASON))
+        names = {active.name for active in failovers}
+        return [document for document in put if document.kind != ActiveMember.kind or document.key not in names]
+
+
+def _is_ahead(active: ActiveMember, present: ActiveMember | None) -> bool:
+    return present is None or lead_of(active, present) > 0
 
 
 def _findings_in(config: Config) -> list[Finding]:

@@ -154,6 +154,20 @@ TEXTS = {
         "or end the silence: `trunkline unsilence {name}`",
         "或结束静默：`trunkline unsilence {name}`",
     ),
+    "no_active_member": Text(
+        "{name} returns to a recovered server by itself | to prevent that, give it the policy sequence and "
+        "`sequence_mode: manual_failback`",
+        "{name} 会自动切回已恢复的服务器 | 如不希望如此，请使用策略 sequence 和 `sequence_mode: manual_failback`",
+    ),
+    "not_a_member": Text(
+        "{given} is not in the sequence of {name} | choose {names: or }",
+        "{given} 不在 {name} 的顺序列表中 | 请选择 {names: 或 }",
+    ),
+    "already_active": Text("{member} is already the active member of {name}", "{member} 已是 {name} 的当前成员"),
+    "member_unavailable": Text(
+        "{member} is not available: {cause} | wait until its checks pass, or choose another member« with --to»",
+        "{member} 不可用：{cause} | 请等待其通过健康检查，或«用 --to »选择其他成员",
+    ),
     "nothing_to_undrain": Text(
         "nothing to end: no drain or forced state for {documents:, }",
         "没有可结束的操作：{documents:、} 未被摘除，也没有强制状态",

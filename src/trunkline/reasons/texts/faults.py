@@ -74,6 +74,7 @@ TEXTS = {
     "fault_node_name_taken": Text("two nodes have the same name", "两个节点名称相同"),
     "fault_second_primary": Text("there are several primaries", "存在多个主节点"),
     "fault_serials_differ": Text("nodes give a zone different serials", "各节点的区域序列号不一致"),
+    "fault_on_standby": Text("{name} is on its standby {member}", "{name} 正在使用备用成员 {member}"),
     "fault_active_members_apart": Text("users are split between servers", "用户被分到不同的服务器"),
     "fault_active_members_differed": Text("nodes have used different active members", "各节点使用过不同的当前成员"),
     "fault_unreplicated_writes": Text("writes of a node are missing at the primary", "某节点的部分写入未同步到主节点"),

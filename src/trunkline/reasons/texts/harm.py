@@ -50,6 +50,14 @@ TEXTS = {
         "{count:,} names will use a host that has no IP address" + _OF_MANY,
         "{count:,} 个域名将" + _LINES + "使用没有 IP 地址的主机" + _TYPES + _PARTLY + _RATE,
     ),
+    "name_changes_member": Text(
+        "{name} will leave its active member for another server, which may lack the latest data" + _OF_ONE,
+        "{name} 将" + _LINES + "离开当前成员，改用可能缺少最新数据的另一台服务器" + _TYPES + _RATE,
+    ),
+    "names_change_member": Text(
+        "{count:,} names will leave their active member for another server, which may lack the latest data" + _OF_MANY,
+        "{count:,} 个域名将" + _LINES + "离开当前成员，改用可能缺少最新数据的另一台服务器" + _TYPES + _PARTLY + _RATE,
+    ),
     "trial_name_gets_worse": Text(
         "{cause}, so {name} will be answered with a faulty server" + _OF_ONE + _CORRECT,
         "{cause}，因此 {name} 将" + _LINES + "解析到无法正常提供服务的服务器" + _TYPES + _CORRECT_ZH,

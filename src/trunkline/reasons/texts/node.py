@@ -303,12 +303,20 @@ TEXTS = {
         "or roll back; the next revision is tried from the start",
         "{cause}‹；›其余节点继续按之前的配置应答：请修复该节点、更正配置或回滚，下一个配置版本将重新开始尝试",
     ),
+    "on_standby": Text(
+        "{name} is on its standby {member}‹: ›clients stay there when the primary recovers[. Also on a standby: "
+        "{others:, }][ and {more:,} more][. No longer on a standby: {returned:, }] | when the primary has all data, "
+        "fail back« with `trunkline fail-back {name}`». To keep the standby, put it first in the list",
+        "{name} 正在使用备用成员 {member}‹：›主用成员恢复后，客户端仍留在备用成员上[。同样在使用备用成员的还有："
+        "{others:、}][ 及另外 {more:,} 个][。已不再使用备用成员：{returned:、}] | 请在主用成员拥有全部数据后切回"
+        "«：`trunkline fail-back {name}`»。如要长期使用备用成员，请把它排到列表首位",
+    ),
     "active_members_apart": Text(
         "users are split between servers‹: ›{owners: and } stay with {members: and }[. So do {more} more pairs "
-        "of lists] | drain the server that users should leave, and undrain it. A and AAAA move together if both "
+        "of lists] | choose one member for all« with `trunkline fail-back`». A and AAAA move together if both "
         "addresses of each machine work, and have the same name in the field `server`",
         "用户被分到不同的服务器‹：›{owners: 和 } 分别停留在 {members: 和 }[。另有 {more} 对列表也是如此] | "
-        "请摘除不应再使用的服务器，然后将其恢复。如果每台机器的两个地址都正常，且 `server` 字段的值相同，"
+        "请为它们选择同一个成员«：`trunkline fail-back`»。如果每台机器的两个地址都正常，且 `server` 字段的值相同，"
         "A 和 AAAA 就会一起切换",
     ),
     "active_members_differed": Text(

@@ -74,14 +74,13 @@ TEXTS = {
         "两个地址，如 192.0.2.1,2001:db8::1,192.0.2.2,2001:db8::2；只有一个地址的服务器请稍后添加",
     ),
     "non_preemptive_versions": Text(
-        "with non_preemptive, IPv4 and IPv6 could stay at different sites for good | give both addresses of every "
+        "with {mode}, IPv4 and IPv6 could stay at different sites for good | give both addresses of every "
         "server, or only one IP version",
-        "使用 non_preemptive 时，IPv4 和 IPv6 可能长期停留在不同的站点 | 请填写每台服务器的两个地址，"
-        "或只填写一种 IP 版本",
+        "使用 {mode} 时，IPv4 和 IPv6 可能长期停留在不同的站点 | 请填写每台服务器的两个地址，或只填写一种 IP 版本",
     ),
     "servers_of_non_preemptive": Text(
-        "{name} is non_preemptive, and a new name would not follow its active member« | use --pools-of»",
-        "{name} 使用 non_preemptive，新域名不会跟随其当前成员« | 请改用 --pools-of»",
+        "{name} keeps an active member, which a new name would not follow« | use --pools-of»",
+        "{name} 会保持当前成员，而新域名不会跟随该成员« | 请改用 --pools-of»",
     ),
     "servers_of_out_of_service": Text(
         "an operator has taken {names:, } out, and the new name would answer with that server | put it back first«, "
@@ -90,6 +89,10 @@ TEXTS = {
     ),
     "enter_node_address": Text("Enter this node's public IP address.", "请填写本节点的公网 IP 地址。"),
     "enter_node_addresses": Text("Enter the public IP address of each node.", "请填写各节点的公网 IP 地址。"),
+    "only_operator_returns": Text(
+        "after a failover, clients stay on the standby until you fail back« with `trunkline fail-back {name}`»",
+        "故障切换后，客户端会留在备用服务器上，直到手动切回«（`trunkline fail-back {name}`）»",
+    ),
     "checks_ask_for": Text(
         "checks ask for {host}[, with the path {path}] | if users type another name, make it the host of the "
         "monitor {monitor}",

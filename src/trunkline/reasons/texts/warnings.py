@@ -159,6 +159,13 @@ TEXTS = {
         "{name} 所在的列表启用了会话保持，其名称决定哪些客户端网段解析到该成员，因此重命名会迁移部分客户端 | "
         "请在业务低峰时重命名",
     ),
+    "database_needs_mode": Text(
+        "missing, and port {port} is that of a database, whose former primary may return without the latest writes | "
+        "choose manual_failback, so that only an operator moves clients back, or preemptive, so that a passed check "
+        "does",
+        "未填写，而端口 {port} 是数据库的端口，原主库恢复时可能缺少最新的写入 | 请选择 manual_failback（仅由运维人员"
+        "切回），或 preemptive（通过健康检查后自动切回）",
+    ),
     "sequence_mode_ignored": Text(
         "{policy} ignores it | use the policy {policies: or }, or leave sequence_mode out",
         "策略 {policy} 不使用此项 | 请选择策略 {policies: 或 }，或删去 sequence_mode",

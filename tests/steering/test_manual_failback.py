@@ -1,0 +1,226 @@
+"""With manual_failback, neither failures nor edits move a name back, and an edit that moves it is harm."""
+
+from dataclasses import dataclass
+
+import pytest
+
+from tests.support import given
+from trunkline.control.documents.apply import apply
+from trunkline.control.documents.fail_back import fail_back
+from trunkline.control.documents.prepare import prepare
+from trunkline.control.roles import Principal
+from trunkline.documents.active_members import lists_on_standby, moved_to
+from trunkline.documents.capacity import wants_spill_over
+from trunkline.documents.config import Config
+from trunkline.documents.node_documents import ActiveMember
+from trunkline.documents.role import Role
+from trunkline.documents.staged import with_urgent_changes
+from trunkline.errors import DocumentError, NotFound
+from trunkline.health.availability import DomainStatuses
+from trunkline.impact.changes.forecast import forecast
+from trunkline.impact.changes.harm import find_harm
+from trunkline.node.cluster import Alone
+from trunkline.node.standbys import Standbys
+from trunkline.node.unwritten_changes import StoredVersion, UnwrittenChanges
+from trunkline.steering.memory import documents_to_store
+
+NAME = "db.example.com"
+KEY = f"{NAME}/A"
+MANUAL = {"policy": "sequence", "sequence_mode": "manual_failback"}
+IPS = {"a": "192.0.2.1", "b": "192.0.2.2", "c": "192.0.2.3", "d": "192.0.2.4"}
+OPERATOR = Principal("operator", Role.OPERATOR)
+
+
+def lists(level, members="a b c", *, name=NAME, prefix="", mode=MANUAL, off="", **fields):
+    """Each member is the letter of a machine, or `name=letter`. `off` has the disabled members."""
+    machines = {member.partition("=")[0]: member[-1] for member in members.split()}
+    yield from (given.zone(), given.monitor())
+    for member, machine in machines.items():
+        yield given.address(member, IPS[machine], monitors=["web"], enabled=member not in off.split())
+    if level == "addresses":
+        yield given.pool(f"{prefix}db", machines, **mode)
+        yield given.domain(name, [f"{prefix}db"], **fields)
+    else:
+        yield from (given.pool(prefix + member, [member]) for member in machines)
+        yield given.domain(name, [prefix + member for member in machines], **mode, **fields)
+
+
+@dataclass
+class Scene:
+    """Takes the steps of a node: it answers, and stores the active members."""
+
+    config: Config
+    down: str = ""
+
+    def fail(self, down):
+        self.down = down
+        availability = given.availability(self.config, down.split())
+        put, deleted = documents_to_store(self.config, availability, self.config.access_domains)
+        self.config = self.config.changed(put, deleted, self.config.revision + 1)
+        return self.machines()
+
+    def machines(self, key=KEY):
+        choice = given.choice(self.config, down=self.down.split(), key=key)
+        return "".join(letter for letter, ip in IPS.items() if choice and ip in choice.endpoints)
+
+    def write(self, change):
+        """Returns the effects of the harm."""
+        after = prepare(Alone(), change, OPERATOR, self.config).after
+        harm = find_harm(forecast(given.present(self.config, self.down.split()), after).transitions, {})
+        self.config = after
+        self.fail(self.down) if KEY in after.access_domains else self.tidy()
+        return [group.effect for group in harm.groups] if harm else []
+
+    def tidy(self):
+        _, deleted = documents_to_store(self.config, given.availability(self.config), ())
+        self.config = self.config.changed((), deleted, self.config.revision + 1)
+
+    def apply(self, documents):
+        return self.write(apply(list(documents), prune=True))
+
+    def fail_back(self, to=None):
+        return self.write(fail_back(NAME, to, given.availability(self.config, self.down.split()), OPERATOR))
+
+
+@pytest.fixture(params=["addresses", "pools"])
+def level(request):
+    return request.param
+
+
+def on_standby(documents):
+    scene = Scene(given.config(documents))
+    assert [scene.fail(down) for down in ("", "a", "")] == ["a", "b", "b"]
+    return scene
+
+
+@pytest.mark.parametrize(
+    "all_down", ["responding", "all_addresses", "last_good", "as_if_up", "servfail", "empty", "records"]
+)
+def test_failures_move_the_name_only_down_the_list(level, all_down):
+    records = [IPS["a"]] if all_down == "records" else []
+    scene = on_standby(lists(level, all_down=all_down, all_down_records=records))
+    assert [scene.fail(down) for down in ("b c", "", "b", "c", "a b c", "")] == ["b", "b", "c", "c", "c", "c"]
+
+
+def test_the_name_is_down_while_only_an_earlier_member_works(level):
+    config = on_standby(lists(level)).config
+    assert given.choice(config, down=["b", "c"], key=KEY).lacks_server
+    assert not DomainStatuses(config, given.availability(config, ["b", "c"]).pools)[KEY].available
+
+
+def test_a_full_server_keeps_its_clients(level):
+    config = given.config(lists(level, spill_over=True))
+    assert not wants_spill_over(config.access_domains[KEY], config)
+
+
+EDITS = {
+    "rename the pools": ({"prefix": "new-"}, "b", []),
+    "rename the standby": ({"members": "a x=b c"}, "b", []),
+    "rename everything": ({"members": "x=a y=b z=c", "prefix": "new-"}, "b", []),
+    "swap two names": ({"members": "b=a a=b c"}, "b", []),
+    "reorder": ({"members": "c a b"}, "b", []),
+    "put the standby first": ({"members": "b a c"}, "b", []),
+    "add a member in front": ({"members": "d a b c"}, "b", []),
+    "remove the former primary": ({"members": "b c"}, "b", []),
+    "give the standby another endpoint": ({"members": "a b=d c"}, "d", []),
+    "remove the standby": ({"members": "a c"}, "c", ["other_member"]),
+    "remove all later members": ({"members": "a"}, "a", ["other_member"]),
+    "replace the standby": ({"members": "a d c"}, "d", ["other_member"]),
+    "give the standby the primary's endpoint": ({"members": "b=a c"}, "a", ["other_member"]),
+    "disable the standby": ({"off": "b"}, "c", ["other_member"]),
+    "disable all later members": ({"off": "b c"}, "", ["no_answer"]),
+    "another mode": ({"mode": {"policy": "sequence"}}, "a", ["other_member"]),
+    "a milder mode": ({"mode": MANUAL | {"sequence_mode": "non_preemptive"}}, "b", []),
+    "another policy": ({"mode": {"policy": "round_robin"}}, "abc", ["other_member"]),
+    "disable the name": ({"enabled": False}, "b", ["no_answer"]),
+}
+
+
+@pytest.mark.parametrize(("edit", "machines", "harm"), EDITS.values(), ids=EDITS)
+def test_an_edit_keeps_the_machine_or_is_harm(level, edit, machines, harm):
+    scene = on_standby(lists(level))
+    assert (scene.apply(lists(level, **edit)), scene.machines()) == (harm, machines)
+    if machines in ("b", ""):
+        assert (scene.apply(lists(level)), scene.machines()) == ([], "b")
+
+
+@pytest.mark.parametrize("mode", ["manual_failback", "non_preemptive"])
+def test_the_machine_stays_when_the_list_gets_another_name_or_level(level, mode):
+    fields = {"mode": MANUAL | {"sequence_mode": mode}}
+    scene = on_standby(lists(level, **fields))
+    scene.apply(lists(level, name="pg.example.com", prefix="pg-", **fields))
+    assert scene.machines("pg.example.com/A") == "b"
+    scene.apply(lists("pools" if level == "addresses" else "addresses", **fields))
+    assert scene.machines() == "b"
+
+
+def test_a_deleted_name_returns_on_its_standby(level):
+    scene = on_standby(lists(level))
+    scene.apply([given.zone()])
+    scene.apply(lists(level))
+    assert scene.machines() == "b"
+
+
+@pytest.mark.parametrize(("to", "machines"), [(None, "a"), ("c", "c"), (IPS["c"], "c")])
+def test_an_operator_moves_all_names_with_the_same_pools(level, to, machines):
+    scene = on_standby([*lists(level), *lists(level, name="ro.example.com")])
+    assert scene.fail_back(to) == []
+    assert scene.machines() == scene.machines("ro.example.com/A") == machines
+    assert bool(lists_on_standby(scene.config)) == bool(to)
+
+
+@pytest.mark.parametrize(
+    ("down", "to", "message"),
+    [("a", None, "a is not available"), ("", "b", "b is already the active"), ("", "x", "choose a or b or c")],
+)
+def test_a_failback_that_cannot_work_is_refused(level, down, to, message):
+    scene = on_standby(lists(level))
+    scene.fail(down)
+    with pytest.raises((DocumentError, NotFound), match=message):
+        scene.fail_back(to)
+
+
+def test_each_move_is_announced_and_a_rename_is_not(level):
+    scene = on_standby(lists(level))
+    standbys = Standbys()
+
+    def subjects():
+        standbys.follow(scene.config)
+        return tuple(subject for finding in standbys.findings for subject in finding.subjects)
+
+    on_b = subjects()
+    scene.apply(lists(level, prefix="new-"))
+    assert subjects() == on_b
+    scene.fail("b")
+    on_c = subjects()
+    scene.fail("")
+    scene.fail_back("b")
+    assert len({on_b, on_c, subjects(), ()}) == 4
+    scene.fail_back()
+    assert subjects() == ()
+
+
+def active(member, position, returns=0):
+    return ActiveMember(name="pool db", member=member, position=position, returns=returns)
+
+
+@pytest.mark.parametrize(
+    ("stored", "counts"),
+    [(active("a", 0), "c"), (active("b", 1), "c"), (active("d", 3), "d"), (active("a", 0, returns=1), "a")],
+)
+def test_after_a_split_only_a_further_failover_or_an_operator_overrules_a_node(stored, counts):
+    config = given.config(lists("addresses", "a b c d"), active("a", 0))
+    key = stored.kind, stored.name
+    unwritten = UnwrittenChanges()
+    unwritten.add({key: active("c", 2)}, config, by="trunkline", why="", at=1.0)
+    config = unwritten.applied_to(config)
+    unwritten.note_stored(key, StoredVersion(stored, config.revision + 1))
+    assert unwritten.applied_to(config).active_members["pool db"].member == counts
+
+
+def test_a_failover_does_not_wait_for_a_rollout_that_renames_its_members():
+    answered = given.config(lists("addresses"), active("a", 0))
+    renamed = list(lists("addresses", "x=a y=b z=c"))
+    newest = answered.changed(renamed, [("address", name) for name in "abc"], 2)
+    newest = newest.changed([moved_to("y", newest.pools["db"], active("x", 0))], (), 3)
+    assert Scene(with_urgent_changes(answered, newest)).machines() == "b"
