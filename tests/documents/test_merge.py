@@ -5,11 +5,14 @@ from __future__ import annotations
 import random
 
 import pytest
+import trustme
 
+from tests.support.certificates import client_fields
 from trunkline.documents.editing.differences import change_text
 from trunkline.documents.editing.merge import merge
 from trunkline.documents.kinds import KINDS
 from trunkline.documents.reading.read import read_document
+from trunkline.documents.secrets import without_private_key
 
 
 def document(kind, **fields):
@@ -74,6 +77,10 @@ CLEAN = {
     "two record sets of a name": (zone(), zone("@ TXT a"), zone("@ MX b"), zone("@ MX b", "@ TXT a")),
     "data and TTL of a record set": (zone("w TXT a"), zone("w TXT b"), zone("w TXT a 5"), zone("w TXT b 5")),
     "a record set in another notation": (zone("w TXT a"), zone(), zone("W.example.com. txt a"), zone()),
+    "two new values": (zone("w TXT a"), zone("w TXT a,b"), zone("w TXT a,c"), zone("w TXT a,c,b")),
+    "a new and a replaced value": (zone("w TXT a"), zone("w TXT a,b"), zone("w TXT c"), zone("w TXT c,b")),
+    "two first locations": (monitor(), monitor(places=["a"]), monitor(places=["b"]), monitor(places=["b", "a"])),
+    "two removed values": (zone("w TXT a,b,c"), zone("w TXT b,c"), zone("w TXT a,b"), zone("w TXT b")),
     "a deletion": (pool("a"), None, pool("a"), None),
     "a creation": (None, pool("a"), None, pool("a")),
 }
@@ -96,7 +103,15 @@ CONFLICTS = {
         pool("b c a"),
         ["addresses.c.serial 2 → 3", "addresses.a.serial 3 → 2"],
     ),
-    "one record set": (zone("w TXT a"), zone("w TXT a,b"), zone("w TXT c"), ["w.example.com TXT c → a, b"]),
+    "one value": (zone("w TXT a"), zone("w TXT b"), zone("w TXT c"), ["w.example.com TXT c → b"]),
+    "a changed value is removed": (
+        zone("w TXT a,b"),
+        zone("w TXT a"),
+        zone("w TXT a,c"),
+        ["w.example.com TXT a, c → a"],
+    ),
+    "all locations": (monitor(places=["a"]), monitor(), monitor(places=["a", "b"]), ["places a, b → none"]),
+    "no location is left": (monitor(places=["a", "b"]), monitor(places=["a"]), monitor(places=["b"]), ["places b → a"]),
     "a secret": (contact("a"), contact("b"), contact("c"), ["channels.1.url changed (hidden)"]),
     "created twice": (None, pool("a"), pool("a", remark="x"), ["remark x → none"]),
     "invalid together": (
@@ -166,3 +181,9 @@ def test_each_change_is_kept_or_is_a_conflict(build):
         assert merged.is_clean == (not contested)
         conflict_count += bool(contested)
     assert conflict_count > 20
+
+
+def test_a_key_that_nobody_can_read_is_in_conflict_through_its_certificate():
+    base, mine, theirs = (monitor(protocol="https", **client_fields(trustme.CA())) for _ in range(3))
+    merged = merge(without_private_key(base), mine, without_private_key(theirs))
+    assert (merged.mine, merged.theirs) == (mine, without_private_key(theirs))

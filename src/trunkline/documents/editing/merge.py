@@ -1,15 +1,15 @@
 """Merges two versions of a document that were both made from a third.
 
-Fields, members of lists and record sets are merged one by one, and are identified as in `differences`. These count as
-a single field: a list of plain values, a list whose members have no distinct names, and a monitor whose protocol has
-changed.
+Fields, members of lists, plain values in lists and record sets are merged one by one, and are identified as in
+`differences`. These count as a single field: a list whose members have no distinct names, and a monitor whose protocol
+has changed.
 """
 
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
-from typing import Any, TypeVar
+from typing import Any, TypeVar, cast
 
 from trunkline.documents.document import Document, Part
 from trunkline.documents.editing.differences import (
@@ -21,6 +21,7 @@ from trunkline.documents.editing.differences import (
 )
 from trunkline.documents.field_change import FieldChange
 from trunkline.documents.kinds import KINDS
+from trunkline.documents.monitors.tls import TlsMonitor
 from trunkline.documents.reading.read import read_document
 from trunkline.documents.reference import Share
 from trunkline.documents.zones.zone import RecordSet, Zone
@@ -97,6 +98,8 @@ class _Merger:
     def _part(self, base: Part, mine: Part, theirs: Part) -> Part:
         names = [name for name, field in type(base).model_fields.items() if not field.exclude]
         values = {name: self.value(getattr(base, name), getattr(mine, name), getattr(theirs, name)) for name in names}
+        if isinstance(mine, TlsMonitor) and values["client_certificate"] != mine.client_certificate:
+            values["client_key"] = cast(TlsMonitor, theirs).client_key  # a placeholder, which hides its change
         return theirs.model_copy(update=values)
 
     def _entries(
@@ -110,6 +113,8 @@ class _Merger:
         return {name: entry for name, entry in entries.items() if entry is not None}
 
     def _list(self, base: tuple[Any, ...], mine: tuple[Any, ...], theirs: tuple[Any, ...]) -> tuple[Any, ...]:
+        if not any(isinstance(member, Part) for member in (*base, *mine, *theirs)):
+            return self._plain_list(base, mine, theirs)
         old, my, their = map(self._by_name, (base, mine, theirs))
         if old is None or my is None or their is None:
             return self.preferred(mine, theirs)
@@ -123,6 +128,18 @@ class _Merger:
         if follows_positions:
             return tuple(member.model_copy(update={"serial": serial}) for serial, member in enumerate(ordered, start=1))
         return tuple(ordered)
+
+    def _plain_list(self, base: tuple[T, ...], mine: tuple[T, ...], theirs: tuple[T, ...]) -> tuple[T, ...]:
+        """Keeps the additions and removals of both sides. It is a conflict if both have removed the same value, and
+        have added different ones. So it is if a list becomes empty, because an empty list often means "all"."""
+        old, my, their = map(set, (base, mine, theirs))
+        kept = (my & their) | ((my | their) - old)
+        is_replaced_twice = bool(old - my - their) and my - old != their - old
+        has_repetitions = (len(my), len(their)) != (len(mine), len(theirs))
+        if is_replaced_twice or has_repetitions or not (mine and theirs and kept):
+            return self.preferred(mine, theirs)
+        order = _merged_order(base, mine, theirs, prefers_mine=self.prefers_mine)
+        return tuple(value for value in order if value in kept)
 
     def _member(self, base: Part | None, mine: Part | None, theirs: Part | None) -> Part | None:
         if base is None or mine is None or theirs is None:
@@ -152,7 +169,7 @@ def _name_of(member: object) -> str | None:
     return member_name(member) if isinstance(member, Part) else None
 
 
-def _merged_order(base: Sequence[str], mine: Sequence[str], theirs: Sequence[str], *, prefers_mine: bool) -> list[str]:
+def _merged_order(base: Sequence[T], mine: Sequence[T], theirs: Sequence[T], *, prefers_mine: bool) -> list[T]:
     """All names of both sides, in the order of the side that has moved some. A name that only the other side has stays
     before its successor there."""
     common = set(base) & set(mine) & set(theirs)
@@ -160,8 +177,8 @@ def _merged_order(base: Sequence[str], mine: Sequence[str], theirs: Sequence[str
     is_mine_leading = my not in (old, their) and (their == old or prefers_mine)
     leading, other = (mine, theirs) if is_mine_leading else (theirs, mine)
     known = set(leading)
-    predecessors: dict[str, list[str]] = {}
-    waiting: list[str] = []
+    predecessors: dict[T, list[T]] = {}
+    waiting: list[T] = []
     for name in other:
         if name in known:
             predecessors[name] = waiting
