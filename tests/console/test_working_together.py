@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import json
+import re
 import subprocess
 import sys
+import time
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -14,9 +16,12 @@ from playwright.sync_api import Page, expect
 from tests.console.conftest import Open
 from tests.console.console_server import TutorialConsole
 from tests.console.steps import CANVAS, agree, choose, plan
+from tests.support.given import address, domain, monitor
 from tests.support.processes import CLIENTS, UNICOM
 from tests.support.waiting import eventually
 from trunkline.client import Client
+from trunkline.documents.pool import Override
+from trunkline.documents.silence import Silence
 
 CLIENT = "192.0.2.99"
 
@@ -38,6 +43,11 @@ def add_record(page: Page, host: str, value: str) -> None:
     page.get_by_role("textbox", name="Value").fill(value)
     press(page, "Save")
     expect(page.get_by_role("textbox", name="Host")).to_have_count(0)
+
+
+def upload(page: Page, text: str) -> None:
+    file = {"name": "shop.zone", "mimeType": "text/plain", "buffer": text.encode()}
+    page.locator("input[type=file]").set_input_files(file)
 
 
 def test_a_drafted_weight_keeps_the_server_that_another_has_added(
@@ -65,7 +75,7 @@ def test_a_drafted_weight_keeps_the_server_that_another_has_added(
     assert answers == {UNICOM, "127.3.3.4"}
 
 
-def test_a_team_adds_a_second_record_to_its_name_in_a_shared_zone(
+def test_a_team_adds_and_imports_records_of_its_names_in_a_shared_zone(
     open_page: Open, console: TutorialConsole, admin: Client
 ) -> None:
     records = admin.get("zone", "example.com").body["records"]
@@ -82,9 +92,15 @@ def test_a_team_adds_a_second_record_to_its_name_in_a_shared_zone(
         press(page, "Review and apply")
         agree(page)
         expect(page.get_by_text("Changes in the draft")).to_be_hidden()
+        upload(page, "mail 60 A 192.0.2.9\ncdn.shop 60 A 192.0.2.5\n")
+        expect(page.get_by_role("alert").filter(has_text="mail.example.com")).to_be_visible()
+        press(page, "Discard")
+        upload(page, "cdn.shop 60 A 192.0.2.5\n")
+        agree(page)
+        expect(page.get_by_text("Changes in the draft")).to_be_hidden()
     finally:
         admin.revoke_token("of-shop")
-    expected = {"www.shop": {1, 2}, "api.shop": {3}, "mail": {1}, "ftp": {4}}
+    expected = {"www.shop": {1, 2}, "api.shop": {3}, "cdn.shop": {5}, "mail": {1}, "ftp": {4}}
     for host, numbers in expected.items():
         assert console.tutorial.node.ask(CLIENT, f"{host}.example.com") == {f"192.0.2.{each}" for each in numbers}
 
@@ -146,6 +162,71 @@ def test_a_deleted_contact_gets_alerts_again_after_one_undo(open_page: Open, adm
     agree(page)
     eventually(lambda: len(admin.list("contact_group").body) == 2)
     assert admin.get("settings", "global").body["alert_groups"] == ["ops", "dev"]
+
+
+def test_a_drain_writes_only_what_its_preview_has_shown(
+    open_page: Open, console: TutorialConsole, admin: Client
+) -> None:
+    page = open_page("/addresses/server-unicom")
+    press(page, "Drain …")
+    dialog = page.get_by_role("dialog")
+    dialog.get_by_label("Reason (visible to all users)").fill("new cable")
+    admin.put(domain("late.example.com", ["Unicom", "Mobile"]))
+    press(page, "Drain")
+    expect(dialog.get_by_role("alert")).to_contain_text("other answers than the preview had shown")
+    expect(dialog.locator(".changed-answers")).to_contain_text("late.example.com")
+    assert not admin.list("override").body
+    admin.put(Override(name="server-unicom", state="drain", reason="new disk"))
+    press(page, "Drain")
+    expect(dialog.get_by_role("alert")).to_contain_text("already drained")
+    expect(dialog.locator(".q-field--error")).to_have_count(0)
+    assert admin.get("override", "server-unicom").body["reason"] == "new disk"
+
+
+def test_a_silence_shows_the_one_that_it_replaces(open_page: Open, admin: Client) -> None:
+    admin.patch("address", "server-mobile", {"server": "both"})
+    admin.apply([address("twin", "::1", server="both")])
+    page = open_page("/addresses/server-mobile")
+    press(page, "Silence …")
+    page.get_by_label("Reason (visible to all users)").fill("a short test")
+    admin.put(Silence(name="twin", reason="no IPv6 this week", expires=round(time.time()) + 86_400))
+    press(page, "Silence")
+    expect(plan(page)).to_contain_text("no IPv6 this week")
+    agree(page)
+    eventually(lambda: [body["reason"] for body in admin.list("silence").body] == ["a short test"] * 2)
+
+
+def test_a_remedy_for_several_objects_is_one_write(open_page: Open, admin: Client) -> None:
+    admin.patch("monitor", "web", {"interval": 300, "evaluation_count": 3})
+    admin.patch("access_domain", "gtm.example.com/A", {"ttl": 600})
+    (gap,) = (gap for gap in admin.doctor(full=False).gaps if len(gap.changes) > 1)
+    page = open_page("/")
+    press(page, "Show the checklist")
+    expect(page.locator(".gaps > li").first).to_be_visible()
+    for more in page.get_by_role("button", name=re.compile(r"Show \d+ more")).all():  # unless users have come
+        more.click()
+    row = page.locator(".gaps > li").filter(has_text=re.compile(re.escape(gap.summary), re.IGNORECASE))
+    row.get_by_role("button", name="Preview changes").click()
+    agree(page)
+    expect(page.get_by_text("Applied as revision")).to_be_visible()
+    written = {change.kind for change in admin.history(limit=1)[0].changes}
+    assert written >= {"monitor", "access_domain"}
+
+
+def test_a_secret_that_another_has_changed_is_not_replaced_in_silence(open_page: Open, admin: Client) -> None:
+    admin.put(monitor("api", protocol="http", headers={"Authorization": "old"}))
+    page = open_page("/monitors/api", role="operator")
+    press(page, "Edit …")
+    form = page.get_by_role("dialog")
+    form.get_by_text("More", exact=True).click()
+    form.get_by_label("Headers", exact=True).fill("Authorization: mine")
+    admin.patch("monitor", "api", {"headers": {"Authorization": "theirs"}})
+    press(page, "Save")
+    expect(form.locator(".dialog-error")).to_contain_text(re.compile("local has changed .*Authorization"))
+    assert admin.get("monitor", "api").body["headers"] == {"Authorization": "theirs"}
+    press(page, "Save")
+    expect(form).to_have_count(0)
+    assert admin.get("monitor", "api").body["headers"] == {"Authorization": "mine"}
 
 
 @pytest.mark.slow

@@ -11,7 +11,7 @@ from trunkline.api.access import ThisNode
 from trunkline.api.change_request import Writing
 from trunkline.api.nodes import members_of
 from trunkline.api.router import V1Router
-from trunkline.control.doctor import accept_gap, read_installation, reopen_gap
+from trunkline.control.doctor import accept_gaps, read_installation, reopen_gap
 from trunkline.control.roles import OPERATORS, VIEWERS
 from trunkline.errors import DocumentError, NotFound, Problem
 from trunkline.impact.gaps.installation import Installation
@@ -49,16 +49,22 @@ async def read_checkup(
 
 
 @router.add("PUT /doctor/accepted", OPERATORS, "Accept a gap")
-async def accept(request: Writing, gap: GapId) -> AcceptanceChanged:
+async def accept(
+    request: Writing,
+    gap: GapId,
+    also: Annotated[tuple[str, ...], Query(description="a code to accept in the same write; can be repeated")] = (),
+) -> AcceptanceChanged:
     """`why` is required. The gap no longer counts, on any node. The status is 404 if there is no such gap."""
     why = request.why.strip()
     if not why:
         raise DocumentError([Problem("query", "why", Reason("acceptance_needs_reason"))])
+    if unknown := [code for code in also if code not in RULES]:
+        raise NotFound(Reason("gap_unknown", name=unknown[0]))
     if gap not in RULES:
         installation = await _installation(request.http, request.node, search=True, query=False)
         if not await asyncio.to_thread(is_gap, installation, gap):
             raise NotFound(Reason("gap_unknown", name=gap))
-    result = await request.submit(accept_gap(gap, why, request.caller.name))
+    result = await request.submit(accept_gaps([gap, *also], why, request.caller.name))
     return AcceptanceChanged(gap, result.revision)
 
 

@@ -17,9 +17,11 @@ class DoctorClient(HttpConnection):
         configurations."""
         return self.read(results.doctor.Checkup, "GET", "/v1/doctor", {"full": full}, timeout=CHECKUP_TIMEOUT)
 
-    def accept_gap(self, gap: str, *, why: str) -> results.doctor.AcceptanceChanged:
-        """Accepts the gap with this id, or all gaps with this code; raises NotFound if there is no such gap."""
-        return self.write(results.doctor.AcceptanceChanged, "PUT", "/v1/doctor/accepted", {"gap": gap, "why": why})
+    def accept_gap(self, gap: str, *also: str, why: str) -> results.doctor.AcceptanceChanged:
+        """Accepts the gap with this id, or all gaps with this code, and those with the codes in `also`. Raises
+        NotFound if there is no such gap."""
+        query = {"gap": gap, "also": list(also), "why": why}
+        return self.write(results.doctor.AcceptanceChanged, "PUT", "/v1/doctor/accepted", query)
 
     def reopen_gap(self, gap: str, *, why: str = "") -> results.doctor.AcceptanceChanged:
         """Ends the acceptance of a gap; raises NotFound if it is not accepted."""

@@ -222,13 +222,10 @@ class DoctorCard(RefreshTask):
         ctx = self._ctx
         t = ctx.t
 
-        async def accept_all(why: str) -> list[AcceptanceChanged]:
-            return [await ctx.write(ctx.client.accept_gap, id, why=why) for id in ids]
-
-        def draw(fields: Fields) -> Callable[[], Awaitable[list[AcceptanceChanged]]]:
+        def draw(fields: Fields) -> Callable[[], Awaitable[AcceptanceChanged]]:
             Text("p", summary)
             read_reason = draw_reason(t, fields)
-            return lambda: accept_all(read_reason())
+            return lambda: ctx.write(ctx.client.accept_gap, *ids, why=read_reason())
 
         if await fill_in(ctx, t("Ignore this gap"), t("Ignore"), draw):
             self.request()

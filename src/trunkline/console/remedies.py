@@ -2,19 +2,21 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
-from contextlib import suppress
+from collections.abc import Callable, Sequence
 from functools import partial
 
 from nicegui import ui
 
+from trunkline.console.drafts.draft import DocumentEdit, Draft, parse_document, values_of
+from trunkline.console.drafts.writing import review_draft
 from trunkline.console.invitations import may_invite, show_invitation
 from trunkline.console.page import PageContext
 from trunkline.console.parts.formatting import object_path
 from trunkline.console.parts.widgets import on_page
 from trunkline.console.previews.confirm import confirm_write
 from trunkline.console.shared_pools import without_traffic
-from trunkline.errors import Conflict, NotFound
+from trunkline.documents.kinds import KINDS
+from trunkline.errors import Conflict
 from trunkline.reasons.reason import Reason
 from trunkline.results.doctor import FieldChange, Gap, NeededMember
 
@@ -77,9 +79,8 @@ def draw_remedy(ctx: PageContext, gap: Gap, examined: Callable[[], int], done: C
         if name := _name_to_share(gap):
             plan = without_traffic(await ctx.call(ctx.client.plan_share, name))
             await confirm_write(ctx, plan, ctx.client.share, name)
-        for change in gap.changes:
-            if not await _review_and_apply(ctx, change, revision):
-                break
+        else:
+            await review_draft(ctx, await _draft_of(ctx, gap.changes, revision))
         done()
 
     if gap.members and may_invite(ctx):
@@ -92,13 +93,13 @@ def draw_remedy(ctx: PageContext, gap: Gap, examined: Callable[[], int], done: C
         ui.link(t("Open the page"), path)
 
 
-async def _review_and_apply(ctx: PageContext, change: FieldChange, examined: int) -> bool:
-    """Whether the user has agreed. Raises TrunklineError, also if the object has changed since it was `examined`."""
-    revision = 0
-    with suppress(NotFound):  # settings exist only after their first change
-        revision = (await ctx.call(ctx.client.get, change.kind, change.name)).revision
-    if revision > examined:
-        raise Conflict(Reason("preview_outdated"))
-    arguments = change.kind, change.name, change.values
-    plan = await ctx.call(ctx.client.plan_patch, *arguments)
-    return await confirm_write(ctx, plan, ctx.client.patch, *arguments, expected=revision)
+async def _draft_of(ctx: PageContext, changes: Sequence[FieldChange], examined: int) -> Draft:
+    """Raises TrunklineError, also if an object has changed since the revision that was `examined`."""
+    edits = []
+    for change in changes:
+        fetched = await ctx.get(KINDS[change.kind], change.name)
+        if fetched.revision > examined:
+            raise Conflict(Reason("preview_outdated"))
+        changed = await ctx.call(parse_document, change.kind, {**values_of(fetched.body), **change.values})
+        edits.append(DocumentEdit(fetched.body, changed))
+    return Draft.of(*edits)

@@ -340,4 +340,5 @@ WORDS = {
     "Clients that change lines": "线路发生变化的客户端",
     "No lines found.": "没有找到线路。",
     "No custom lines yet.": "还没有自定义线路。",
+    "This changes other answers than the preview had shown. Check it, and press Drain again.": "受影响的应答与之前的预览不同。请核对后再次点击“摘除”。",
 }

@@ -15,7 +15,14 @@ from trunkline.console.parts.fields import Fields, fill_in
 from trunkline.console.parts.formatting import address_list, shorten_list, site_name
 from trunkline.console.parts.relative_time import HOUR, MINUTE
 from trunkline.console.parts.widgets import Text, row_button
-from trunkline.console.previews.confirm import confirm_write, draw_answers, draw_consequences, draw_later_answers
+from trunkline.console.previews.confirm import (
+    Proposal,
+    confirm_proposal,
+    confirm_write,
+    draw_answers,
+    draw_consequences,
+    draw_later_answers,
+)
 from trunkline.console.previews.harm import as_previewed
 from trunkline.console.take_out.drain import drain_address
 from trunkline.console.take_out.inputs import NO_END, draw_reason, durations
@@ -24,7 +31,7 @@ from trunkline.documents.pool import Override
 from trunkline.documents.reading.read import read_document
 from trunkline.documents.silence import Silence
 from trunkline.reasons.reason import Reason
-from trunkline.results.documents import ApplyResult
+from trunkline.results.documents import ApplyResult, ChangeKind
 from trunkline.results.status import AddressStatus
 
 DEFAULT_SILENCE = 4 * HOUR
@@ -63,26 +70,29 @@ async def force_up(ctx: PageContext, name: str, seconds: int = NO_END) -> ApplyR
 
 async def silence_address(ctx: PageContext, *names: str, whole_servers: bool = True) -> ApplyResult | None:
     """Asks for the reason and the duration, and silences the addresses. `whole_servers` preselects all other addresses
-    of their servers. Returns None if the user cancelled."""
+    of their servers. A silence that would be replaced is shown first. Returns None if the user cancelled."""
     t = ctx.t
     servers = await servers_of(ctx, names)
     server_names = shorten_list([server.name for server in servers])
     others = await own_addresses(ctx, [name for server in servers for name in server.addresses if name not in names])
 
-    def draw(fields: Fields) -> Callable[[], Awaitable[ApplyResult]]:
+    def draw(fields: Fields) -> Callable[[], Awaitable[ApplyResult | None]]:
         Text("p", t("It causes no alert, unless users get a failing server or none. Answers do not change."))
         read_reason = draw_reason(t, fields)
         duration = ui.select(durations(t), value=DEFAULT_SILENCE, label=t("Duration")).classes("wide")
         with_others = ui.checkbox(t("All addresses of {name}", name=server_names), value=whole_servers)
         with_others.set_visibility(bool(others))
 
-        async def write() -> ApplyResult:
-            body = {"reason": read_reason(), "expires": round(time.time()) + duration.value}
+        async def write() -> ApplyResult | None:
+            reason = read_reason()
+            body = {"reason": reason, "expires": round(time.time()) + duration.value}
             chosen = [*names, *others] if with_others.value else names
             silences = [read_document(Silence, {"name": name, **body}, locate=lambda path: "") for name in chosen]
-            if len(silences) == 1:
-                return await ctx.write(ctx.client.put, silences[0], why=silences[0].reason, expected=0)
-            return await ctx.write(ctx.client.apply, silences, why=silences[0].reason)
+            plan = await ctx.call(ctx.client.plan, silences)
+            proposal = Proposal.of_call(ctx, plan, partial(ctx.client.apply, silences))
+            if any(change.what == ChangeKind.CHANGED for change in plan.documents):
+                return await confirm_proposal(ctx, proposal, reason)
+            return await proposal.write(reason)
 
         return write
 

@@ -13,7 +13,7 @@ from nicegui import ui
 from trunkline.client import Json
 from trunkline.client.drains import DrainPreview, apply_orders, preview_drain
 from trunkline.console.page import PageContext
-from trunkline.console.parts.fields import Fields, fill_in, search_select
+from trunkline.console.parts.fields import Fields, field_error, fill_in, search_select
 from trunkline.console.parts.formatting import address_list, shorten_list, site_name
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.widgets import Text
@@ -51,9 +51,13 @@ async def drain_address(ctx: PageContext, name: str, *others: str, whole_servers
     """
     t = ctx.t
     preview = await ctx.call(preview_drain, ctx.client, [name, *others])
+    preselected: Sequence[str] = ()
+    if whole_servers and any(warning.reason.code == "drain_same_server" for warning in preview.plan.warnings):
+        preselected = addresses_of_same_server(preview.plan)
+        preview = await ctx.call(preview_drain, ctx.client, [name, *others, *preselected])
 
     def draw(fields: Fields) -> Callable[[], Awaitable[ApplyResult | None]]:
-        return _DrainForm(ctx, [name], others, fields, preview, whole_servers).write
+        return _DrainForm(ctx, [name], others, fields, preview, preselected).write
 
     title = address_list(t, [name, *others])
     return await fill_in(ctx, t("Drain {name}", name=title), t("Drain"), draw, "plan")
@@ -67,7 +71,7 @@ async def drain_servers(ctx: PageContext, servers: Sequence[ServerStatus]) -> Ap
     preview = await ctx.call(preview_drain, ctx.client, names)
 
     def draw(fields: Fields) -> Callable[[], Awaitable[ApplyResult | None]]:
-        return _DrainForm(ctx, names, (), fields, preview, whole_servers=False).write
+        return _DrainForm(ctx, names, (), fields, preview).write
 
     title = shorten_list([server.name for server in servers])
     return await fill_in(ctx, t("Drain {name}", name=title), t("Drain"), draw, "plan")
@@ -83,13 +87,16 @@ async def drain_site(ctx: PageContext, name: str) -> ApplyResult | None:
         Text("p", t("Servers") + t(": ") + shorten_list([*site.servers]))
         for reason in site.left_out:
             draw_warning(t.reason(reason))
-        return _DrainForm(ctx, site.addresses, (), fields, preview, whole_servers=False, is_site=True).write
+        return _DrainForm(ctx, site.addresses, (), fields, preview, is_site=True).write
 
     return await fill_in(ctx, t("Drain {name}", name=site_name(t, name)), t("Drain"), draw, "plan")
 
 
 class _DrainForm:
-    """The inputs of a drain, and a preview that is updated when they change. Draws itself into the current element."""
+    """The inputs of a drain, and a preview that is updated when they change. Draws itself into the current element.
+
+    `preselected` are the other addresses of the same servers, if `preview` includes them.
+    """
 
     def __init__(
         self,
@@ -98,7 +105,7 @@ class _DrainForm:
         further: Sequence[str],
         fields: Fields,
         preview: DrainPreview,
-        whole_servers: bool,
+        preselected: Sequence[str] = (),
         is_site: bool = False,
     ) -> None:
         t = ctx.t
@@ -125,9 +132,9 @@ class _DrainForm:
             others = ui.select(titles, value=[*further], label=t("Further addresses"), multiple=True, with_input=True)
             self._others = fields.add("name", others.props("use-chips"))
             search_select(ctx, others, "address")
-        self._same_server = addresses_of_same_server(preview.plan)
+        self._same_server = preselected or addresses_of_same_server(preview.plan)
         label = t("Also drain the other addresses of this server: {names}", names=address_list(t, self._same_server))
-        self._whole_server = ui.checkbox(label).set_visibility(bool(self._same_server))
+        self._whole_server = ui.checkbox(label, value=bool(preselected)).set_visibility(bool(self._same_server))
         self._alert = ui.checkbox(t("Send alerts about it meanwhile"))
         self._preview = ui.element("div").classes("drain-preview")
         self._show_preview(preview)
@@ -138,8 +145,6 @@ class _DrainForm:
         times = self._is_planned, self._starts, self._duration, self._ends, self._repeat, self._time_zone
         for time_or_addresses in (*times, self._others, self._whole_server):
             time_or_addresses.on_value_change(lambda: refresh.request())
-        is_named = any(warning.reason.code == "drain_same_server" for warning in preview.plan.warnings)
-        self._whole_server.value = whole_servers and is_named
 
     def _draw_time(self, field: str, label: str) -> ui.input:
         time_input = self._fields.text(field, label).props("type=datetime-local")
@@ -167,6 +172,7 @@ class _DrainForm:
         except TrunklineError as error:
             self._harm.clear()
             self._preview.clear()
+            self._shown_effects: set[object] = set()
             self._fields.show_error(error)
             return
         if not self._preview.is_deleted:
@@ -174,6 +180,7 @@ class _DrainForm:
 
     def _show_preview(self, preview: DrainPreview) -> None:
         t = self._ctx.t
+        self._shown_effects = _effects_of(preview)
         with self._harm.clear():
             draw_harm(t, preview.plan.harm)
         with self._preview.clear():
@@ -187,23 +194,28 @@ class _DrainForm:
 
     async def write(self) -> ApplyResult | None:
         """Writes the drain or the maintenance of all chosen addresses in one revision. Returns None if it would do
-        harm and the user does not confirm it. The drain of a site joins the others. Raises TrunklineError."""
+        harm and the user does not confirm it. The drain of a site joins the others.
+
+        Raises TrunklineError, also if the drain does more than the preview has shown.
+        """
         ctx = self._ctx
         reason = self._read_reason()
         order = self._read_maintenance(reason) if self._is_planned.value else self._read_override(reason)
         names = self._names
-        is_plain_drain = not (self._is_planned.value or self._is_site)
-        is_single = is_plain_drain and len(names) == 1
-        if self._is_planned.value or is_plain_drain:
-            await self._require_no_order(names, order.kind)
-        # The preview on the screen may be outdated.
-        preview = await ctx.call(preview_drain, ctx.client, names, None if is_single else order)
-        if not await confirm_harm(ctx.t, preview.plan.harm, ctx.t("Drain")):
+        orders = [order.model_copy(update={"name": name}) for name in names]
+        preview = await ctx.call(preview_drain, ctx.client, names, order)
+        plan = preview.plan
+        if self._is_planned.value:  # the preview is that of a drain now
+            plan = replace(plan, digest=(await ctx.call(ctx.client.plan, orders)).digest)
+        if self._is_planned.value or not self._is_site:
+            await self._require_no_order(names, order.kind)  # after the plan, whose digest covers later orders
+        if not _effects_of(preview) <= self._shown_effects:
+            self._show_preview(preview)
+            message = ctx.t("This changes other answers than the preview had shown. Check it, and press Drain again.")
+            raise field_error("", message)
+        if not await confirm_harm(ctx.t, plan.harm, ctx.t("Drain")):
             return None
-        with as_previewed(replace(preview.plan, digest="")):  # the plan may be that of stand-ins
-            if is_single:
-                return await ctx.write(ctx.client.put, order, why=reason, expected=0)
-            orders = [order.model_copy(update={"name": name}) for name in names]
+        with as_previewed(plan):
             return await ctx.write(apply_orders, ctx.client, orders, why=reason)
 
     async def _require_no_order(self, names: Sequence[str], kind: str) -> None:
@@ -215,7 +227,7 @@ class _DrainForm:
         continuing = {name for server in wider for name in server.addresses if states.get(name) in OUT}
         if taken_names := tuple(name for name in states if name not in continuing):
             code = "already_overridden" if kind == Override.kind else "already_planned"
-            raise input_error("name", Reason(code, names=taken_names))
+            raise input_error("", Reason(code, names=taken_names))
 
     def _read_override(self, reason: str) -> Override:
         expires = self._read_end(starts=round(time.time()), zone=self._ctx.t.zone)
@@ -243,6 +255,12 @@ class _DrainForm:
         if seconds == TYPED_END:
             return _read_future_time("ends", self._ends.value, zone).timestamp()
         return None if seconds == NO_END else starts + seconds
+
+
+def _effects_of(preview: DrainPreview) -> set[object]:
+    """The new answers, and the work at the same time. Shares are left out, because they may follow the traffic."""
+    answers = (*preview.plan.answers, *preview.plan.answers_after_rollout)
+    return {*preview.overlapping, *((row.access_domain, row.line, frozenset(row.after)) for row in answers)}
 
 
 def addresses_of_same_server(plan: Plan) -> list[str]:
