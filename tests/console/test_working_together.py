@@ -16,7 +16,7 @@ from playwright.sync_api import Page, expect
 from tests.console.conftest import Open
 from tests.console.console_server import TutorialConsole
 from tests.console.steps import CANVAS, agree, choose, plan
-from tests.support.given import address, domain, monitor
+from tests.support.given import address, domain, monitor, pool
 from tests.support.processes import CLIENTS, UNICOM
 from tests.support.waiting import eventually
 from trunkline.client import Client
@@ -94,7 +94,6 @@ def test_a_team_adds_and_imports_records_of_its_names_in_a_shared_zone(
         expect(page.get_by_text("Changes in the draft")).to_be_hidden()
         upload(page, "mail 60 A 192.0.2.9\ncdn.shop 60 A 192.0.2.5\n")
         expect(page.get_by_role("alert").filter(has_text="mail.example.com")).to_be_visible()
-        press(page, "Discard")
         upload(page, "cdn.shop 60 A 192.0.2.5\n")
         agree(page)
         expect(page.get_by_text("Changes in the draft")).to_be_hidden()
@@ -103,6 +102,49 @@ def test_a_team_adds_and_imports_records_of_its_names_in_a_shared_zone(
     expected = {"www.shop": {1, 2}, "api.shop": {3}, "cdn.shop": {5}, "mail": {1}, "ftp": {4}}
     for host, numbers in expected.items():
         assert console.tutorial.node.ask(CLIENT, f"{host}.example.com") == {f"192.0.2.{each}" for each in numbers}
+
+
+def test_tabs_with_different_versions_of_a_zone_share_a_draft_and_keep_open_rows(
+    open_page: Open, console: TutorialConsole, admin: Client
+) -> None:
+    records = admin.get("zone", "example.com").body["records"]
+    admin.patch("zone", "example.com", {"records": [*records, {"name": "ftp", "type": "A", "data": "192.0.2.1"}]})
+    behind = open_page("/zones/example.com")
+    press(behind, "Add records")
+    behind.get_by_role("textbox", name="Host").fill("typed")
+    behind.get_by_role("textbox", name="Value").fill("192.0.2.4")
+    admin.patch("zone", "example.com", {"records": [*records, {"name": "ftp", "type": "A", "data": "192.0.2.2"}]})
+    ahead = behind.context.new_page()
+    console.go(ahead, "/zones/example.com")
+    add_record(ahead, "ftp", "192.0.2.3")
+    expect(behind.get_by_role("row").filter(has_text="ftp")).to_contain_text("192.0.2.3")
+    expect(behind.get_by_role("textbox", name="Host")).to_have_value("typed")
+    press(behind, "Save")
+    expect(ahead.get_by_role("row").filter(has_text="typed")).to_be_visible()
+    press(ahead, "Review and apply")
+    agree(ahead)
+    expect(ahead.get_by_text("Applied as revision")).to_be_visible()
+    for host, numbers in {"ftp": {2, 3}, "typed": {4}}.items():
+        assert console.tutorial.node.ask(CLIENT, f"{host}.example.com") == {f"192.0.2.{each}" for each in numbers}
+
+
+def test_the_form_of_a_server_keeps_or_shows_a_new_ip_address(open_page: Open, admin: Client) -> None:
+    admin.apply([address("spare", "127.0.9.1"), pool("Spare", ["spare", "server-unicom"], policy="weight")])
+    page = open_page("/addresses/spare")
+    press(page, "More")
+    page.get_by_role("menuitem", name="Change its share").click()
+    form = page.get_by_role("dialog")
+    form.get_by_label("Share of its pools").fill("70")
+    admin.patch("address", "spare", {"endpoint": "127.0.9.2"})
+    press(page, "Preview changes")
+    expect(plan(page)).to_contain_text("weight")
+    expect(plan(page)).not_to_contain_text("127.0.9.1")
+    press(page, "Back")
+    form.get_by_label("IP addresses").fill("127.0.9.3")
+    press(page, "Preview changes")
+    expect(form.locator(".q-field--error")).to_contain_text("changed this to 127.0.9.2")
+    press(page, "Preview changes")
+    expect(plan(page)).to_contain_text("127.0.9.2 → 127.0.9.3")
 
 
 NEW_OBJECTS = [

@@ -68,7 +68,7 @@ def test_an_import_deletes_records_only_if_the_user_chooses_that(
     expect(preview(page, t).locator(".record-counts strong")).to_be_in_viewport()
     assert serious(page, "[role=dialog]") == []
     button(page, t("Back")).click()
-    button(page, t("Discard")).click()
+    expect(preview(page, t)).to_have_count(0)
     expect(button(page, t("Discard"))).to_be_hidden()
     upload()
     button(page, t("Preview")).click()

@@ -121,7 +121,7 @@ class ZoneDraft:
         rows = (replace(row, after=typed) if row.number == number else row for row in self.rows)
         return replace(self, rows=tuple(row for row in rows if row.before or row.after))
 
-    def row_of_same_set(self, number: int, typed: RecordInput) -> RecordRow | None:
+    def row_of_same_set(self, typed: RecordInput, number: int | None = None) -> RecordRow | None:
         """The row, other than `number`, that has the name and type of `typed`."""
         others = (row for row in self.rows if row.number != number and row.shown != RecordInput())
         same = [row for row in others if self._key(row.shown) == self._key(typed)]
@@ -130,7 +130,7 @@ class ZoneDraft:
     def with_saved_row(self, number: int, typed: RecordInput) -> tuple[ZoneDraft, int]:
         """This draft with the input of a row, and the number of the row that then has it. If another row has the same
         name and type, the values join that record set."""
-        other = self.row_of_same_set(number, typed)
+        other = self.row_of_same_set(typed, number)
         if other is None:
             return self.with_row(number, typed), number
         if other.after:

@@ -34,4 +34,5 @@ WORDS = {
     "All servers": "全部服务器",
     "Down for {lines}": "{lines}线路不可达",
     "All addresses of {name}": "{name} 的所有地址",
+    "Another user has changed this to {value}. Preview again to replace that.": "其他用户已将此项改为 {value}。如需覆盖，请再次预览。",
 }

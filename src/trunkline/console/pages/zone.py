@@ -35,7 +35,6 @@ from trunkline.console.zone.sections import (
 )
 from trunkline.console.zone.table import RecordTable, RowActions
 from trunkline.documents.access_domain import ANSWERS_WITH, AccessDomain
-from trunkline.documents.field_change import FieldChange
 from trunkline.documents.reading.decode import decode_text
 from trunkline.documents.reading.read import read_document
 from trunkline.documents.team import Team
@@ -98,6 +97,7 @@ class _ZonePage:
         self._conflicts = conflicts
         """The fields in which the draft would replace the changes of others."""
         self._conflict = ""
+        self._conflict_reading = RefreshTask(self._show_conflicts)
         self._is_behind = False
         """Whether the node has a newer version of the zone than the table."""
         self._show()
@@ -129,22 +129,33 @@ class _ZonePage:
         self._focus_first_button()
 
     def _load_saved_draft(self, saved: Json | None) -> None:
-        """Replaces the draft with `saved`, because another tab of this browser has changed the stored draft."""
-        self._table.forget()
-        unchanged = ZoneDraft.of(self._draft.zone, self._draft.revision)
-        draft, _ = unchanged.with_saved_changes(saved)
-        self._replace_draft(draft)
+        """Shows the draft that another tab of this browser has stored. Open rows stay open.
 
-    async def _show_conflicts(self, conflicts: Sequence[FieldChange]) -> None:
-        id = DocumentId.of(self._draft.zone)
-        self._conflict = await describe_conflicts(self._ctx, {id: conflicts}) if conflicts else ""
-        self._conflicts = tuple(conflicts)
+        It must not be stored again: tabs with different versions of the zone would answer each other without end.
+        """
+        unchanged = ZoneDraft.of(self._draft.zone, self._draft.revision)
+        draft, self._conflicts = unchanged.with_saved_changes(saved)
+        reopened = {}
+        for row, typed in self._table.open_rows():
+            same = draft.row(row.number) if row.before else draft.row_of_same_set(row.shown)
+            draft, number = (draft, same.number) if same else draft.with_new_row(RecordInput())
+            reopened[number] = typed
+        self._table.forget()
+        self._show_draft(draft)
+        self._table.reopen(reopened)
+        self._conflict_reading.request()
+
+    async def _show_conflicts(self) -> None:
+        conflicts = self._conflicts
+        text = await describe_conflicts(self._ctx, {DocumentId.of(self._draft.zone): conflicts}) if conflicts else ""
+        if conflicts == self._conflicts:
+            self._conflict = text
         self._show_bar()
 
     async def start(self) -> None:
         """Marks the records that share their name with an access domain, and follows later changes."""
         await self._access_domain_updates.follow(self._ctx)
-        await self._show_conflicts(self._conflicts)
+        await self._show_conflicts()
         await self._signing.run_once()
         await self._delegation.run_once()
         self._ctx.on_update(self._update)
@@ -196,7 +207,8 @@ class _ZonePage:
         saved = self._draft.to_json()
         _, conflicts = ZoneDraft.of(fetched.body, fetched.revision).with_saved_changes(saved)
         if conflicts:
-            await self._show_conflicts(conflicts)
+            self._conflicts = conflicts
+            await self._show_conflicts()
         elif not (self._table.editing or self._conflicts):
             self._show_version(fetched, saved)
 
@@ -270,8 +282,11 @@ class _ZonePage:
         self._bar.show(DraftStatus(summary, self._conflict, has_changes=count > 0, is_outdated=bool(self._conflicts)))
 
     def _replace_draft(self, draft: ZoneDraft) -> None:
-        self._draft = draft
+        self._show_draft(draft)
         self._stored.save(draft.to_json())
+
+    def _show_draft(self, draft: ZoneDraft) -> None:
+        self._draft = draft
         self._fields.clear_errors()
         for field, text_input in self._inputs.items():
             text_input.set_value(draft.fields[field])
@@ -282,6 +297,8 @@ class _ZonePage:
         self._show()
 
     def _change_field(self, field: str, value: str) -> None:
+        if value == self._draft.fields[field]:  # the page has set the input
+            return
         self._draft = replace(self._draft, fields={**self._draft.fields, field: value})
         self._stored.save(self._draft.to_json())
         self._show()
@@ -338,11 +355,13 @@ class _ZonePage:
         teams = [team for team in ctx.user.teams if team in ctx.state.of_kind(Team)]
         await ctx.call(lambda: ctx.client.plan([_zone_of(part)], teams=teams))
 
-    async def _apply(self, warnings: Sequence[Problem] = ()) -> None:
-        """Shows a preview and applies the draft. `warnings` come from the import of a zone file."""
-        if not await self._table.save():
+    async def _apply(self, imported: ZoneDraft | None = None, warnings: Sequence[Problem] = ()) -> None:
+        """Shows a preview and applies the draft, or the draft with an `imported` file, which has these `warnings`. The
+        import is forgotten unless it is applied."""
+        if imported is None and not await self._table.save():
             return
-        draft = self._draft
+        draft = imported or self._draft
+        drafted = self._draft.to_json()
         self._fields.clear_errors()
 
         async def propose() -> Proposal:
@@ -352,7 +371,9 @@ class _ZonePage:
 
         try:
             applied = await confirm_proposals(self._ctx, propose)
-        except DraftConflict:
+        except DraftConflict as conflict:
+            if imported:  # the bar shows only the conflicts of the draft
+                self._ctx.show_error(conflict)
             await self._read_current()
         except TrunklineError as error:
             self._fields.show_error(draft.with_row_names(error) if isinstance(error, DocumentError) else error)
@@ -360,7 +381,7 @@ class _ZonePage:
         else:
             if applied:
                 remaining = self._draft.to_json()  # another tab may have added to the draft
-                await self._reload(None if remaining == draft.to_json() else remaining)
+                await self._reload(None if remaining == drafted else remaining)
                 self._focus_first_button()
 
     async def _export(self) -> None:
@@ -372,7 +393,7 @@ class _ZonePage:
             )
 
     async def _import(self, event: events.UploadEventArguments) -> None:
-        """Imports an uploaded zone file into the draft, and shows the preview."""
+        """Shows the preview of the draft together with an uploaded zone file."""
         file = event.file
         text = decode_text(await file.read(), keep_bytes=True)
         is_whole = await ask_whether_whole(self._t, file.name) if self._may_write else False
@@ -383,9 +404,7 @@ class _ZonePage:
             return
         zone_file = await self._ctx.call(read_zone_file, text, self._draft.name, file.name, is_whole=is_whole)
         imported = await self._ctx.call(self._draft.with_imported, zone_file.zone, is_whole=is_whole)
-        self._table.forget()
-        self._replace_draft(imported)
-        await self._apply(zone_file.warnings)
+        await self._apply(imported, zone_file.warnings)
 
     async def _delete(self) -> None:
         t = self._t

@@ -21,9 +21,17 @@ Submit = Callable[[], Awaitable[bool | None]]
 
 
 async def edit_server(ctx: PageContext, server: ServerStatus) -> None:
-    """Changes the IP addresses or the share."""
+    """Changes the IP addresses or the share. Only what the user has changed is sent, so the changes of others stay."""
     t = ctx.t
     present_share = server.shares[0] if len(server.shares) == 1 else None
+    known: dict[str, Sequence[object]] = {"endpoints": server.endpoints, "share": server.shares}
+
+    def require_known(field: str, values: Sequence[object]) -> None:
+        if values != known[field]:
+            known[field] = values
+            value = ", ".join(map(str, values)) or "–"
+            text = t("Another user has changed this to {value}. Preview again to replace that.", value=value)
+            raise field_error(field, text)
 
     def draw(fields: Fields) -> Submit:
         Text("p", t("This holds for all its names ({count}).", count=server.name_count))
@@ -31,9 +39,15 @@ async def edit_server(ctx: PageContext, server: ServerStatus) -> None:
         read_share = _draw_share(t, fields, present_share, t("empty: as it is"))
 
         async def submit() -> bool | None:
-            arguments = server.addresses[0], read_endpoints()
+            endpoints = [] if set(read_endpoints()) == set(server.endpoints) else read_endpoints()
+            arguments = server.addresses[0], endpoints
             share = None if read_share() == present_share else read_share()
             plan = await ctx.call(partial(ctx.client.plan_change_server, *arguments, share=share))
+            current = await ctx.call(ctx.client.server, server.addresses[0])
+            if endpoints:
+                require_known("endpoints", current.endpoints)
+            if share is not None:
+                require_known("share", current.shares)
             return await confirm_write(ctx, plan, ctx.client.change_server, *arguments, share=share) or None
 
         return submit

@@ -24,7 +24,7 @@ from trunkline.console.previews.confirm import (
     draw_later_answers,
 )
 from trunkline.console.previews.harm import as_previewed
-from trunkline.console.take_out.drain import drain_address
+from trunkline.console.take_out.drain import drain_address, require_no_order
 from trunkline.console.take_out.inputs import NO_END, draw_reason, durations
 from trunkline.console.take_out.whole_servers import OUT, own_addresses, servers_of, with_same_orders
 from trunkline.documents.pool import Override
@@ -60,6 +60,7 @@ async def force_up(ctx: PageContext, name: str, seconds: int = NO_END) -> ApplyR
             expires = None if duration.value == NO_END else round(time.time()) + duration.value
             body = {"name": name, "state": "up", "reason": read_reason(), "expires": expires}
             override = read_document(Override, body, locate=lambda path: "")
+            await require_no_order(ctx, [name], Override.kind)
             with as_previewed(plan):
                 return await ctx.write(ctx.client.put, override, why=override.reason, expected=0)
 

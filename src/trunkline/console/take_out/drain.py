@@ -208,7 +208,7 @@ class _DrainForm:
         if self._is_planned.value:  # the preview is that of a drain now
             plan = replace(plan, digest=(await ctx.call(ctx.client.plan, orders)).digest)
         if self._is_planned.value or not self._is_site:
-            await self._require_no_order(names, order.kind)  # after the plan, whose digest covers later orders
+            await require_no_order(ctx, names, order.kind)  # after the plan, whose digest covers later orders
         if not _effects_of(preview) <= self._shown_effects:
             self._show_preview(preview)
             message = ctx.t("This changes other answers than the preview had shown. Check it, and press Drain again.")
@@ -217,17 +217,6 @@ class _DrainForm:
             return None
         with as_previewed(plan):
             return await ctx.write(apply_orders, ctx.client, orders, why=reason)
-
-    async def _require_no_order(self, names: Sequence[str], kind: str) -> None:
-        """Raises DocumentError if an order of this kind would be replaced. The drain of a server's part continues."""
-        stored = (await self._ctx.call(self._ctx.client.list, kind)).body
-        states = {body["name"]: body.get("state") for body in stored if body["name"] in names}
-        servers = await servers_of(self._ctx, [name for name, state in states.items() if state in OUT])
-        wider = (server for server in servers if set(server.addresses).intersection(names) - states.keys())
-        continuing = {name for server in wider for name in server.addresses if states.get(name) in OUT}
-        if taken_names := tuple(name for name in states if name not in continuing):
-            code = "already_overridden" if kind == Override.kind else "already_planned"
-            raise input_error("", Reason(code, names=taken_names))
 
     def _read_override(self, reason: str) -> Override:
         expires = self._read_end(starts=round(time.time()), zone=self._ctx.t.zone)
@@ -255,6 +244,18 @@ class _DrainForm:
         if seconds == TYPED_END:
             return _read_future_time("ends", self._ends.value, zone).timestamp()
         return None if seconds == NO_END else starts + seconds
+
+
+async def require_no_order(ctx: PageContext, names: Sequence[str], kind: str) -> None:
+    """Raises DocumentError if an order of this kind would be replaced. The drain of a server's part continues."""
+    stored = (await ctx.call(ctx.client.list, kind)).body
+    states = {body["name"]: body.get("state") for body in stored if body["name"] in names}
+    servers = await servers_of(ctx, [name for name, state in states.items() if state in OUT])
+    wider = (server for server in servers if set(server.addresses).intersection(names) - states.keys())
+    continuing = {name for server in wider for name in server.addresses if states.get(name) in OUT}
+    if taken_names := tuple(name for name in states if name not in continuing):
+        code = "already_overridden" if kind == Override.kind else "already_planned"
+        raise input_error("", Reason(code, names=taken_names))
 
 
 def _effects_of(preview: DrainPreview) -> set[object]:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Awaitable, Callable, Collection, Sequence
+from collections.abc import Awaitable, Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass
 from functools import partial
 
@@ -261,6 +261,16 @@ class RecordTable:
         self._draft = None
         self._views = {}
 
+    def open_rows(self) -> list[tuple[RecordRow, RecordInput]]:
+        """The rows that are being edited, each with what is typed into it."""
+        return [(view.row, view.typed()) for view in self._views.values() if view.editing]
+
+    def reopen(self, typed_by_number: Mapping[int, RecordInput]) -> None:
+        """Opens these rows with these inputs. The search and the keyboard focus stay as they are."""
+        self._draw(opening=typed_by_number.keys())
+        for number, typed in typed_by_number.items():
+            self._views[number].edit(typed)
+
     def edit(self, number: int) -> None:
         """Opens a row for editing and moves the keyboard focus there. Clears the search, so that the row is visible."""
         self._search.set_value("")
@@ -277,10 +287,10 @@ class RecordTable:
         self._pager.reset()
         self._draw()
 
-    def _draw(self) -> None:
+    def _draw(self, opening: Collection[int] = ()) -> None:
         if self._draft is None:
             return
-        editing_numbers = {number for number, view in self._views.items() if view.editing}
+        editing_numbers = {number for number, view in self._views.items() if view.editing}.union(opening)
         search_text = self.search_text
         matches = [row for row in self._draft.rows if search_text in _row_text(row)]
         page_rows = self._pager.current_rows(matches)
