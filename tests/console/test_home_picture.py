@@ -161,7 +161,7 @@ def test_a_server_without_the_page_is_drained_from_its_card(open_page: Open, con
         statuses[name] = 404
         card = page.locator(".problem-list > li").filter(has_text=f"{name} get no page")
         expect(page.locator(".server-group li").first).to_contain_text(re.compile("web-1.*No page"))
-        expect(card).to_contain_text("“trunkline drain")
+        expect(card).to_contain_text("drain the failing servers")
         expect(page.locator(".all-up")).to_be_hidden()
         button(card, "Drain …").click()
         page.get_by_label("Reason (visible to all users)").fill("no page")

@@ -127,7 +127,7 @@ def test_states_and_common_errors_in_a_reason_are_translated(reason: Reason, chi
 @pytest.mark.parametrize(
     ("reason", "part"),
     [
-        (Reason("close_token_expires", name="a`b"), "“trunkline token revoke 'a`b'”"),
+        (Reason("node_moved", name="a", url="a`b"), "“trunkline listen --advertise 'a`b'”"),
         (Reason("located", where="override www 1", cause=Reason("disabled")), "强制状态 www 1："),
         (Reason("located", where="line 3", cause=Reason("disabled")), "line 3："),
     ],

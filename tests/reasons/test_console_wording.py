@@ -1,6 +1,6 @@
-"""The console shows no path of the API, and no option of a command that its user has not run.
+"""The console shows no path of the API, and no command or option for work that it can do itself.
 
-Work on a machine can be done only in a terminal, so whole commands and the options of processes stay.
+What can be done only in a terminal keeps its command, and processes keep the options with which they start.
 """
 
 from __future__ import annotations
@@ -23,13 +23,41 @@ OPTIONS_OF_PROCESSES = {
     *("--state", "--store", "--threads", "--tls-cert", "--tls-key", "--dns-xdp", "--auto-compaction-retention"),
 }
 
+WITHOUT_BUTTON = re.compile(
+    r"(sudo )?trunkline (listen|serve|login|backup|import|compare|brake|zone retransfer"
+    r"|lines (rebuild|update|fetch-provinces)|nodes (move-store|authority|promote --force))\b[^`”]*"
+)
+"""The commands for what the console cannot do."""
+
+AT_ANOTHER_MACHINE = {
+    *("drain_needed_at_node", "more_node_problems", "own_url_fails", "follow_token_refused", "primary_is_older"),
+    *("successor_lost", "successor_without_url", "invitation_needs_https", "invitation_needs_name"),
+    "listen_in_container",
+}
+"""Their remedies are work in a terminal of a node that this console may not reach, or that has to be restarted."""
+
 ONLY_IN_TERMINALS = {"cli", "joining", "serve"}
 """The packages whose own messages no API returns."""
 
+NEVER_IN_CONSOLE = {
+    *("see_troubleshooting", "reminder_see_doctor"),  # only sent to contacts
+    *("invitation_missing", "invitation_unknown", "invitation_expired", "invitation_used", "invitation_of_node"),
+    *("agent_removed", "prune_keeps_operations", "prune_deletes_all", "backup_lacks_lines", "restored_with_own_lines"),
+}
+"""The responses to what only commands do."""
+
 
 def foreign_words(text: str) -> set[str]:
-    without_commands = re.sub(r"`[a-z][^`]*`|trunkline [a-z]+ --[a-z-]+", "", text)
-    return set(re.findall(r"--[a-z][a-z-]*|/v1/", without_commands)) - OPTIONS_OF_PROCESSES
+    """Commands, options and paths of the API."""
+    rest = re.sub(r"`etcdctl [^`]*`", "", WITHOUT_BUTTON.sub("", text))
+    pattern = rf"trunkline (?:{'|'.join(command_names())})\b|\{{command\}}|--[a-z][a-z-]*|/v1/"
+    return set(re.findall(pattern, rest)) - OPTIONS_OF_PROCESSES
+
+
+@cache
+def command_names() -> list[str]:
+    reference = (Path(__file__).parents[2] / "docs/reference/command-line.md").read_text()
+    return sorted(set(re.findall(r"^#+ `?trunkline ([a-z-]+)", reference, re.MULTILINE)))
 
 
 @cache
@@ -42,13 +70,16 @@ def sources() -> list[tuple[str, str]]:
 
 def may_reach_console(code: str) -> bool:
     packages = {package for package, text in sources() if f'"{code}"' in text}
-    return not packages or not packages <= ONLY_IN_TERMINALS
+    return code not in NEVER_IN_CONSOLE and (not packages or not packages <= ONLY_IN_TERMINALS)
 
 
 @pytest.mark.parametrize("language", REASONS)
-def test_no_reason_has_an_option_or_a_path(language: str) -> None:
-    codes = [code for code, template in REASONS[language].items() if foreign_words(template)]
-    assert list(filter(may_reach_console, codes)) == [], "put these parts of the templates between « and »"
+def test_no_reason_has_a_command_an_option_or_a_path(language: str) -> None:
+    codes = {code for code, template in REASONS[language].items() if foreign_words(template)}
+    assert codes >= AT_ANOTHER_MACHINE | NEVER_IN_CONSOLE, "remove the exceptions that are no longer needed"
+    assert list(filter(may_reach_console, codes - AT_ANOTHER_MACHINE)) == [], (
+        "put these parts of the templates between « and »"
+    )
 
 
 def test_no_text_of_a_page_has_an_option_or_a_path() -> None:
@@ -59,7 +90,7 @@ def test_no_text_of_a_page_has_an_option_or_a_path() -> None:
 def test_what_is_left_of_a_template_is_whole(language: str) -> None:
     for code, template in REASONS[language].items():
         form = form_of(template, set(names_in(TEMPLATES[code])))
-        assert not re.search(r"[«»]|\[ ", form.message + form.remedy), code
+        assert not re.search(r"[«¦»]|\[ | \|", form.message + form.remedy), code
 
 
 @pytest.mark.parametrize(
@@ -81,3 +112,9 @@ def test_commands_keep_their_options() -> None:
     assert "--site" in str(reason)
     assert "site too" in Translator().reason(reason)
     assert "--site" not in Translator().reason(reason) + Translator("zh").reason(reason)
+
+
+def test_the_console_names_its_page_in_place_of_a_command() -> None:
+    reason = Reason("node_not_found", name="west")
+    assert str(reason) == "there is no node west: `trunkline show nodes` lists them"
+    assert Translator().reason(reason) == "there is no node west: the page Nodes and agents lists them"

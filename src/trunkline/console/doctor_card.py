@@ -168,7 +168,7 @@ class DoctorCard(RefreshTask):
         self._more.set_visibility(folded_count > 0)
         notes = [t("Not checked: {cause}", cause=t.reason(unchecked.reason)) for unchecked in checkup.unchecked]
         if len(checkup.gaps) > MAX_GAPS:
-            notes.insert(0, t("{command} lists more gaps.", command="trunkline doctor --all"))
+            notes.insert(0, t("More gaps appear when these are closed or ignored."))
         self._notes.show(*map(item, notes))
         self._notes.set_visibility(bool(notes) and not folded_count)
 
@@ -185,7 +185,7 @@ class DoctorCard(RefreshTask):
 
     def _draw_gap(self, gap: Gap) -> None:
         t = self._ctx.t
-        commands = gap.commands if needs_commands(self._ctx, gap) else ()
+        commands = gap.commands if needs_commands(gap) else ()
         with ui.element("li"):
             MarkupElement(
                 "div",

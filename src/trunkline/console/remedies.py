@@ -22,6 +22,8 @@ from trunkline.results.doctor import FieldChange, Gap, NeededMember
 
 PAGES = {
     "/contacts": ("no_alerts",),
+    "/domains": ("unwatched_names", "split_capacity", "costly_checks"),
+    "/pools": ("unused_pools",),
     "/weak-points": ("weak_point",),
     "/settings?part=tokens": ("token_expires",),
     "/nodes": (
@@ -47,8 +49,9 @@ def page_of(gap: Gap) -> str:
     return paths[0] if paths else ""
 
 
-def needs_commands(ctx: PageContext, gap: Gap) -> bool:
-    return not (_may_apply(ctx, gap) or page_of(gap))
+def needs_commands(gap: Gap) -> bool:
+    """Whether the gap can be closed only in a terminal."""
+    return gap.code in ("no_backup", "old_line_table")
 
 
 def _may_apply(ctx: PageContext, gap: Gap) -> bool:

@@ -18,8 +18,8 @@ TITLE_END = "\x02"
 OUTCOME_START = "\x03"
 """What the marks `‹` and `›` become in a sentence. Names and other parameters do not have such control characters."""
 
-_MARK = re.compile("[‹›«»]")
-_NOT_IN_CONSOLE = re.compile("«.*?»")
+_MARK = re.compile("¦.*?»|[‹›«»]")
+_NOT_IN_CONSOLE = re.compile("«[^¦»]*¦?(?P<instead>.*?)»")
 
 
 def _written(language: str) -> Mapping[str, str]:
@@ -31,9 +31,9 @@ def _templates(language: str) -> Mapping[str, str]:
 
 
 def console_templates(language: str) -> Mapping[str, str]:
-    """Code → the template in "en" or "zh", with TITLE_END and OUTCOME_START, and without options of commands."""
+    """Code → the template in "en" or "zh", with TITLE_END and OUTCOME_START, and in the console's wording."""
     return {
-        code: _NOT_IN_CONSOLE.sub("", template).replace("‹", TITLE_END).replace("›", OUTCOME_START)
+        code: _NOT_IN_CONSOLE.sub(r"\g<instead>", template).replace("‹", TITLE_END).replace("›", OUTCOME_START)
         for code, template in _written(language).items()
     }
 

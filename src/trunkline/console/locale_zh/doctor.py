@@ -7,7 +7,7 @@ WORDS = {
     "Show the checklist": "展开检查清单",
     "Hide the checklist": "收起检查清单",
     "Not checked: {cause}": "未检查：{cause}",
-    "{command} lists more gaps.": "更多隐患请运行 {command} 查看。",
+    "More gaps appear when these are closed or ignored.": "消除或忽略这些隐患后，会显示其余隐患。",
     "Check now, with the delegations": "立即检查（含委派）",
     "Risk: {text}": "风险：{text}",
     "Fix: {text}": "处理：{text}",

@@ -118,7 +118,6 @@ def _row(t: Translator, point: WeakPoint) -> Markup:
         html_tag("p", {}, span(titles[point.effect], "effect"), link),
         "" if repeats_title else html_tag("p", {}, t.reason(point.reason)),
         html_tag("p", {"class": "quiet"}, " · ".join(extent)),
-        html_tag("code", {"class": "mono quiet"}, point.command),
         classes=point.effect,
     )
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Awaitable, Callable, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from functools import partial
 
 from nicegui import ui
@@ -21,12 +21,9 @@ from trunkline.console.traffic import draw_changed_loads
 from trunkline.console.unsaved_input import SHOWN_WARNINGS
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.errors import Conflict, HarmRefused, Problem
-from trunkline.reasons.reason import Reason, several
+from trunkline.reasons.reason import several
 from trunkline.results.answers import AnswerChange
 from trunkline.results.documents import ApplyResult, ChangeKind, Plan
-
-SAME_SERVER = ("drain_same_endpoint", "drain_same_server")
-"""The code of the warning about other addresses of a drained server."""
 
 REFUSED = "refused_reason"
 """A key in a page's storage. Its value describes the last refused write: the IDs of the documents, and the reason that
@@ -217,15 +214,7 @@ def draw_consequences(t: Translator, plan: Plan) -> None:
 def _draw_warnings(t: Translator, plan: Plan) -> None:
     ui.context.client.storage[SHOWN_WARNINGS] = [str(warning) for warning in plan.warnings]
     repeated_code = "left_without_address" if plan.harm else None  # `draw_harm` says more about it
-    warnings = (warning for warning in plan.further_warnings if warning.reason.code != repeated_code)
-    _draw_problems(t, list(map(_without_command, warnings)))
-
-
-def _without_command(warning: Problem) -> Problem:
-    """Leaves out the command that drains the other addresses of a server: the dialog has a checkbox for them."""
-    if warning.reason.code not in SAME_SERVER:
-        return warning
-    return replace(warning, reason=Reason(warning.reason.code, **dict(warning.reason.parameters), remedy=""))
+    _draw_problems(t, [warning for warning in plan.further_warnings if warning.reason.code != repeated_code])
 
 
 def draw_later_answers(t: Translator, plan: Plan) -> None:

@@ -18,7 +18,6 @@ from trunkline.console.parts.formatting import address_list, shorten_list, site_
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.widgets import Text
 from trunkline.console.previews.confirm import (
-    SAME_SERVER,
     draw_answers,
     draw_consequences,
     draw_later_answers,
@@ -36,6 +35,9 @@ from trunkline.errors import DocumentError, TrunklineError
 from trunkline.reasons.reason import Reason
 from trunkline.results.documents import ApplyResult, Plan
 from trunkline.results.servers import ServerStatus
+
+SAME_SERVER = ("drain_same_endpoint", "drain_same_server")
+"""The code of the warning about other addresses of a drained server."""
 
 TYPED_END = -1
 """The value of the duration option "Until a set time", for which the user types the end time."""

@@ -15,7 +15,8 @@ class Text(NamedTuple):
     The console shows a problem as a title with an outcome below it. The title ends at the first separator between
     `‹` and `›`, as in `{cause}‹: ›no answer changes`. Everywhere else, the separator is shown without these marks.
 
-    The console leaves out what stands between `«` and `»`: options of commands, and paths of the API.
+    The console leaves out what stands between `«` and `»`: commands, their options, and paths of the API. Of
+    ``«`trunkline show nodes`¦the page Nodes and agents»`` it shows the second part, and all others show the first.
     """
 
     en: str

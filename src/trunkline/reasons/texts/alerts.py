@@ -151,8 +151,8 @@ TEXTS = {
     "unsent_while_flapping": Text("it is flapping", "状态抖动中"),
     "unsent_while_silenced": Text("it is silenced", "已静默"),
     "or_end_silence": Text(
-        "or end the silence: `trunkline unsilence {name}`",
-        "或结束静默：`trunkline unsilence {name}`",
+        "or end the silence«: `trunkline unsilence {name}`»",
+        "或结束静默«：`trunkline unsilence {name}`»",
     ),
     "no_active_member": Text(
         "{name} returns to a recovered server by itself | to prevent that, give it the policy sequence and "
@@ -173,16 +173,17 @@ TEXTS = {
         "没有可结束的操作：{documents:、} 未被摘除，也没有强制状态",
     ),
     "cancel_planned": Text(
-        "to cancel its next maintenance: `trunkline undrain --planned {name}`",
-        "如需取消下一次维护：`trunkline undrain --planned {name}`",
+        "«to cancel its next maintenance: `trunkline undrain --planned {name}`¦its next maintenance can be cancelled "
+        "on the page Events»",
+        "«如需取消下一次维护：`trunkline undrain --planned {name}`¦可在“事件”页面取消下一次维护»",
     ),
     "nothing_planned": Text(
         "no maintenance is planned for {documents:, } | to end a drain, leave out the options",
         "{documents:、} 没有计划维护 | 如需结束摘除，请去掉这些选项",
     ),
     "enable_address": Text(
-        "{name} is disabled: `trunkline enable address {name}`",
-        "{name} 已停用：`trunkline enable address {name}`",
+        "{name} is disabled: «`trunkline enable address {name}`¦enable it on its page»",
+        "{name} 已停用：«`trunkline enable address {name}`¦请在其页面上启用»",
     ),
     "silence_too_long": Text(
         "a silence lasts at most {days} days | choose an earlier end, and renew it if needed",
@@ -207,8 +208,8 @@ TEXTS = {
         "该时间已过 | 请填写更晚的时间，或从文件中删除这项维护",
     ),
     "or_delete_maintenance": Text(
-        "or cancel the maintenance: `trunkline undrain --series {name}`",
-        "或取消维护：`trunkline undrain --series {name}`",
+        "or cancel the maintenance«: `trunkline undrain --series {name}`»",
+        "或取消维护«：`trunkline undrain --series {name}`»",
     ),
     "date_and_time": Text("enter a date and a time", "请填写日期和时间"),
     "already_planned": Text(
@@ -224,8 +225,8 @@ TEXTS = {
         "稍后开始的维护需要结束时间 | 请选择持续时间",
     ),
     "not_in_history": Text(
-        "the history has no revision {revision} | `trunkline log history` lists the revisions",
-        "变更历史中没有配置版本 {revision} | 可用 `trunkline log history` 查看现有的配置版本",
+        "the history has no revision {revision} | «`trunkline log history`¦the page Events» lists the revisions",
+        "变更历史中没有配置版本 {revision} | 可用« `trunkline log history` ¦“事件”页面»查看现有的配置版本",
     ),
     "nothing_to_undo": Text(
         "revision {revision} is already undone, or changed only what cannot be undone, such as tokens",

@@ -84,8 +84,10 @@ TEXTS = {
     ),
     "last_known_status": Text("when last seen up‹: ›{cause}", "最后一次判为正常时‹：›{cause}"),
     "unless_users_refused": Text(
-        "{advice}. If users are refused too, `trunkline set monitor {name} status_threshold=400` moves them",
-        "{advice}。如果用户同样被拒绝，可运行 `trunkline set monitor {name} status_threshold=400` 切走用户",
+        "{advice}. If users are refused too, «`trunkline set monitor {name} status_threshold=400`¦counting 400 and "
+        "above as failures in the monitor {name}» moves them",
+        "{advice}。如果用户同样被拒绝，可«运行 `trunkline set monitor {name} status_threshold=400` ¦让监控 {name} 将 "
+        "400 及以上的状态码视为失败，以»切走用户",
     ),
     "pass_login": Text(
         "give the monitor credentials in its headers, or the path of a page without a login; "
@@ -108,10 +110,11 @@ TEXTS = {
         "如果将 {status} 列入 status_codes，可能只检查到代理",
     ),
     "follow_redirect": Text(
-        "check the page behind the redirect: `trunkline set monitor {name} follow_redirects=true same_host_only=true`, "
-        "or list {status} in the monitor's status_codes if the redirect is all that you want to check",
-        "请检查重定向之后的页面：`trunkline set monitor {name} follow_redirects=true same_host_only=true`；"
-        "如果只需检查重定向本身，请将 {status} 列入监控的 status_codes",
+        "check the page behind the redirect: «`trunkline set monitor {name} follow_redirects=true "
+        "same_host_only=true`¦let the monitor {name} follow redirects on the same host», or list {status} in the "
+        "monitor's status_codes if the redirect is all that you want to check",
+        "请检查重定向之后的页面：«`trunkline set monitor {name} follow_redirects=true same_host_only=true`¦让监控 "
+        "{name} 跟随同一主机内的重定向»；如果只需检查重定向本身，请将 {status} 列入监控的 status_codes",
     ),
     "passes_with_status": Text(
         "monitor {monitor} passes on {servers} only with HTTP {status}[ (from {places:, })]",

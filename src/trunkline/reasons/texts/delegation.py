@@ -73,8 +73,9 @@ TEXTS = {
         "自 {at} 起无法检查 {zone} 的委派‹：›{cause}[；{ended}]",
     ),
     "sign_again": Text(
-        "`trunkline set zone {name} dnssec=true` signs it again at once, with the same key",
-        "`trunkline set zone {name} dnssec=true` 可立即用原密钥恢复签名",
+        "«`trunkline set zone {name} dnssec=true`¦the switch on the zone's page» signs it again at once, with the "
+        "same key",
+        "«`trunkline set zone {name} dnssec=true` ¦区域页面上的开关»可立即用原密钥恢复签名",
     ),
     "watch_ended": Text("it is no longer watched", "现已停止监控"),
     "delegation_broken_title": Text("the delegation of {zone} is broken", "{zone} 的委派已失效"),

@@ -59,8 +59,8 @@ TEXTS = {
     "fault_node_unreachable": Text("node[ {nodes:, }] cannot be reached", "无法连接节点[ {nodes:、}]"),
     "lost_node_removed_title": Text("node {nodes:, } was removed", "节点 {nodes:、} 已被移除"),
     "lost_node_removed": Text(
-        "It did not come back. `trunkline doctor` says whether NS records still lead to it",
-        "该节点没有恢复。`trunkline doctor` 会指出是否仍有 NS 记录指向该节点",
+        "It did not come back. «`trunkline doctor`¦The checklist on Home» says whether NS records still lead to it",
+        "该节点没有恢复。«`trunkline doctor` ¦首页的检查清单»会指出是否仍有 NS 记录指向该节点",
     ),
     "fault_node_without_url": Text("node[ {nodes:, }] has no URL", "节点[ {nodes:、} ]没有 URL"),
     "fault_node_url_fails": Text("the URL of node[ {nodes:, }] does not work", "节点[ {nodes:、} ]的 URL 不可用"),

@@ -303,8 +303,8 @@ TEXTS = {
         "包含的文件超过 {limit} 个：是否有文件包含自身？",
     ),
     "include_refused": Text(
-        "$INCLUDE works in the command line only: use `trunkline apply`, or insert the included lines",
-        "$INCLUDE 仅在命令行中可用：请在命令行应用该文件，或直接写入所包含的内容",
+        "$INCLUDE works in the command line only: «use `trunkline apply`, or »insert the included lines",
+        "$INCLUDE 仅在命令行中可用：请«在命令行应用该文件，或»直接写入所包含的内容",
     ),
     "too_many_records": Text(
         "more than {limit} records | split the zone into delegated zones",

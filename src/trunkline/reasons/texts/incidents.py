@@ -80,8 +80,10 @@ TEXTS = {
     ),
     "after_revision": Text("{cause}, just after revision {revision}", "{cause}，紧随配置版本 {revision} 之后"),
     "began_after_revision": Text(
-        "This began just after revision {revision}. If that change was a mistake, run `trunkline undo {revision}`.",
-        "故障紧随配置版本 {revision} 之后发生。如果该变更有误，请运行 `trunkline undo {revision}`。",
+        "This began just after revision {revision}. If that change was a mistake, «run `trunkline undo "
+        "{revision}`¦undo it on the page Events».",
+        "故障紧随配置版本 {revision} 之后发生。如果该变更有误，请«运行 `trunkline undo "
+        "{revision}`¦在“事件”页面将其撤销»。",
     ),
     "report_unproven": Text(
         "Whether users were affected is unknown, because the servers may have refused only the checks",
@@ -98,9 +100,9 @@ TEXTS = {
     "back_and_left": Text("{back}; still wrong: {title}", "{back}；仍未恢复：{title}"),
     "recovered_after": Text("{title} after {length}", "{title}，历时 {length}"),
     "no_such_incident": Text(
-        "this node has no record of the incident {id} | ask a node that was running at that time, or list the "
-        "incidents with `trunkline log incidents`",
-        "本节点没有故障事件 {id} 的记录 | 请查询当时在运行的节点，或用 `trunkline log incidents` 列出故障事件",
+        "this node has no record of the incident {id} | ask a node that was running at that time«, or list the "
+        "incidents with `trunkline log incidents`»",
+        "本节点没有故障事件 {id} 的记录 | 请查询当时在运行的节点«，或用 `trunkline log incidents` 列出故障事件»",
     ),
     "at_time": Text("{at}", "{at}"),
     "between_times": Text("between {first} and {last}", "{first} 至 {last} 之间"),

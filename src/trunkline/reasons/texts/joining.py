@@ -23,9 +23,10 @@ TEXTS = {
         "本机是探针 {name}，不是节点 | 请在节点上运行该命令，或指定 --url 和令牌",
     ),
     "renaming_stops_agent": Text(
-        "its agent knows only the old name, and stops checking | run `trunkline invite agent {name}`, and join again "
-        "with --replace",
-        "该探测点的探针只知道旧名称，将停止检查 | 请运行 `trunkline invite agent {name}`，并加上 --replace 重新加入",
+        "its agent knows only the old name, and stops checking | «run `trunkline invite agent {name}`¦invite an agent "
+        "for {name}», and join again with --replace",
+        "该探测点的探针只知道旧名称，将停止检查 | 请«运行 `trunkline invite agent {name}`¦为 {name} 邀请探针»，并加上 "
+        "--replace 重新加入",
     ),
     "invitation_needs_name": Text(
         "this node has no name by which other nodes could call it | run `sudo trunkline listen` on its machine; "

@@ -51,23 +51,23 @@ TEXTS = {
         "区域不在迁移中 | 请在区域的配置中设置 move，并在 nameservers 中填写对方服务商的服务器",
     ),
     "roll_during_move": Text(
-        "the zone is moving, and the other provider would not know a new key | "
-        "finish the move first: `trunkline zone dnssec {name}` shows the next step",
-        "区域正在迁移，对方服务商不会知道新密钥 | 请先完成迁移，`trunkline zone dnssec {name}` 会给出下一步",
+        "the zone is moving, and the other provider would not know a new key | finish the move first: «`trunkline "
+        "zone dnssec {name}`¦the zone's page» shows the next step",
+        "区域正在迁移，对方服务商不会知道新密钥 | 请先完成迁移，«`trunkline zone dnssec {name}` ¦区域页面»会给出下一步",
     ),
     # Warnings about the configuration
     "move_under_way": Text(
         "the zone is moving between providers: change its NS and DS records only when that is the next step | "
-        "`trunkline zone dnssec {name}` shows it",
-        "区域正在服务商之间迁移：只有轮到相应步骤时，才能修改 NS 和 DS 记录 | "
-        "`trunkline zone dnssec {name}` 会给出下一步",
+        "«`trunkline zone dnssec {name}`¦the zone's page» shows it",
+        "区域正在服务商之间迁移：只有轮到相应步骤时，才能修改 NS 和 DS 记录 | «`trunkline zone dnssec {name}` "
+        "¦区域页面»会给出下一步",
     ),
     "move_abandoned": Text(
         "the move is not finished: if resolvers have used both providers, they may answer SERVFAIL without the other "
-        "provider's keys | "
-        "keep move until `trunkline zone dnssec {name}` says to remove it, unless the NS records never changed",
+        "provider's keys | keep move until «`trunkline zone dnssec {name}`¦the zone's page» says to remove it, unless "
+        "the NS records never changed",
         "迁移尚未完成：用过两家服务商的 Local DNS 缺少对方的密钥时，可能返回 SERVFAIL | 除非从未修改过 NS 记录，"
-        "否则请保留 move，直到 `trunkline zone dnssec {name}` 提示删除",
+        "否则请保留 move，直到« `trunkline zone dnssec {name}` ¦区域页面»提示删除",
     ),
     "move_other_algorithm": Text(
         "the other provider signs with algorithm {algorithms:, }, and trunkline with 13: most resolvers accept "
@@ -90,14 +90,15 @@ TEXTS = {
         "如果您的节点沿用这些名称，请在 move.nameservers 中填写对方的 IP 地址",
     ),
     "move_broken": Text(
-        "the move of zone {name} has a fault‹: ›{cause} | `trunkline zone dnssec {name}` shows the next step",
-        "区域 {name} 的迁移有误‹：›{cause} | `trunkline zone dnssec {name}` 会给出下一步",
+        "the move of zone {name} has a fault‹: ›{cause} | «`trunkline zone dnssec {name}`¦the zone's page» shows the "
+        "next step",
+        "区域 {name} 的迁移有误‹：›{cause} | «`trunkline zone dnssec {name}` ¦区域页面»会给出下一步",
     ),
     "move_new_key": Text(
-        "the other provider of zone {name} has the new key {tags:, }, which the nodes do not publish | "
-        "do not change the NS records yet; `trunkline zone dnssec {name}` shows the records to add to move.keys",
-        "区域 {name} 的对方服务商有了新密钥 {tags:、}，而节点尚未发布 | "
-        "请暂勿修改 NS 记录；`trunkline zone dnssec {name}` 会给出需要加入 move.keys 的记录",
+        "the other provider of zone {name} has the new key {tags:, }, which the nodes do not publish | do not change "
+        "the NS records yet; «`trunkline zone dnssec {name}`¦the zone's page» shows the records to add to move.keys",
+        "区域 {name} 的对方服务商有了新密钥 {tags:、}，而节点尚未发布 | 请暂勿修改 NS 记录；«`trunkline zone dnssec "
+        "{name}` ¦区域页面»会给出需要加入 move.keys 的记录",
     ),
     "move_unchecked": Text(
         "the move of zone {name} could not be checked for an hour, so no wait begins and no fault is noticed‹: ›"
@@ -107,10 +108,10 @@ TEXTS = {
     ),
     "move_overdue": Text(
         "zone {names:, }[ and {more:,} more] has been moving between providers for more than {days} days‹; ›until the "
-        "move is finished, the other provider's keys stay valid, and the zone's key cannot be replaced | "
-        "`trunkline zone dnssec {name}` shows the next step",
+        "move is finished, the other provider's keys stay valid, and the zone's key cannot be replaced | «`trunkline "
+        "zone dnssec {name}`¦the zone's page» shows the next step",
         "区域 {names:、}[ 及另外 {more:,} 个区域] 的迁移已超过 {days} 天‹；›迁移完成之前，对方服务商的密钥一直有效，"
-        "区域的密钥也无法更换 | `trunkline zone dnssec {name}` 会给出下一步",
+        "区域的密钥也无法更换 | «`trunkline zone dnssec {name}` ¦区域页面»会给出下一步",
     ),
     "move_or_delete_keys": Text(
         "delete them once the parent has had no DS record of these keys for its TTL; to move the zone without "
@@ -120,14 +121,14 @@ TEXTS = {
     ),
     # The next step
     "move_next_step": Text(
-        "the zone is moving: `trunkline zone dnssec {name}` shows the next step",
-        "区域正在迁移，`trunkline zone dnssec {name}` 会给出下一步",
+        "the zone is moving: «`trunkline zone dnssec {name}`¦the zone's page» shows the next step",
+        "区域正在迁移，«`trunkline zone dnssec {name}` ¦区域页面»会给出下一步",
     ),
     "move_check": Text(
-        "the zone is moving, and the next step depends on the parent and the other provider | "
-        "query them: `trunkline zone dnssec {name}`, or “Check the move” in the console",
-        "区域正在迁移，下一步取决于父域和对方服务商的现状 | 请执行 `trunkline zone dnssec {name}`，"
-        "或在控制台点击“检查迁移进度”",
+        "the zone is moving, and the next step depends on the parent and the other provider | query them: «`trunkline "
+        "zone dnssec {name}`, or “Check the move” in the console¦“Check the move”»",
+        "区域正在迁移，下一步取决于父域和对方服务商的现状 | 请«执行 `trunkline zone dnssec {name}`，"
+        "或在控制台»点击“检查迁移进度”",
     ),
     "move_begin": Text(
         "the parent delegates the zone to {names:, }, with DS records that resolvers need for those servers; do not "
@@ -258,9 +259,9 @@ TEXTS = {
         "对方已删除的密钥只需保留到其签名在缓存中过期",
     ),
     "move_wait_not_stored": Text(
-        "this wait has not begun, because the check was not stored | "
-        "wait for the node's own check, or run `trunkline zone dnssec {name}` as an operator",
-        "本次检查没有保存，因此等待尚未开始计时 | "
-        "请等待节点自行检查，或以操作员身份执行 `trunkline zone dnssec {name}`",
+        "this wait has not begun, because the check was not stored | wait for the node's own check, or «run "
+        "`trunkline zone dnssec {name}`¦check the move» as an operator",
+        "本次检查没有保存，因此等待尚未开始计时 | 请等待节点自行检查，或以操作员身份«执行 `trunkline zone dnssec "
+        "{name}`¦检查迁移进度»",
     ),
 }

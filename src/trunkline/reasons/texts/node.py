@@ -64,10 +64,10 @@ TEXTS = {
         "后台任务 {name} 持续失败，正在重试‹：›{cause} | 请查看节点日志",
     ),
     "reporting_fails": Text(
-        "alerts or records may be missing, but failover continues‹: ›the part {name} has {cause}"
-        "[; also failing: {names:, }] | see the node's log, and watch `trunkline status` meanwhile",
+        "alerts or records may be missing, but failover continues‹: ›the part {name} has {cause}[; also failing: "
+        "{names:, }] | see the node's log, and watch «`trunkline status`¦Home» meanwhile",
         "告警或记录可能缺失，但故障切换照常进行‹：›组件 {name} 出现{cause}[；同样出错的还有 {names:、}] | "
-        "请查看节点日志，其间请留意 `trunkline status`",
+        "请查看节点日志，其间请留意« `trunkline status`¦首页»",
     ),
     "loop_timeout": Text("it did not finish within {seconds} s", "未能在 {seconds} 秒内完成"),
     "no_checks": Text(
@@ -114,11 +114,12 @@ TEXTS = {
     ),
     "locations_disagree": Text(
         "checks from {places:, } keep failing for {addresses:, }[ and {more} more], but other locations decide, so no "
-        "user is moved‹. ›Users on the same path may be without service: see `trunkline show address`, and repair the "
-        "path or drain the server. If a certificate is refused, check that location's root certificates and clock",
-        "探测点 {places:、} 对 {addresses:、}[ 及另外 {more} 个] 的检查持续失败，但结论由其他探测点决定，因此"
-        "没有切换用户‹。›同一路径上的用户可能无法访问：请用 `trunkline show address` 查看，并修复该路径或摘除该服务器。"
-        "如果是证书被拒绝，请检查该探测点的根证书和时钟",
+        "user is moved‹. ›Users on the same path may be without service: see «`trunkline show address`¦the server's "
+        "page», and repair the path or drain the server. If a certificate is refused, check that location's root "
+        "certificates and clock",
+        "探测点 {places:、} 对 {addresses:、}[ 及另外 {more} 个] 的检查持续失败，但结论由其他探测点决定，"
+        "因此没有切换用户‹。›同一路径上的用户可能无法访问：请«用 `trunkline show address` ¦在服务器的页面上»查看，"
+        "并修复该路径或摘除该服务器。如果是证书被拒绝，请检查该探测点的根证书和时钟",
     ),
     "checks_often_fail": Text(
         "up to about {per_cent} % of the checks of {addresses:, }[ and {more} more] fail from {places:, }, so requests "
@@ -131,8 +132,10 @@ TEXTS = {
         "从该探测点看，所有服务器都同样频繁失败：请检查其网络，以及各服务器共用的部分",
     ),
     "unsteady_not_avoided": Text(
-        "the monitor {monitor} counts only consecutive failures: `trunkline set monitor {name} avoid_unsteady=true`",
-        "监控 {monitor} 只统计连续失败：`trunkline set monitor {name} avoid_unsteady=true`",
+        "the monitor {monitor} counts only consecutive failures: «`trunkline set monitor {name} "
+        "avoid_unsteady=true`¦switch on “Avoid unsteady servers” in its form»",
+        "监控 {monitor} 只统计连续失败：«`trunkline set monitor {name} "
+        "avoid_unsteady=true`¦请在其表单中开启“避开不稳定的服务器”»",
     ),
     "unsteady_outvoted": Text(
         "other locations decide: repair the path, or drain the server",
@@ -197,11 +200,10 @@ TEXTS = {
         "节点 {nodes:、} 的时钟与本节点最多相差 {seconds} 秒‹：›请用 NTP（例如 chrony）同步所有节点的时钟",
     ),
     "primary_unreachable": Text(
-        "node {nodes:, } cannot be reached‹; ›this node answers and fails "
-        "over without it; writes are refused until the "
-        "primary is back, or until `trunkline nodes promote` makes another node the primary",
-        "节点 {nodes:、} 无法访问‹；›本节点继续应答和故障切换；主节点恢复之前，"
-        "或用 `trunkline nodes promote` 提升另一节点之前，写操作会被拒绝",
+        "node {nodes:, } cannot be reached‹; ›this node answers and fails over without it; writes are refused until "
+        "the primary is back, or until «`trunkline nodes promote`¦“Promote”» makes another node the primary",
+        "节点 {nodes:、} 无法访问‹；›本节点继续应答和故障切换；主节点恢复之前，或用« `trunkline nodes promote` "
+        "¦“提升为主节点”按钮»提升另一节点之前，写操作会被拒绝",
     ),
     "nodes_unreachable": Text(
         "node {nodes:, } cannot be reached‹; ›this node answers and fails over without it",
@@ -258,8 +260,10 @@ TEXTS = {
         "请立即将其升级到其他节点的版本",
     ),
     "needs_upgrade": Text(
-        "{cause} | upgrade all nodes first; if {name} is gone for good, run `trunkline nodes remove {name}`",
-        "{cause} | 请先升级所有节点；如果 {name} 已永久下线，请运行 `trunkline nodes remove {name}`",
+        "{cause} | upgrade all nodes first; if {name} is gone for good, «run `trunkline nodes remove {name}`¦remove "
+        "it on the page Nodes and agents»",
+        "{cause} | 请先升级所有节点；如果 {name} 已永久下线，请«运行 `trunkline nodes remove "
+        "{name}`¦在“节点与探针”页面将其移除»",
     ),
     "field_too_new": Text(
         "this field is unknown to node {nodes:, }, which would stop following all changes",
@@ -294,9 +298,10 @@ TEXTS = {
     "first_node_unreachable": Text("{node} cannot be reached", "{node} 无法访问"),
     "plan_meets_held_rollout": Text(
         "the staged rollout is held, and this node still answers from revision {revision}: the first nodes use this "
-        "change at once, the others when the rollout continues | `trunkline show nodes` says why it is held",
-        "灰度发布已暂停，本节点仍按配置版本 {revision} 应答：先行节点会立即应用此变更，"
-        "其他节点在灰度发布继续后应用 | 暂停的原因见 `trunkline show nodes`",
+        "change at once, the others when the rollout continues | «`trunkline show nodes`¦the page Nodes and agents» "
+        "says why it is held",
+        "灰度发布已暂停，本节点仍按配置版本 {revision} 应答：先行节点会立即应用此变更，其他节点在灰度发布继续后应用 | "
+        "暂停的原因见« `trunkline show nodes`¦“节点与探针”页面»",
     ),
     "revision_held": Text(
         "{cause}‹; ›the others keep answering from the previous revision: repair that node, correct the configuration "
@@ -344,7 +349,8 @@ TEXTS = {
     ),
     "table_held": Text(
         "{cause}‹; ›the others keep the previous line table: import a corrected file, or discard the new table with "
-        "`trunkline lines rollback`",
-        "{cause}‹；›其余节点继续使用之前的线路表：请导入更正后的文件，或用 `trunkline lines rollback` 放弃",
+        "«`trunkline lines rollback`¦“Restore the previous table”»",
+        "{cause}‹；›其余节点继续使用之前的线路表：请导入更正后的文件，或用« `trunkline lines rollback` "
+        "¦“恢复上一个线路表”»放弃",
     ),
 }

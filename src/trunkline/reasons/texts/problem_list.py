@@ -22,9 +22,10 @@ TEXTS = {
     ),
     "checks_pass_again": Text("[{name}][{names}]: the checks pass again", "[{name}][{names}]：检查已重新通过"),
     "check_of_foreign_name": Text(
-        "since revision {revision} the check asks for {host}, which is not a name of these servers | "
-        "`trunkline undo {revision}` restores it",
-        "自配置版本 {revision} 起，检查请求的 {host} 不是这些服务器的域名 | 可用 `trunkline undo {revision}` 恢复",
+        "since revision {revision} the check asks for {host}, which is not a name of these servers | «`trunkline undo "
+        "{revision}`¦undoing that revision» restores it",
+        "自配置版本 {revision} 起，检查请求的 {host} 不是这些服务器的域名 | 可«用 `trunkline undo {revision}` "
+        "¦撤销该版本来»恢复",
     ),
     "names_may_be_down": Text(
         "{names} are down[ over {version}][ for {lines:, }]", "{names}[通过 {version} 访问时][对{lines:、}]不可用"
@@ -38,8 +39,8 @@ TEXTS = {
         "{name} 存在问题，但因内部错误而无法给出说明 | 请查看节点日志",
     ),
     "drained_would_help": Text(
-        "no check fails on {name}, so `trunkline undrain {name}` would help {names}",
-        "{name} 的检查没有失败，可运行 `trunkline undrain {name}` 恢复 {names} 的服务",
+        "no check fails on {name}, so «`trunkline undrain {name}`¦putting it back» would help {names}",
+        "{name} 的检查没有失败，可«运行 `trunkline undrain {name}` ¦结束其摘除，以»恢复 {names} 的服务",
     ),
     "users_get_failing": Text(
         "users of {count:name|names} get a failing server‹: ›{cause}",
@@ -146,16 +147,17 @@ TEXTS = {
         "{nodes:、} 的问题未知，因为没有收到其状态",
     ),
     "channel_fails": Text(
-        "alerts do not reach [channel {number} of ]the contact group {name}‹: ›{error}"
-        "[; {more:more channel fails|more channels fail} too] | "
-        "repair it, then run `trunkline alerts test {name}` on the same node",
-        "告警无法送达联系人 {name}[ 的第 {number} 个渠道]‹：›{error}[；另有 {more} 个渠道也发送失败] | "
-        "修复后，请在同一节点上运行 `trunkline alerts test {name}`",
+        "alerts do not reach [channel {number} of ]the contact group {name}‹: ›{error}[; {more:more channel "
+        "fails|more channels fail} too] | repair it, then «run `trunkline alerts test {name}` on the same node¦test "
+        "it on the page Alert contacts»",
+        "告警无法送达联系人 {name}[ 的第 {number} 个渠道]‹：›{error}[；另有 {more} 个渠道也发送失败] | 修复后，"
+        "请«在同一节点上运行 `trunkline alerts test {name}`¦在“告警联系人”页面测试»",
     ),
     "contact_without_alerts": Text(
-        "{name} gets only tests: neither the settings nor an access domain send alerts to it | "
-        "run `trunkline set settings global {change}`",
-        "{name} 只会收到测试消息：全局设置和接入域名都不向其发送告警 | 请运行 `trunkline set settings global {change}`",
+        "{name} gets only tests: neither the settings nor an access domain send alerts to it | «run `trunkline set "
+        "settings global {change}`¦switch on “For all access domains”»",
+        "{name} 只会收到测试消息：全局设置和接入域名都不向其发送告警 | 请«运行 `trunkline set settings global "
+        "{change}`¦开启“适用于全部接入域名”»",
     ),
     "on_node": Text("{title} (node {node})", "{title}（节点 {node}）"),
     "load_moved": Text("{rate} queries/s moved[ to {servers}]", "每秒 {rate} 次查询已转移[到 {servers}]"),

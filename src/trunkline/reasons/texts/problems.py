@@ -361,8 +361,8 @@ TEXTS = {
         "没有{noun} {name} | 请先声明该{noun}，或在同一次应用中声明[；{alternative}]",
     ),
     "or_clear_override": Text(
-        "or clear the override: `trunkline undrain {name}`",
-        "或解除强制状态：`trunkline undrain {name}`",
+        "or clear the override«: `trunkline undrain {name}`»",
+        "或解除强制状态«：`trunkline undrain {name}`»",
     ),
     "listed_twice": Text(
         "{noun} {name}[ at port {port}] is listed twice | keep one",
@@ -404,9 +404,9 @@ TEXTS = {
         "{name} 是内置线路的代码 | 请使用其他线路代码",
     ),
     "line_missing": Text(
-        "there is no line {name} | [did you mean {close}? ]`trunkline lines tree` lists all lines; "
+        "there is no line {name} | [did you mean {close}? ]«`trunkline lines tree`¦the page Lines» lists all lines; "
         "or declare your own under lines",
-        "没有线路 {name} | [是否想写 {close}？]可用 `trunkline lines tree` 列出全部线路；或新建自定义线路",
+        "没有线路 {name} | [是否想写 {close}？]可用« `trunkline lines tree` ¦“线路”页面»列出全部线路；或新建自定义线路",
     ),
     "write_full_name": Text("write the full name, such as {name}", "请写完整的域名，例如 {name}"),
     "add_zone": Text("add a zone, for example {name}", "请添加区域，例如 {name}"),

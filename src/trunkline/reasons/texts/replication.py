@@ -39,8 +39,8 @@ TEXTS = {
         "本节点尚未收到配置版本 {revision}：请重新写入",
     ),
     "node_not_found": Text(
-        "there is no node {name}: `trunkline show nodes` lists them",
-        "没有节点 {name}：可用 `trunkline show nodes` 列出全部节点",
+        "there is no node {name}: «`trunkline show nodes`¦the page Nodes and agents» lists them",
+        "没有节点 {name}：可用« `trunkline show nodes` ¦“节点与探针”页面»列出全部节点",
     ),
     "node_still_runs": Text(
         "the node {name} still runs, and would join again: stop it first, then remove it",
@@ -55,8 +55,9 @@ TEXTS = {
         "{name} 无法成为主节点：无法连接该节点",
     ),
     "primary_outdated": Text(
-        "{name} has an older configuration than other nodes: run `trunkline nodes promote` at {name} first",
-        "{name} 的配置比其他节点旧：请先在 {name} 上运行 `trunkline nodes promote`",
+        "{name} has an older configuration than other nodes: «run `trunkline nodes promote` at {name}¦promote {name}» "
+        "first",
+        "{name} 的配置比其他节点旧：请先«在 {name} 上运行 `trunkline nodes promote`¦将 {name} 提升为主节点»",
     ),
     "successor_fails": Text("{name} cannot become the primary: {cause}", "{name} 无法成为主节点：{cause}"),
     "handover_interrupted": Text(

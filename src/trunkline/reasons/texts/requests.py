@@ -35,7 +35,9 @@ TEXTS = {
         "没有可模拟的内容 | 请填写地址、地址池或线路",
     ),
     "not_found": Text("there is no {kind} {name}", "没有{kind} {name}"),
-    "listed_by": Text("`trunkline {command}` lists them", "可用 `trunkline {command}` 列出"),
+    "listed_by": Text(
+        "«`trunkline {command}` lists¦the search finds» them", "可用« `trunkline {command}` 列出¦搜索查找»"
+    ),
     "layer_name_refused": Text("{cause} | choose another name« (--name)»", "{cause} | 请使用其他名称«（--name）»"),
     "body_has_other_name": Text(
         "the body has the name {name}, but the path has another name« | use the same name; POST /v1/rename renames "
@@ -69,16 +71,17 @@ TEXTS = {
         "{kind}不能改名，可以改名的有：{kinds:、} | 请新建一个，再删除原来的",
     ),
     "new_name_is_ip": Text(
-        "{name} is an IP address | choose a name such as mobile-1; `trunkline server set` changes IP addresses",
-        "{name} 是 IP 地址 | 请使用 mobile-1 这样的名称；修改 IP 地址请用 `trunkline server set`",
+        "{name} is an IP address | choose a name such as mobile-1; «`trunkline server set`¦“Edit”» changes IP "
+        "addresses",
+        "{name} 是 IP 地址 | 请使用 mobile-1 这样的名称；修改 IP 地址请用« `trunkline server set`¦“编辑”»",
     ),
     "name_taken": Text(
         "the {noun} {name} already exists | choose another name",
         "{noun} {name} 已存在 | 请使用其他名称",
     ),
     "change_or_delete": Text(
-        "change it with apply, or `trunkline delete {kind} {name}`",
-        "请用 apply 修改该对象，或执行 `trunkline delete {kind} {name}`",
+        "change it« with apply, or `trunkline delete {kind} {name}`¦, or delete it»",
+        "请«用 apply 修改该对象，或执行 `trunkline delete {kind} {name}`¦修改或删除该对象»",
     ),
     "choose_pool_name": Text("choose another name for it", "请使用其他名称"),
     "choose_prefix": Text("choose another «--»prefix for the names", "请使用其他名称前缀"),
@@ -110,8 +113,8 @@ TEXTS = {
     ),
     "health_unknown": Text("the health at {at} is not known", "没有 {at} 的健康状态记录"),
     "line_not_found": Text(
-        "there is no line {name}; [did you mean {close}? ]`trunkline lines tree` lists them",
-        "没有线路 {name}；[是否想写 {close}？]可用 `trunkline lines tree` 列出全部线路",
+        "there is no line {name}; [did you mean {close}? ]«`trunkline lines tree`¦the page Lines» lists them",
+        "没有线路 {name}；[是否想写 {close}？]可用« `trunkline lines tree` ¦“线路”页面»列出全部线路",
     ),
     "line_without_clients": Text(
         "no client is known to be on line {line}: the line table has no address for it",

@@ -48,8 +48,10 @@ TEXTS = {
         "每个探测点每 {interval} 秒检查一次每台服务器；Local DNS 每 {ttl} 秒重新查询；响应慢于 {timeout} 秒即算失败",
     ),
     "all_down_not_changed": Text(
-        "{name} exists, and keeps its all_down | to change it, run `trunkline set domain {name} {setting}`",
-        "{name} 已存在，其 all_down 保持不变 | 如需修改，请运行 `trunkline set domain {name} {setting}`",
+        "{name} exists, and keeps its all_down | to change it, «run `trunkline set domain {name} {setting}`¦edit the "
+        "access domain»",
+        "{name} 已存在，其 all_down 保持不变 | 如需修改，请«运行 `trunkline set domain {name} "
+        "{setting}`¦编辑该接入域名»",
     ),
     "public_name_taken": Text(
         "{name} is also a public name of {other} | remove it from one of them",
@@ -128,10 +130,10 @@ TEXTS = {
         "位于 {zone} 之外的 NS 服务器需要在各自的区域中有 A 或 AAAA 记录：{names:、}",
     ),
     "name_servers_not_used": Text(
-        "the given name servers are not used, because the zone {zone} exists | to change its records, edit "
-        "the output of `trunkline export` and apply it, or use the console",
-        "区域 {zone} 已存在，因此未使用指定的 NS 服务器 | 如需修改其记录，"
-        "请编辑 `trunkline export` 的输出后再应用，或使用控制台",
+        "the given name servers are not used, because the zone {zone} exists | to change its records, «edit the "
+        "output of `trunkline export` and apply it, or use the console¦open the zone's page»",
+        "区域 {zone} 已存在，因此未使用指定的 NS 服务器 | 如需修改其记录，请«编辑 `trunkline export` 的输出后再应用，"
+        "或使用控制台¦打开区域页面»",
     ),
     "public_addresses_unknown": Text(
         "the zone does not list the nodes, because no public address of {nodes:, } is known« | to list them, undo "

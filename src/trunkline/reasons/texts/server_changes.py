@@ -4,20 +4,22 @@ from trunkline.reasons.texts import Text
 
 TEXTS = {
     "server_not_found": Text(
-        "there is no server {name} | `trunkline show servers` lists them",
-        "没有服务器 {name} | 可用 `trunkline show servers` 列出",
+        "there is no server {name} | «`trunkline show servers`¦the page Servers» lists them",
+        "没有服务器 {name} | 可用« `trunkline show servers` ¦“服务器”页面»列出",
     ),
     "server_is_site": Text(
         "{name} is a site, not a server | drain, undrain, simulate and server remove take it as {option}",
         "{name} 是站点，不是服务器 | 在 drain、undrain、simulate 和 server remove 中请写 {option}",
     ),
     "site_not_used": Text(
-        "no pool has the site {site}[; your sites are {names:; }] | `trunkline set pool NAME site=SITE` gives it one",
-        "没有地址池位于站点{site}[；现有站点：{names:、}] | 可用 `trunkline set pool NAME site=SITE` 为地址池指定站点",
+        "no pool has the site {site}[; your sites are {names:; }] | «`trunkline set pool NAME site=SITE`¦a pool's "
+        "form» gives it one",
+        "没有地址池位于站点{site}[；现有站点：{names:、}] | 可«用 `trunkline set pool NAME site=SITE` "
+        "¦在表单中»为地址池指定站点",
     ),
     "site_without_servers": Text(
-        "the pools of {site} have no server of their own | `trunkline show pools` lists them",
-        "{site}的地址池没有自己的服务器 | 可用 `trunkline show pools` 列出这些地址池",
+        "the pools of {site} have no server of their own | «`trunkline show pools`¦the page Pools» lists them",
+        "{site}的地址池没有自己的服务器 | 可用« `trunkline show pools` ¦“地址池”页面»列出这些地址池",
     ),
     "site_of_others": Text(
         "left out at {site}, as not owned by your teams: {names:, }[ and {more} more] | ask the owners or an admin",
@@ -37,9 +39,9 @@ TEXTS = {
     ),
     "weights_stay": Text(
         "the policy weight stays in {names:, }[ and {more} more], so each answer has one address | to let browsers "
-        "retry at a second one: `trunkline set pool NAME policy=round_robin`",
+        "retry at a second one: «`trunkline set pool NAME policy=round_robin`¦choose the policy round_robin»",
         "{names:、}[ 及另外 {more} 个地址池] 仍使用 weight 策略，每个应答只含一个地址 | 如需让浏览器能改用第二个地址："
-        "`trunkline set pool NAME policy=round_robin`",
+        "«`trunkline set pool NAME policy=round_robin`¦请改用 round_robin 策略»",
     ),
     "share_is_larger": Text(
         "for now {name} gets {percent} % of the users of {pool}, because of unavailable servers: {names:, }"
@@ -74,21 +76,21 @@ TEXTS = {
     ),
     "server_takes_no_share": Text(
         "no pool divides users between {name} and another server | a share needs two servers in a pool with the "
-        "policy round_robin or weight: `trunkline set pool NAME policy=weight`",
-        "没有地址池在 {name} 和其他服务器之间分配用户 | 两台服务器须同在策略为 round_robin 或 weight 的地址池中："
-        "`trunkline set pool NAME policy=weight`",
+        "policy round_robin or weight«: `trunkline set pool NAME policy=weight`»",
+        "没有地址池在 {name} 和其他服务器之间分配用户 | 两台服务器须同在策略为 round_robin 或 weight 的地址池中«："
+        "`trunkline set pool NAME policy=weight`»",
     ),
     "pools_take_no_share": Text(
         "{name} does not get this share in {names:, }[ and {more} more] | a share needs two servers in a pool with "
-        "the policy round_robin or weight: `trunkline set pool NAME policy=weight`",
+        "the policy round_robin or weight«: `trunkline set pool NAME policy=weight`»",
         "该比例对 {names:、}[ 及另外 {more} 个地址池] 中的 {name} 不生效 | 两台服务器须同在策略为 round_robin 或 "
-        "weight 的地址池中：`trunkline set pool NAME policy=weight`",
+        "weight 的地址池中«：`trunkline set pool NAME policy=weight`»",
     ),
     "server_loses_share": Text(
-        "{name} loses its share of {pool} | to keep it, list it before the standbys from other lines, and run "
-        "`trunkline server set {name} --share PERCENT`",
-        "{name} 将不再分担 {pool} 的用户 | 如需保留，请将其列在其他线路的备用服务器之前，再运行 "
-        "`trunkline server set {name} --share PERCENT`",
+        "{name} loses its share of {pool} | to keep it, list it before the standbys from other lines, and «run "
+        "`trunkline server set {name} --share PERCENT`¦set its share on the server's page»",
+        "{name} 将不再分担 {pool} 的用户 | 如需保留，请将其列在其他线路的备用服务器之前，再«运行 `trunkline server "
+        "set {name} --share PERCENT`¦在服务器的页面上设置其比例»",
     ),
     "endpoints_not_listed": Text(
         "{name} also has {names:, } | give those that stay too, or the IP addresses that replace them",
@@ -149,9 +151,10 @@ TEXTS = {
         "新服务器没有地址池 | 请指定参照服务器«（--beside）»或所在站点«（--site）»",
     ),
     "no_name_has_sites": Text(
-        "none of your names has the policy proximity | create one with `trunkline scenario nearest-site`, or give a "
-        "server« (--beside)» instead of a site",
-        "您没有使用 proximity 策略的域名 | 请用 `trunkline scenario nearest-site` 创建，或改用参照服务器«（--beside）»",
+        "none of your names has the policy proximity | create one with «`trunkline scenario nearest-site`¦“New access "
+        "domain”», or give a server« (--beside)» instead of a site",
+        "您没有使用 proximity 策略的域名 | 请用« `trunkline scenario nearest-site` ¦“新建接入域名”»创建，"
+        "或改用参照服务器«（--beside）»",
     ),
     "site_of_which_names": Text(
         "{name} and {other} have different servers | give a server whose names get the new one too« (--beside)»",
@@ -195,10 +198,10 @@ TEXTS = {
         "{name} 是 {domain}[ 及另外 {more} 个]的唯一服务器 | 请先添加其他服务器，或删除接入域名",
     ),
     "former_endpoint_stays": Text(
-        "{endpoint} is still the endpoint of {names:, }[ and {more} more] | "
-        "`trunkline server set[ {name} {other}]` changes it for the whole server",
-        "{names:、}[ 及另外 {more} 个地址] 仍使用 {endpoint} | "
-        "可用 `trunkline server set[ {name} {other}]` 修改整台服务器",
+        "{endpoint} is still the endpoint of {names:, }[ and {more} more] | «`trunkline server set[ {name} "
+        "{other}]`¦“Edit” on the server's page» changes it for the whole server",
+        "{names:、}[ 及另外 {more} 个地址] 仍使用 {endpoint} | 可«用 `trunkline server set[ {name} {other}]` "
+        "¦在服务器的页面上»修改整台服务器",
     ),
     "records_keep_endpoint": Text(
         "{endpoint} stays in the static records or `all_down_records` of {names:, }[ and {more} more] | change them",

@@ -22,8 +22,9 @@ TEXTS = {
         "users of {names} get no page‹: ›{cause}[. {way_out}]", "用户无法打开 {names} 的页面‹：›{cause}[。{way_out}]"
     ),
     "move_users": Text(
-        "To move the users[ of {names}] now, run `trunkline {command}`[, and drain {more} more]",
-        "如需立即切走[ {names} 的]用户，请运行 `trunkline {command}`[，并将其余 {more} 台摘流]",
+        "To move the users[ of {names}] now, «run `trunkline {command}`[, and drain {more} more]¦drain the failing "
+        "servers»",
+        "如需立即切走[ {names} 的]用户，请«运行 `trunkline {command}`[，并将其余 {more} 台摘流]¦摘除故障服务器»",
     ),
     "page_being_confirmed": Text(
         "users of {names} got no page‹; ›{cause}", "用户此前无法打开 {names} 的页面‹；›{cause}"
@@ -107,24 +108,25 @@ TEXTS = {
     "certificate_of_names": Text("{servers}, for {names}‹: ›{cause}", "{servers} 上的 {names}‹：›{cause}"),
     "certificate_for_another_name": Text("it was issued for another name", "证书是为其他域名签发的"),
     "install_certificate_of_name": Text(
-        "install a certificate for that name, with its intermediate certificates.[ If the name is no web site, run "
-        "`trunkline doctor --accept {gap} --reason TEXT`.] The server stays in answers",
-        "请安装适用于该域名的证书及其中间证书。"
-        "[如果该域名不是网站，请运行 `trunkline doctor --accept {gap} --reason TEXT`。]"
-        "该服务器仍留在解析结果中",
+        "install a certificate for that name, with its intermediate certificates.[ If the name is no web site, «run "
+        "`trunkline doctor --accept {gap} --reason TEXT`¦ignore the gap {gap} in the checklist on Home».] The server "
+        "stays in answers",
+        "请安装适用于该域名的证书及其中间证书。[如果该域名不是网站，请«运行 `trunkline doctor --accept {gap} --reason "
+        "TEXT`¦在首页的检查清单中忽略隐患 {gap}»。]该服务器仍留在解析结果中",
     ),
     "shared_name_fails_everywhere": Text("{causes:‹; ›}[‹; ›and {more} more]", "{causes:‹；›}[‹；›另有 {more} 项]"),
     "repair_or_accept": Text(
-        "{name} fails on every server that users get: repair it. If the change is meant to last, run "
-        "`trunkline doctor --accept {gap} --reason TEXT`",
-        "{name} 在用户解析到的所有服务器上都不可用，请修复。如果这是有意的长期变更，请运行 "
-        "`trunkline doctor --accept {gap} --reason TEXT`",
+        "{name} fails on every server that users get: repair it. If the change is meant to last, «run `trunkline "
+        "doctor --accept {gap} --reason TEXT`¦ignore that gap in the checklist on Home»",
+        "{name} 在用户解析到的所有服务器上都不可用，请修复。如果这是有意的长期变更，请«运行 `trunkline doctor "
+        "--accept {gap} --reason TEXT`¦在首页的检查清单中忽略该隐患»",
     ),
     "install_or_accept": Text(
         "no server that users get has a good certificate for {name}: install one, with its intermediate certificates. "
-        "If the change is meant to last, run `trunkline doctor --accept {gap} --reason TEXT`",
-        "用户解析到的服务器都没有 {name} 的有效证书，请安装证书及其中间证书。如果这是有意的长期变更，请运行 "
-        "`trunkline doctor --accept {gap} --reason TEXT`",
+        "If the change is meant to last, «run `trunkline doctor --accept {gap} --reason TEXT`¦ignore that gap in the "
+        "checklist on Home»",
+        "用户解析到的服务器都没有 {name} 的有效证书，请安装证书及其中间证书。如果这是有意的长期变更，请«运行 "
+        "`trunkline doctor --accept {gap} --reason TEXT`¦在首页的检查清单中忽略该隐患»",
     ),
     "renew_before_failover": Text(
         "renew the certificate and reload the web server, or its users will be moved if another server works",
@@ -162,9 +164,9 @@ TEXTS = {
     ),
     "close_no_web_site": Text(
         "set up {name} and its certificate on the servers. If it is no web site, stop the requests for it: "
-        "`trunkline doctor --accept {gap} --reason TEXT`",
-        "请在服务器上部署 {name} 及其证书。如果该域名不是网站，可停止对它的请求："
-        "`trunkline doctor --accept {gap} --reason TEXT`",
+        "«`trunkline doctor --accept {gap} --reason TEXT`¦ignore this gap»",
+        "请在服务器上部署 {name} 及其证书。如果该域名不是网站，可停止对它的请求：«`trunkline doctor --accept {gap} "
+        "--reason TEXT`¦忽略此隐患即可»",
     ),
     "gap_wildcard_unwatched": Text(
         "the web sites under {name} are not watched, because the servers do not serve an invented name",

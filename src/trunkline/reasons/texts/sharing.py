@@ -34,8 +34,9 @@ TEXTS = {
         "按 {name} 的检查和此 TTL，用户无法在 {within} 秒内切换 | 请去掉该选项«，或用 --servers-of 创建独立检查»",
     ),
     "sharers_lack_ipv6": Text(
-        "other names on the same pools still have no IPv6 | to add it, run `{command}`",
-        "使用相同地址池的其他域名仍没有 IPv6 | 如需添加，请运行 `{command}`",
+        "other names on the same pools still have no IPv6 | to add it, «run `{command}`¦give each an access domain of "
+        "the type AAAA»",
+        "使用相同地址池的其他域名仍没有 IPv6 | 如需添加，请«运行 `{command}`¦为这些域名新建 AAAA 类型的接入域名»",
     ),
     "drop_checks_needs_names": Text(
         "drop_checks is only for given names | list the names whose checks may be deleted",

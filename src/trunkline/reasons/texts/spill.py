@@ -22,9 +22,9 @@ TEXTS = {
     ),
     "spill_unknown": Text(
         "if a server was full, spill-over may have given this client another address; past shares are not kept, but "
-        "`trunkline log answers` has the addresses of each line",
-        "如果当时有服务器满载，容量溢出可能为该客户端返回了其他地址；历史比例不会保存，"
-        "但可用 `trunkline log answers` 查看各线路的地址",
+        "«`trunkline log answers`¦the page Events» has the addresses of each line",
+        "如果当时有服务器满载，容量溢出可能为该客户端返回了其他地址；历史比例不会保存，但可用« `trunkline log "
+        "answers` ¦“事件”页面»查看各线路的地址",
     ),
     "servers_full": Text(
         "spill-over in {count:name|names}[, full‹: ›{servers}]‹; ›{sentences:; }[; and {more} more]",

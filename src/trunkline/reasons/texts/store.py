@@ -177,10 +177,10 @@ TEXTS = {
     "primary_undecided": Text("the nodes are still deciding which one is the primary", "各节点仍在确定哪个是主节点"),
     "store_busy": Text("an earlier change is still being written", "之前的变更仍在写入"),
     "write_timeout": Text(
-        "the store has not finished within {seconds} s: {cause} | the change may still be made: look at `trunkline "
-        "log history`, or repeat the request with the same Idempotency-Key",
-        "存储未在 {seconds} 秒内完成：{cause} | 该变更仍可能生效：请查看 `trunkline log history`，"
-        "或用相同的 Idempotency-Key 重发请求",
+        "the store has not finished within {seconds} s: {cause} | the change may still be made: look at «`trunkline "
+        "log history`, or repeat the request with the same Idempotency-Key¦the page Events»",
+        "存储未在 {seconds} 秒内完成：{cause} | 该变更仍可能生效：请查看« `trunkline log history`，或用相同的 "
+        "Idempotency-Key 重发请求¦“事件”页面»",
     ),
     "writes_blocked": Text(
         "an earlier change has kept other writes waiting for {seconds} s | "
@@ -194,8 +194,8 @@ TEXTS = {
         "这是本节点自己的 URL | 若要作为主节点运行，请去掉 --follow；否则请填写另一节点的 URL",
     ),
     "start_or_promote": Text(
-        "start it again, or make this node the primary with `trunkline nodes promote`",
-        "请重新启动主节点，或用 `trunkline nodes promote` 将本节点提升为主节点",
+        "start it again, or make this node the primary «with `trunkline nodes promote`¦on the page Nodes and agents»",
+        "请重新启动主节点，或«用 `trunkline nodes promote` ¦在“节点与探针”页面»将本节点提升为主节点",
     ),
     "open_or_advertise": Text(
         "it runs, so open its port for this node; if it has a new address, run `trunkline listen --advertise URL` on "

@@ -19,9 +19,9 @@ TEXTS = {
     ),
     "brake_of_all_teams": Text(
         "the token {name} is limited to what {teams:, } owns, but the brake concerns all teams | a drain passes the "
-        "brake: `trunkline drain ADDRESS --reason …`; for a release, ask an operator without a team",
-        "令牌 {name} 只能操作团队 {teams:、} 拥有的内容，但切换保护涉及所有团队 | 摘除不受切换保护限制："
-        "`trunkline drain ADDRESS --reason …`；如需放行，请联系不属于任何团队的操作员",
+        "brake«: `trunkline drain ADDRESS --reason …`»; for a release, ask an operator without a team",
+        "令牌 {name} 只能操作团队 {teams:、} 拥有的内容，但切换保护涉及所有团队 | 摘除不受切换保护限制«：`trunkline "
+        "drain ADDRESS --reason …`»；如需放行，请联系不属于任何团队的操作员",
     ),
     "route_of_all_teams": Text(
         "the token {name} is limited to what {teams:, } owns, but this concerns all teams | "
@@ -84,10 +84,10 @@ TEXTS = {
         "只读用户无权读取敏感信息，因此未与已保存的值比较 | 请用将要应用该文件的令牌预览",
     ),
     "secret_of_others": Text(
-        "the token {name} may not send a secret for {document}, which its teams do not own | "
-        "write {placeholder} in place of each secret, as `trunkline export` does",
-        "{document} 不完全属于令牌 {name} 的团队，因此不能为其提交敏感信息 | 请像 `trunkline export` 的输出那样，"
-        "用 {placeholder} 代替每项敏感信息",
+        "the token {name} may not send a secret for {document}, which its teams do not own« | write {placeholder} in "
+        "place of each secret, as `trunkline export` does»",
+        "{document} 不完全属于令牌 {name} 的团队，因此不能为其提交敏感信息« | 请像 `trunkline export` 的输出那样，用 "
+        "{placeholder} 代替每项敏感信息»",
     ),
     "which_team": Text(
         "the token is in several teams: {teams:, } | name the team of this new object, as in `team: {team}`",

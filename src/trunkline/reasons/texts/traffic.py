@@ -78,9 +78,11 @@ TEXTS = {
     ),
     "demand_incomplete": Text(
         "spill-over gets no query counts from {nodes}‹: ›its shares stay, and after {minutes} minutes follow only "
-        "rising demand | start or reconnect the node; if it is gone for good, run `trunkline nodes remove {name}`",
+        "rising demand | start or reconnect the node; if it is gone for good, «run `trunkline nodes remove "
+        "{name}`¦remove it on the page Nodes and agents»",
         "溢出功能收不到节点 {nodes:、} 的查询计数‹：›比例保持不变，{minutes} 分钟后只随查询量的上升而调整 | "
-        "请启动该节点或恢复连接；如果该节点已永久下线，请运行 `trunkline nodes remove {name}`",
+        "请启动该节点或恢复连接；如果该节点已永久下线，请«运行 `trunkline nodes remove "
+        "{name}`¦在“节点与探针”页面将其移除»",
     ),
     "capacity_now_total": Text(
         "with spill-over, the capacity of {names}[ and {more} more] is for the queries of all {count} nodes together, "

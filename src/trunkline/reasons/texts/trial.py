@@ -21,11 +21,12 @@ TEXTS = {
     ),
     "trial_unverified": Text(
         "install a valid certificate, or correct the monitor's host. For a private CA, «give the scenario "
-        '--ca-certificate FILE, or later »run `trunkline set monitor NAME "ca_certificate=$(cat FILE)"`. For '
-        "origins behind a CDN, «give it --no-verify, or »set verify to false",
-        "请安装有效的证书，或更正监控的 host。如使用私有 CA，请«为场景命令加上 --ca-certificate FILE，或事后»运行 "
-        '`trunkline set monitor NAME "ca_certificate=$(cat FILE)"`；如为 CDN 的源站，请«加上 --no-verify，或»将 '
-        "verify 设为 false",
+        '--ca-certificate FILE, or later »«run `trunkline set monitor NAME "ca_certificate=$(cat FILE)"`¦enter it '
+        "in the monitor as a trusted authority». For origins behind a CDN, «give it --no-verify, or »set verify to "
+        "false",
+        "请安装有效的证书，或更正监控的 host。如使用私有 CA，请«为场景命令加上 --ca-certificate FILE，或事后»«运行 "
+        '`trunkline set monitor NAME "ca_certificate=$(cat FILE)"`¦在监控中填入该 CA 的证书»；如为 CDN 的源站，'
+        "请«加上 --no-verify，或»将 verify 设为 false",
     ),
     "trial_other_name": Text(
         "correct the monitor's host, or install a certificate for that name. For origins behind a CDN, set verify "

@@ -172,10 +172,10 @@ TEXTS = {
     ),
     "sites_lack_version": Text(
         "there is no {version} server at {names:; }, so nearby users who connect over {version} get a more distant "
-        "site | give its server such an address with `trunkline server add SERVER IP --site SITE`[, or disable {type} "
-        "for the names on these pools]",
-        "{names:、} 没有 {version} 服务器，附近通过 {version} 访问的用户会解析到更远的站点 | "
-        "请用 `trunkline server add SERVER IP --site SITE` 为其服务器补上地址[，或停用这些地址池上各域名的 {type}]",
+        "site | give its server such an address« with `trunkline server add SERVER IP --site SITE`»[, or disable "
+        "{type} for the names on these pools]",
+        "{names:、} 没有 {version} 服务器，附近通过 {version} 访问的用户会解析到更远的站点 | 请«用 `trunkline server "
+        "add SERVER IP --site SITE` »为其服务器补上地址[，或停用这些地址池上各域名的 {type}]",
     ),
     "lines_without_ipv6": Text(
         "only IPv4 has a pool for {lines:, }, so these users will prefer the IPv6 address of another line | "
@@ -213,8 +213,9 @@ TEXTS = {
         "仅在手动模式下有效，因此该地址仍会使用 | 请将 mode 设为 manual，或停用该地址",
     ),
     "first_node_missing": Text(
-        "there is no node {name}, so no change waits for it | `trunkline show nodes` lists the names",
-        "没有节点 {name}，因此变更不会等待该节点 | 可用 `trunkline show nodes` 列出节点名称",
+        "there is no node {name}, so no change waits for it | «`trunkline show nodes`¦the page Nodes and agents» "
+        "lists the names",
+        "没有节点 {name}，因此变更不会等待该节点 | 可用« `trunkline show nodes` ¦“节点与探针”页面»列出节点名称",
     ),
     "literal_line_end": Text(
         r"it has a backslash and a letter, not a line end | in YAML, \r and \n end a line only in double quotes",
@@ -255,12 +256,13 @@ TEXTS = {
         "请[添加上级线路 {line}，或]获取更多省份数据：`trunkline lines fetch-provinces`",
     ),
     "import_networks": Text(
-        "import networks: `trunkline lines import FILE --line {name}`",
-        "请导入网段：`trunkline lines import FILE --line {name}`",
+        "import networks«: `trunkline lines import FILE --line {name}`¦ on the page Lines»",
+        "请导入网段«：`trunkline lines import FILE --line {name}`¦（“线路”页面）»",
     ),
     "add_wider_line": Text(
-        "add the wider line {line}, or import networks: `trunkline lines import FILE --line {name}`",
-        "请添加上级线路 {line}，或导入网段：`trunkline lines import FILE --line {name}`",
+        "add the wider line {line}, or import networks«: `trunkline lines import FILE --line {name}`¦ on the page "
+        "Lines»",
+        "请添加上级线路 {line}，或导入网段«：`trunkline lines import FILE --line {name}`¦（“线路”页面）»",
     ),
     "asns_unknown": Text(
         "the line table knows no network of {asns:, }, so no client matches by it | "

@@ -55,10 +55,10 @@ TEXTS = {
         "节点正忙于其他薄弱点检查 | 请一分钟后重试",
     ),
     "too_many_pairs": Text(
-        "{failures:,} single failures make {count:,} pairs, and at most {limit:,} are tried | "
-        "try one kind of failure, such as `trunkline simulate --pairs --only server`",
-        "{failures:,} 种单一故障有 {count:,} 种两两组合，上限为 {limit:,} 种 | 请只尝试一类故障，"
-        "例如 `trunkline simulate --pairs --only server`",
+        "{failures:,} single failures make {count:,} pairs, and at most {limit:,} are tried« | try one kind of "
+        "failure, such as `trunkline simulate --pairs --only server`»",
+        "{failures:,} 种单一故障有 {count:,} 种两两组合，上限为 {limit:,} 种« | 请只尝试一类故障，例如 `trunkline "
+        "simulate --pairs --only server`»",
     ),
     "overload_without_queries": Text(
         "overloads are unknown, because no queries were counted in the last minute",
@@ -78,11 +78,13 @@ TEXTS = {
         "[{name} ][及另外 {more:,} 个域名]将出现新的薄弱点：一旦{failure} 故障，{effect}",
     ),
     "more_weak_points": Text(
-        "{count:,} more new weak points | after the change, `trunkline simulate --each` lists all",
-        "另有 {count:,} 个新的薄弱点 | 变更后可用 `trunkline simulate --each` 列出全部",
+        "{count:,} more new weak points | after the change, «`trunkline simulate --each`¦the page Weak points» lists "
+        "all",
+        "另有 {count:,} 个新的薄弱点 | 变更后可用« `trunkline simulate --each` ¦“薄弱点”页面»列出全部",
     ),
     "weak_points_unchecked": Text(
-        "a complete search for new weak points would take too long | after the change, run `trunkline simulate --each`",
-        "完整检查新的薄弱点耗时过长 | 请在变更后运行 `trunkline simulate --each`",
+        "a complete search for new weak points would take too long | after the change, «run `trunkline simulate "
+        "--each`¦open the page Weak points»",
+        "完整检查新的薄弱点耗时过长 | 请在变更后«运行 `trunkline simulate --each`¦打开“薄弱点”页面»",
     ),
 }

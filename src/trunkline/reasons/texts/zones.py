@@ -20,9 +20,10 @@ TEXTS = {
     ),
     "signing_ended": Text(
         "the zone is no longer signed: as long as its parent has a DS record, validating resolvers answer SERVFAIL | "
-        "keep it signed until that record is deleted and its TTL has expired: `trunkline zone dnssec {name}` shows it",
+        "keep it signed until that record is deleted and its TTL has expired: «`trunkline zone dnssec {name}`¦the "
+        "zone's page» shows it",
         "区域不再签名：只要父域仍有 DS 记录，校验 DNSSEC 的 Local DNS 就返回 SERVFAIL | 请继续签名，"
-        "直到该记录已删除且其 TTL 已过期，`trunkline zone dnssec {name}` 可查看",
+        "直到该记录已删除且其 TTL 已过期，«`trunkline zone dnssec {name}` ¦区域页面»可查看",
     ),
     "ds_without_ns": Text(
         "{name} has a DS record but no NS records, so it is not delegated | add NS records, or delete the DS record",
@@ -52,8 +53,9 @@ TEXTS = {
     ),
     # The next step
     "zone_signed": Text(
-        "signed from now on: `trunkline zone dnssec {name}` shows the DS record that its parent needs",
-        "从现在起签名：`trunkline zone dnssec {name}` 可查看父域需要的 DS 记录",
+        "signed from now on: «`trunkline zone dnssec {name}`¦the zone's page» shows the DS record that its parent "
+        "needs",
+        "从现在起签名：«`trunkline zone dnssec {name}` ¦区域页面»可查看父域需要的 DS 记录",
     ),
     "not_signed": Text(
         "the zone is not signed | "
@@ -77,15 +79,20 @@ TEXTS = {
         "现在可以请域名注册商在父域添加密钥 {tag} 的 DS 记录",
     ),
     "replace_ds": Text(
-        "have the registrar replace the DS record of key {old} with that of key {new}, then run `trunkline zone dnssec "
-        "retire {name}`",
-        "请域名注册商将密钥 {old} 的 DS 记录替换为密钥 {new} 的，然后运行 `trunkline zone dnssec retire {name}`",
+        "have the registrar replace the DS record of key {old} with that of key {new}, then «run `trunkline zone "
+        "dnssec retire {name}`¦choose “Retire the old key”»",
+        "请域名注册商将密钥 {old} 的 DS 记录替换为密钥 {new} 的，然后«运行 `trunkline zone dnssec retire "
+        "{name}`¦点击“停用旧密钥”»",
     ),
     "delete_old_ds": Text(
-        "have the registrar delete the DS record of key {tag}, then run `trunkline zone dnssec retire {name}`",
-        "请域名注册商删除密钥 {tag} 的 DS 记录，然后运行 `trunkline zone dnssec retire {name}`",
+        "have the registrar delete the DS record of key {tag}, then «run `trunkline zone dnssec retire {name}`¦choose "
+        "“Retire the old key”»",
+        "请域名注册商删除密钥 {tag} 的 DS 记录，然后«运行 `trunkline zone dnssec retire {name}`¦点击“停用旧密钥”»",
     ),
-    "retire_key": Text("run `trunkline zone dnssec retire {name}`", "请运行 `trunkline zone dnssec retire {name}`"),
+    "retire_key": Text(
+        "«run `trunkline zone dnssec retire {name}`¦choose “Retire the old key”»",
+        "请«运行 `trunkline zone dnssec retire {name}`¦点击“停用旧密钥”»",
+    ),
     "nothing_to_do": Text("nothing", "无需操作"),
     "key_ends": Text(
         "key {tag} is deleted at {at}, when no cache needs it any more; there is nothing to do until then",
@@ -93,13 +100,13 @@ TEXTS = {
     ),
     # Why keys cannot be changed now
     "one_key": Text(
-        "the zone has only one key | `trunkline zone dnssec roll {name}` adds a new one",
-        "区域只有一个密钥 | `trunkline zone dnssec roll {name}` 可添加新密钥",
+        "the zone has only one key | «`trunkline zone dnssec roll {name}`¦“Add a new key”» adds a new one",
+        "区域只有一个密钥 | «`trunkline zone dnssec roll {name}` ¦点击“添加新密钥”»可添加新密钥",
     ),
     "two_keys": Text(
-        "the zone already has an old and a new key | "
-        "have the DS record replaced, then run `trunkline zone dnssec retire {name}`",
-        "区域已有新旧两个密钥 | 请先替换 DS 记录，然后运行 `trunkline zone dnssec retire {name}`",
+        "the zone already has an old and a new key | have the DS record replaced, then «run `trunkline zone dnssec "
+        "retire {name}`¦choose “Retire the old key”»",
+        "区域已有新旧两个密钥 | 请先替换 DS 记录，然后«运行 `trunkline zone dnssec retire {name}`¦点击“停用旧密钥”»",
     ),
     "old_ds_needed": Text(
         "the parent still has the DS record of key {old} | "
@@ -110,10 +117,10 @@ TEXTS = {
     # The DS records at the parent
     "parent_with_other_ds": Text(
         "no DS record at the parent matches a key of the zone, so validating resolvers answer SERVFAIL | have the "
-        "registrar replace them: `trunkline zone dnssec {name}` shows the right one; but if another provider still "
-        "serves the zone, keep them, and set move in its configuration",
-        "父域的 DS 记录与区域的密钥都不符，因此校验 DNSSEC 的 Local DNS 返回 SERVFAIL | 请域名注册商替换，"
-        "`trunkline zone dnssec {name}` 会给出正确的记录；但如果区域仍由其他服务商解析，请保留这些记录，"
+        "registrar replace them: «`trunkline zone dnssec {name}`¦the zone's page» shows the right one; but if another "
+        "provider still serves the zone, keep them, and set move in its configuration",
+        "父域的 DS 记录与区域的密钥都不符，因此校验 DNSSEC 的 Local DNS 返回 SERVFAIL | 请域名注册商替换，«`trunkline "
+        "zone dnssec {name}` ¦区域页面»会给出正确的记录；但如果区域仍由其他服务商解析，请保留这些记录，"
         "并在区域的配置中设置 move",
     ),
     "parent_has_ds": Text("the parent has the DS record of key {tags:, }", "父域有密钥 {tags:、} 的 DS 记录"),
@@ -257,34 +264,32 @@ TEXTS = {
         "通过动态更新写入的记录保持不变，配置中给出的记录不会使用 | 请删去 dynamic_records",
     ),
     "delete_dynamic_records": Text(
-        "change the record, or delete the records that dynamic updates wrote: `trunkline zone delete-dynamic {name}`",
-        "请修改该记录，或删除通过动态更新写入该名称的记录：`trunkline zone delete-dynamic {name}`",
+        "change the record, or delete the records that dynamic updates wrote«: `trunkline zone delete-dynamic {name}`»",
+        "请修改该记录，或删除通过动态更新写入该名称的记录«：`trunkline zone delete-dynamic {name}`»",
     ),
     "no_dynamic_records": Text(
-        "there are no[ {type}] records of {name} that came from dynamic updates[ | "
-        "`trunkline show zone {zone}` lists them]",
-        "{name} 没有通过动态更新写入的[ {type} ]记录[ | 可用 `trunkline show zone {zone}` 查看]",
+        "there are no[ {type}] records of {name} that came from dynamic updates«[ | `trunkline show zone {zone}` "
+        "lists them]»",
+        "{name} 没有通过动态更新写入的[ {type} ]记录«[ | 可用 `trunkline show zone {zone}` 查看]»",
     ),
     "dynamic_records_without_key": Text(
-        "these records came from dynamic updates, and no key may change them any more | "
-        "delete those that are no longer needed: `trunkline zone delete-dynamic {name}`",
-        "这些记录通过动态更新写入，现在已没有密钥可以修改这些记录 | 请删除不再需要的记录："
-        "`trunkline zone delete-dynamic {name}`",
+        "these records came from dynamic updates, and no key may change them any more | delete those that are no "
+        "longer needed«: `trunkline zone delete-dynamic {name}`»",
+        "这些记录通过动态更新写入，现在已没有密钥可以修改这些记录 | 请删除不再需要的记录«：`trunkline zone "
+        "delete-dynamic {name}`»",
     ),
     "zone_emptied_by_transfer": Text(
-        "{zone} has only {left:,} of its {before:,} names left after a transfer | "
-        "restore the zone at its primary server. If the loss is intended, say why: "
-        "`trunkline set zone {zone} remark=TEXT`",
-        "区域传送之后，{zone} 原有的 {before:,} 个名称只剩 {left:,} 个 | "
-        "请在主服务器上恢复该区域。如果这是预期的删除，请注明原因："
-        "`trunkline set zone {zone} remark=TEXT`",
+        "{zone} has only {left:,} of its {before:,} names left after a transfer | restore the zone at its primary "
+        "server. If the loss is intended, say why«: `trunkline set zone {zone} remark=TEXT`¦ in the zone's remark»",
+        "区域传送之后，{zone} 原有的 {before:,} 个名称只剩 {left:,} 个 | 请在主服务器上恢复该区域。"
+        "如果这是预期的删除，请注明原因«：`trunkline set zone {zone} remark=TEXT`¦（填入区域的备注）»",
     ),
     "zone_emptied_by_update": Text(
-        "dynamic updates have left {zone} only {left:,} of the {before:,} names that they had added | "
-        "check the tool that `trunkline log history` names. If the loss is intended, say why: "
-        "`trunkline set zone {zone} remark=TEXT`",
-        "动态更新曾在 {zone} 中添加 {before:,} 个名称，现在只剩 {left:,} 个 | "
-        "请检查 `trunkline log history` 中显示的工具。如果这是预期的删除，请注明原因："
-        "`trunkline set zone {zone} remark=TEXT`",
+        "dynamic updates have left {zone} only {left:,} of the {before:,} names that they had added | check the tool "
+        "that «`trunkline log history`¦the page Events» names. If the loss is intended, say why«: `trunkline set zone "
+        "{zone} remark=TEXT`¦ in the zone's remark»",
+        "动态更新曾在 {zone} 中添加 {before:,} 个名称，现在只剩 {left:,} 个 | 请检查« `trunkline log history` "
+        "¦“事件”页面»中显示的工具。如果这是预期的删除，请注明原因«：`trunkline set zone {zone} "
+        "remark=TEXT`¦（填入区域的备注）»",
     ),
 }
