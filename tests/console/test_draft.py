@@ -183,3 +183,10 @@ def test_changes_that_were_added_during_a_write_stay_in_the_draft() -> None:
     later = written.with_document(state, changed(other, remark="ours"))
     assert written.without_changes_of(written) == Draft()
     assert later.without_changes_of(written).documents() == [changed(other, remark="ours")]
+
+
+def test_a_form_keeps_what_another_tab_has_drafted_meanwhile() -> None:
+    earlier = Draft.of(DocumentEdit(POOL, changed(POOL, enabled=False)))
+    drafted = Draft.of(DocumentEdit(POOL, changed(POOL, remark="other tab")))
+    form = DocumentEdit(POOL, changed(POOL, enabled=False, policy="weight"))
+    assert drafted.with_merged_change(form, earlier).documents() == [changed(POOL, remark="other tab", policy="weight")]

@@ -8,7 +8,7 @@ from playwright.sync_api import Locator, Page, expect
 
 from tests.console.conftest import Open
 from tests.console.console_server import TutorialConsole
-from tests.console.steps import serious
+from tests.console.steps import choose, serious
 from tests.support.given import monitor
 
 
@@ -116,12 +116,28 @@ def test_any_object_is_found_by_the_keyboard(open_page: Open) -> None:
     expect(page).to_have_url(re.compile("/pools/Unicom$"))
 
 
-def test_the_search_finds_tokens_and_the_zone_of_a_record(open_page: Open) -> None:
+def test_the_search_finds_tokens_and_records(open_page: Open, console: TutorialConsole) -> None:
+    with console.tutorial.node.client() as client:
+        records = client.get("zone", "example.com").body["records"]
+        client.patch("zone", "example.com", {"records": [*records, {"name": "ftp", "type": "TXT", "data": "proof=7"}]})
     page = open_page("/")
     page.keyboard.press("Control+k")
-    for typed, kind in (("local", "Token"), ("mail.example.com", "Zone")):
+    for typed, kind in (("proof", "Record"), ("local", "Token"), ("mail.example.com", "Zone"), ("ftp.exa", "Record")):
         page.get_by_role("combobox", name="Search everything").fill(typed)
         expect(page.get_by_role("option").filter(has_text=kind)).to_have_count(1)
+    page.keyboard.press("Enter")
+    expect(page.locator("tr.record")).to_have_text([re.compile("proof=7")])
+
+
+def test_the_name_that_users_type_confirms_a_deletion(open_page: Open, console: TutorialConsole) -> None:
+    with console.tutorial.node.client() as client:
+        client.patch("access_domain", "gtm.example.com/A", {"public_names": ["www.example.net"]})
+        page = open_page("/domains/gtm.example.com/A")
+        choose(page, "Access domain", "gtm.example.com").get_by_role("button", name="Delete …").click()
+        page.get_by_label("Type gtm.example.com to confirm").fill("www.example.net")
+        page.get_by_role("button", name="Delete", exact=True).click()
+        expect(page.get_by_text("Applied as revision")).to_be_visible()
+        assert not client.list("access_domain").body
 
 
 def test_the_pages_of_a_deleted_name_offer_nothing(open_page: Open, console: TutorialConsole) -> None:

@@ -17,6 +17,8 @@ from tests.support.processes import GTM, MOBILE, TELECOM, UNICOM
 from tests.support.waiting import eventually
 from trunkline.client import Client
 from trunkline.console.i18n import Translator
+from trunkline.console.sites.chart import site_positions
+from trunkline.results.diagnostics import SiteMap, SiteUsers
 
 t = Translator("en")
 
@@ -212,8 +214,16 @@ def test_the_drain_of_a_site_shows_whose_drain_it_replaces(open_page: Open, cons
         button(dialog, "Drain").click()
         question = page.get_by_role("alertdialog")
         expect(question).to_contain_text("this ends a drain of paris, ordered by alice (power)", ignore_case=True)
-        question.get_by_label("Type settings to confirm").fill("settings")
+        question.get_by_label("Type paris to confirm").fill("paris")
         button(question, "Drain").click()
         expect(dialog).to_have_count(0)
         assert client.get("override", "paris").body["reason"] == "test"
         client.revoke_token("alice")
+
+
+def test_a_site_keeps_its_colour_while_others_come_and_go() -> None:
+    positions: dict[str, int] = {}
+    for sites, expected in (("abc", [0, 1, 2]), ("bc", [1, 2]), ("bcde", [1, 2, 0, 3])):
+        site_map = SiteMap(sites=tuple(SiteUsers(site, (), (), None, None) for site in sites))
+        positions = site_positions(site_map, positions)
+        assert [*positions.values()] == expected

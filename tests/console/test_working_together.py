@@ -20,6 +20,7 @@ from tests.support.given import address, domain, monitor, pool
 from tests.support.processes import CLIENTS, UNICOM
 from tests.support.waiting import eventually
 from trunkline.client import Client
+from trunkline.client.harm import accepting_harm
 from trunkline.documents.pool import Override
 from trunkline.documents.silence import Silence
 
@@ -145,6 +146,47 @@ def test_the_form_of_a_server_keeps_or_shows_a_new_ip_address(open_page: Open, a
     expect(form.locator(".q-field--error")).to_contain_text("changed this to 127.0.9.2")
     press(page, "Preview changes")
     expect(plan(page)).to_contain_text("127.0.9.2 → 127.0.9.3")
+
+
+def test_a_form_does_not_bring_back_what_another_has_renamed(open_page: Open, admin: Client) -> None:
+    page = open_page("/addresses/server-unicom")
+    press(page, "Edit …")
+    form = page.get_by_role("dialog")
+    form.get_by_label("IP address or domain name").fill("127.0.9.1")
+    admin.rename("address", "server-unicom", "renamed")
+    for _ in range(2):
+        press(page, "Save")
+        expect(form.locator(".dialog-error")).to_contain_text("deleted or renamed")
+        form.locator(".dialog-error").evaluate("(message) => message.textContent = ''")
+    assert "server-unicom" not in [body["name"] for body in admin.list("address").body]
+
+
+def test_the_draft_of_a_deleted_zone_waits_until_it_is_restored(open_page: Open, admin: Client) -> None:
+    admin.apply({"zones": [{"name": "example.net", "records": [{"type": "NS", "data": "ns.example.org."}]}]})
+    page = open_page("/zones/example.net")
+    add_record(page, "www", "192.0.2.1")
+    with accepting_harm():
+        deletion = admin.delete("zone", "example.net")
+    bar = page.get_by_role("region", name="Draft")
+    expect(bar).to_contain_text("has deleted this zone")
+    expect(bar.get_by_role("button")).to_have_text(["Discard"])
+    admin.undo(deletion.revision)
+    expect(bar.get_by_role("button")).to_have_text(["Discard", "Review and apply"])
+    expect(bar).not_to_contain_text("deleted")
+
+
+def test_a_token_that_was_created_again_is_not_revoked(open_page: Open, admin: Client) -> None:
+    admin.create_token("rotated", role="viewer")
+    try:
+        page = open_page("/settings?part=tokens")
+        press(page, "Revoke rotated")
+        page.get_by_label("Type rotated to confirm").fill("rotated")
+        admin.revoke_token("rotated")
+        admin.create_token("rotated", role="viewer")
+        press(page, "Revoke")
+        expect(page.get_by_text("Another user changed this")).to_be_visible()
+    finally:
+        admin.revoke_token("rotated")  # this fails if the page has revoked it
 
 
 NEW_OBJECTS = [

@@ -98,4 +98,4 @@ def test_a_conflict_is_described_with_its_author_and_both_values() -> None:
     assert conflict_text(Translator(), id, [weight], "bob") == (
         "bob has changed Pool P in the meantime: address a weight is now 8, and yours is 7."
     )
-    assert conflict_text(Translator(), id, [], "bob") == "bob has deleted Pool P in the meantime."
+    assert conflict_text(Translator(), id, [], "bob") == "bob has deleted or renamed Pool P in the meantime."

@@ -96,6 +96,8 @@ def test_other_weights_are_a_changed_answer():
     weighted = pool("Four", [{"address": "a", "weight": 9}, {"address": "b", "weight": 1}], policy="weight")
     (row,), _, _ = preview([STEERED], [weighted])
     assert [share.percent for share in (*row.shares_before, *row.shares_after)] == [50, 50, 90, 10]
+    (row,), _, _ = preview([STEERED, pool("Four", ["a", "b"], policy="sequence")], [weighted])
+    assert (row.before, [share.percent for share in row.shares_after]) == (("192.0.2.1",), [90, 10])
 
 
 @pytest.mark.parametrize(

@@ -90,7 +90,8 @@ def test_no_text_of_a_page_has_an_option_or_a_path() -> None:
 def test_what_is_left_of_a_template_is_whole(language: str) -> None:
     for code, template in REASONS[language].items():
         form = form_of(template, set(names_in(TEMPLATES[code])))
-        assert not re.search(r"[«¦»]|\[ | \|", form.message + form.remedy), code
+        assert not re.search(r"[«¦»]|\[ ", form.message + form.remedy), code
+        assert not re.search(r" \|\w", template), code
 
 
 @pytest.mark.parametrize(

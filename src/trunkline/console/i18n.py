@@ -84,10 +84,10 @@ REASONS["en"]["change_folder_token_and_secret"] = "initial token and cookie secr
 _PART_OF_REQUEST = re.compile(r"(body|query|header|path)([.:].*)?")
 """The places of problems that only a client of the API can find."""
 
-_OVERTAKEN = frozenset(
-    {"document_exists", "document_changed", "document_deleted", "store_changed", "revision_changed"}
-    | {"preview_outdated", "conflicts_with_newer_write"}
-)
+_OTHER_REVISION = frozenset({"document_changed", "store_changed", "revision_changed"})
+"""The conflicts that only give numbers of revisions, for a client of the API."""
+
+_OVERTAKEN = _OTHER_REVISION | {"document_exists", "document_deleted", "preview_outdated", "conflicts_with_newer_write"}
 """The conflicts in which another write came first. The others have their own remedies."""
 
 
@@ -235,6 +235,8 @@ class Translator:
         """The message for a failed write. If another write came first, it also says what the user should do."""
         is_overtaken = isinstance(error, Conflict) and not _OVERTAKEN.isdisjoint(reason_of(error).codes)
         advice = self("Another user changed this in the meantime. Check the current version and try again.")
+        if is_overtaken and reason_of(error).code in _OTHER_REVISION:
+            return advice
         return f"{advice} ({self.refusal(error)})" if is_overtaken else self.refusal(error)
 
 

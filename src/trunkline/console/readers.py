@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Collection, Iterable
+from collections.abc import Callable, Collection, Iterable, Sequence
 from concurrent.futures import Future
 from contextlib import suppress
 from dataclasses import dataclass, replace
@@ -25,6 +25,7 @@ from trunkline.console.console_state import (
 )
 from trunkline.documents.kinds import KINDS
 from trunkline.documents.settings import DEFAULT_SETTINGS
+from trunkline.documents.zones.zone import Zone
 from trunkline.errors import NotFound
 from trunkline.results.documents import HistoryEntry
 from trunkline.results.logs import LoggedStatus, LoggedTable
@@ -96,6 +97,10 @@ class NodeReader:
         read = partial(self._client.status_page, row_type, limit=limit, order=order, **filters)
         cache_key = (row_type, limit, order, *sorted(filters.items()))
         return self._read_once(read_at, cache_key, read)
+
+    def records(self, read_at: float, zone: str) -> Sequence[Json]:
+        """The record sets of a zone, as the API returns them."""
+        return self._read_once(read_at, (Zone, zone), lambda: list(self._client.get(Zone.kind, zone).body["records"]))
 
     def get_documents(self, state: ConsoleState, ids: Collection[DocumentId]) -> ConsoleState:
         """The feed's state with these documents, everything that they use, and the status rows of all of them.

@@ -7,7 +7,7 @@ console for the results, and handles the keyboard as the ARIA pattern for combob
 from __future__ import annotations
 
 import sys
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from heapq import nsmallest
 from ipaddress import ip_address
 from typing import NamedTuple
@@ -18,12 +18,14 @@ from trunkline.client import Client
 from trunkline.console.console_state import STATUS_TYPES, ConsoleState, ObjectStatus, row_key
 from trunkline.console.content_policy import with_nonce
 from trunkline.console.diagnostics.query_form import page_url
+from trunkline.console.drafts.zone import absolute, relative
 from trunkline.console.i18n import CHINESE, Translator
 from trunkline.console.page import Page
 from trunkline.console.parts.formatting import kind_name, object_path
 from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, icon, join_markup, span
 from trunkline.console.parts.search_words import search_filter
 from trunkline.console.readers import NodeReader
+from trunkline.documents.editing.differences import value_text
 from trunkline.documents.team import Team
 from trunkline.documents.values.dns_name import unicode_name
 from trunkline.documents.values.words import has_words
@@ -46,7 +48,24 @@ TYPES: Mapping[str, type[ObjectStatus | ZoneStatus]] = {**STATUS_TYPES, "zone": 
 LISTED_ON = {"place": "/nodes", "team": "/settings?part=teams", "token": "/settings?part=tokens"}
 """Kind → path of its list, for the kinds without pages of their own. Each node and each agent is a location."""
 
-Row = ObjectStatus | ZoneStatus | LocationStatus | Team | TokenInfo
+MAX_RECORD_SETS = 2000
+"""The most record sets that are read for one search."""
+
+MAX_ZONES = 10
+"""If there are more zones, records are found only by their full names."""
+
+
+class FoundRecord(NamedTuple):
+    """A record set. `name` is its full name, and `host` is the name as the zone's page shows it."""
+
+    name: str
+    host: str
+    type: str
+    data: str
+    zone: str
+
+
+Row = ObjectStatus | ZoneStatus | LocationStatus | Team | TokenInfo | FoundRecord
 
 SURROGATES = range(0xD800, 0xE000)
 """Code points that UTF-8 cannot encode."""
@@ -182,8 +201,11 @@ def matching_documents(reader: NodeReader, state: ConsoleState, text: str) -> li
     if "." in text:
         domains = reader.statuses(state.read_at, DomainStatus, limit=MAX_RESULTS, order="key", name=text)
         matches += [Match("access_domain", row) for row in domains.rows]
-        if not matches:
-            matches += _zones_around(reader, state, text.lower().removesuffix("."))
+    name = text.lower().removesuffix(".")
+    zones_around = _zones_around(reader, state, name) if "." in name else []
+    records = _records(reader, state, name, zones_around)
+    if not (matches or records):
+        matches += zones_around
     filters = search_filter(text)
     if not matches and filters["mentions"]:
         for kind, row_type in STATUS_TYPES.items():
@@ -193,7 +215,7 @@ def matching_documents(reader: NodeReader, state: ConsoleState, text: str) -> li
     first_of_each_name: dict[tuple[str, str], Match] = {}
     for match in matches:
         first_of_each_name.setdefault((match.kind, match.row.name), match)
-    return list(first_of_each_name.values())
+    return [*first_of_each_name.values(), *records]
 
 
 def _listed(reader: NodeReader, state: ConsoleState) -> Iterator[Match]:
@@ -207,6 +229,26 @@ def _zones_around(reader: NodeReader, state: ConsoleState, name: str) -> list[Ma
     last_labels = ".".join(name.split(".")[-2:])
     zones = _containing(reader, state, "zone", last_labels) if last_labels else []
     return [zone for zone in zones if name.endswith(f".{zone.row.name}")]
+
+
+def _records(reader: NodeReader, state: ConsoleState, text: str, zones_around: Sequence[Match]) -> list[Match]:
+    """The record sets with the text in their host or a value, or at the start of their full name."""
+    zones = [match.row for match in zones_around if isinstance(match.row, ZoneStatus)]
+    all_zones = reader.statuses(state.read_at, ZoneStatus, limit=MAX_ZONES, order="")
+    if all_zones.count <= MAX_ZONES:
+        zones += (zone for zone in all_zones.rows if zone not in zones)
+    found = []
+    budget = MAX_RECORD_SETS
+    for zone in zones:
+        if zone.records > budget:
+            continue
+        budget -= zone.records
+        for body in reader.records(state.read_at, zone.name):
+            host = relative(body["name"], zone.name)
+            record = FoundRecord(absolute(host, zone.name), host, body["type"], ", ".join(body["data"]), zone.name)
+            if text in f"{host} {record.data}".lower() or record.name.startswith(text):
+                found.append(Match("record", record))
+    return found[:MAX_RESULTS]
 
 
 def _containing(reader: NodeReader, state: ConsoleState, kind: str, text: str) -> list[Match]:
@@ -238,17 +280,18 @@ def _just_before(text: str) -> str:
     return text[:-1] + chr(previous_code_point) + chr(sys.maxunicode)
 
 
-def find(t: Translator, pages: Sequence[Page], text: str, documents: Iterable[Match] = ()) -> list[Result]:
+def find(t: Translator, pages: Sequence[Page], text: str, documents: Sequence[Match] = ()) -> list[Result]:
     """The best results among pages, lines and the given `documents`. For an empty text, the pages of the menu."""
     text = text.strip().lower()
     page_results = _pages(t, pages, text)
     if not text:
         return page_results
-    found = (_document(t, match.kind, match.row, text) for match in documents)
+    found = (_document(t, kind, row, text) for kind, row in documents if not isinstance(row, FoundRecord))
     results = [*page_results]
     results += nsmallest(MAX_RESULTS, found, key=lambda result: (_rank(result.title, text), len(result.title)))
     results += [*_lines_of_client(t, text), *_lines(t, text)]
     results.sort(key=lambda result: _rank(result.title, text))
+    results += (_document(t, kind, row, text) for kind, row in documents if isinstance(row, FoundRecord))
     return results[:MAX_RESULTS]
 
 
@@ -278,6 +321,9 @@ def _rank(name: str, text: str) -> int:
 
 
 def _document(t: Translator, kind: str, row: Row, text: str) -> Result:
+    if isinstance(row, FoundRecord):
+        path = page_url(object_path("zone", row.zone), {"search": f"{row.host} {row.type}"})
+        return Result(row.name, t("Record"), f"{row.type} {value_text(row.data)}", path)
     if isinstance(row, TokenInfo | Team | LocationStatus):
         return Result(row.name, kind_name(t, kind), "", LISTED_ON[kind])
     key = row_key(row)

@@ -17,6 +17,7 @@ from trunkline.health.status import DISABLED
 from trunkline.lines.catalogue import DEFAULT, Category, ancestors
 from trunkline.lines.ranges import Labels
 from trunkline.policies import find_policy
+from trunkline.policies.policy import Draw
 from trunkline.reasons.reason import Reason, steps
 from trunkline.results.answers import AnswerChange
 from trunkline.results.shares import ClientShare
@@ -249,6 +250,8 @@ class Comparison:
         if self._with_shares and old and new and old_addresses == new_addresses and _has_new_weights(old, new):
             shares = _weighted_shares(old), _weighted_shares(new)
             has_new_shares = True
+        elif self._with_shares and old and new and not any(shares) and _has_new_policy(old, new):
+            shares = _shares_if_weighted(old), _shares_if_weighted(new)
         is_noticed = has_new_ttl or has_new_shares or old_addresses != new_addresses
         return _Switch("", old, new, old_addresses, new_addresses, *shares) if is_noticed else None
 
@@ -389,6 +392,19 @@ def _has_new_weights(old: Choice, new: Choice) -> bool:
     if old.spill or new.spill or (old.draw, old.pools) == (new.draw, new.pools):
         return False
     return _parts_by_endpoint(old) != _parts_by_endpoint(new)
+
+
+def _has_new_policy(old: Choice, new: Choice) -> bool:
+    """Whether another rule decides among the pools, or within one of them."""
+    old_rules = {pool.name: pool.rule for pool in old.pools}
+    return old.rule != new.rule or any(old_rules.get(pool.name, pool.rule) != pool.rule for pool in new.pools)
+
+
+def _shares_if_weighted(choice: Choice) -> tuple[ClientShare, ...]:
+    """Empty unless weights divide the clients between several pools, or between several addresses of a pool."""
+    draws = [(choice.draw, choice.pools), *((pool.draw, pool.addresses) for pool in choice.pools)]
+    is_weighted = any(draw in (Draw.WEIGHT, Draw.STICKY) and len(members) > 1 for draw, members in draws)
+    return _weighted_shares(choice) if is_weighted else ()
 
 
 def _parts_by_endpoint(choice: Choice) -> dict[str, float]:

@@ -36,6 +36,7 @@ from trunkline.documents.document import Document
 from trunkline.documents.monitors.host import host_for
 from trunkline.documents.pool import Address, Override, Pool
 from trunkline.documents.reference import MonitorReference
+from trunkline.documents.values.dns_name import unicode_name
 
 Action = Callable[[], object]
 
@@ -137,7 +138,9 @@ class OperationButtons:
         target = AccessDomain.kind, name if len(ids) > 1 else ids[0].key
         plan = await ctx.call(ctx.client.plan_deletion, *target)
         wider_plan = await ctx.call(ctx.client.plan_deletion, *target, with_unused=True)
-        if chosen := await confirm_deletion(self._t, name, plan, wider_plan):
+        domains = (domain for domain in map(self._session.document, ids) if isinstance(domain, AccessDomain))
+        names = [name, *(public_name for domain in domains for public_name in domain.public_names)]
+        if chosen := await confirm_deletion(self._t, name, plan, wider_plan, [*names, *map(unicode_name, names)]):
             with as_previewed(chosen):
                 await ctx.write(ctx.client.delete, *target, with_unused=chosen is wider_plan)
             deleted = (DocumentId(change.kind, change.key) for change in chosen.documents)
@@ -285,4 +288,4 @@ class FormButtons:
         if saved is None or saved.applied is not None:
             return
         for change in saved.changes.changes.values():
-            self._session.add_change(change)
+            self._session.add_change(change, saved.earlier)

@@ -75,6 +75,16 @@ class Draft:
             return self.without(id)
         return self | Draft({id: change})
 
+    def with_merged_change(self, change: DocumentEdit, earlier: Draft) -> Draft:
+        """Like `with_change`, for a change that was made on an `earlier` version of this draft. What has been drafted
+        since stays, unless it is in the same field."""
+        id = DocumentId.of(change.after)
+        if id not in self.changes:
+            return self.with_change(change)
+        base = earlier.changes[id].after if id in earlier.changes else change.before
+        merged = merge(base, change.after, self.changes[id].after).mine
+        return self.with_change(replace(change, after=merged or change.after))
+
     def without(self, *ids: DocumentId) -> Draft:
         """This draft without the changes of these documents."""
         return Draft({id: change for id, change in self.changes.items() if id not in ids})

@@ -97,13 +97,13 @@ class DraftSession:
         owners = map(self.document, [domain, *members(self.document(domain))])
         return [owner for owner in owners if owner and member in members(owner)]
 
-    def add_change(self, change: DocumentEdit) -> None:
-        """Adds a change from a form.
+    def add_change(self, change: DocumentEdit, earlier: Draft) -> None:
+        """Adds a change from a form that was opened with the draft `earlier`.
 
         The change is based on the version that the document had when the form was opened. So if other users have
         changed the same fields since then, that shows as a conflict.
         """
-        self.replace_draft(self.draft.with_change(change).following(self.state))
+        self.replace_draft(self.draft.with_merged_change(change, earlier).following(self.state))
         self._bar.focus()
 
     def replace_draft(self, draft: Draft) -> None:

@@ -34,7 +34,7 @@ def conflict_text(t: Translator, id: DocumentId, conflicts: Sequence[FieldChange
     """Who has changed the same fields of a document, and both values of each. Without fields, it was deleted."""
     title = document_title(t, *id)
     if not conflicts:
-        return t("{author} has deleted {name} in the meantime.", author=author, name=title)
+        return t("{author} has deleted or renamed {name} in the meantime.", author=author, name=title)
     fields = []
     for conflict in conflicts[:MAX_CONFLICTS]:
         shown = translated_change(t, id.kind, conflict)

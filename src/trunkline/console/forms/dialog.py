@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Awaitable, Callable, Iterator
 from contextlib import suppress
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from functools import partial
 
 from nicegui import ui
@@ -73,6 +73,8 @@ class SavedForm:
     key: str
     changes: Draft
     applied: ApplyResult | None = None
+    earlier: Draft = field(default_factory=Draft)
+    """The draft with which the form was opened."""
 
 
 class FormDialog:
@@ -206,7 +208,7 @@ class FormDialog:
         changes = self._created().with_change(DocumentEdit(self._original, document))
         for change in self._changes_of_other_types(document):
             changes = changes.with_change(change)
-        return SavedForm(document.key, changes)
+        return SavedForm(document.key, changes, earlier=self._draft)
 
     def _changes_of_other_types(self, document: Document) -> Iterator[DocumentEdit]:
         """Users type the same names for A and AAAA, so a change of them or of their failover is made in both."""
@@ -214,8 +216,8 @@ class FormDialog:
         before = self._draft.changes[id].after if id in self._draft.changes else self._original
         if not (isinstance(document, AccessDomain) and isinstance(before, AccessDomain)):
             return
-        values = {field: getattr(document, field) for field in ("public_names", "fail_over_alone")}
-        edited = {field: value for field, value in values.items() if value != getattr(before, field)}
+        values = {name: getattr(document, name) for name in ("public_names", "fail_over_alone")}
+        edited = {name: value for name, value in values.items() if value != getattr(before, name)}
         for other_id in id.other_types() if edited else ():
             if other := self._draft.document(self._state, other_id):
                 changed = other.model_copy(update=edited)
@@ -294,6 +296,8 @@ class FormDialog:
         """Shows the changes of others in the inputs. A conflict leaves them as they are, unless it `keeps_mine`."""
         document = self._document()
         current = state.documents.get(DocumentId.of(document))
+        if current is None:  # a form never brings a deleted document back
+            return
         merged = merge(self._original, document, current)
         if keeps_mine:
             self._state = replace(self._state, documents={**self._state.documents, **state.documents})

@@ -9,7 +9,7 @@ WORDS = {
     "will be forced down": "将被强制下线",
     "will be forced up": "将被强制上线",
     "Another user": "其他用户",
-    "{author} has deleted {name} in the meantime.": "在此期间，{author} 删除了{name}。",
+    "{author} has deleted or renamed {name} in the meantime.": "在此期间，{author} 删除或重命名了{name}。",
     "{author} has changed {name} in the meantime: {what}.": "在此期间，{author} 修改了{name}：{what}。",
     "{field} is now {theirs}, and yours is {mine}": "{field} 现为 {theirs}，您的值为 {mine}",
     "present": "存在",

@@ -9,4 +9,5 @@ WORDS = {
     "{changes} on {count} {kinds}": "{count} 个{kinds}：{changes}",
     "{count} {kinds}": "{count} 个{kinds}",
     "{count} {kinds} {what}": "{count} 个{kinds}：{what}",
+    "Confirm the end of another user's order": "确认结束他人的摘除或维护",
 }

@@ -77,4 +77,5 @@ WORDS = {
     "Tools write them with these keys: {keys}": "由使用以下密钥的工具写入：{keys}",
     "The tool that wrote the record may still need it.": "写入该记录的工具可能仍需要该记录。",
     "Settings and transfers": "设置与区域传送",
+    "Record": "记录",
 }

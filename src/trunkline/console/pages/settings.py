@@ -26,7 +26,7 @@ from trunkline.documents.invitation import TOKEN_PREFIX
 from trunkline.documents.role import ROLES_WITH_TEAMS
 from trunkline.documents.team import Team
 from trunkline.errors import Conflict, DocumentError, Problem, TrunklineError
-from trunkline.reasons.reason import reason_of
+from trunkline.reasons.reason import Reason, reason_of
 from trunkline.results.security import MadeToken, TokenInfo
 
 LOCAL_TOKEN = "local"
@@ -183,6 +183,9 @@ class Tokens:
         if not confirmed:
             return
         try:
+            await self._read()
+            if token and self._by_name.get(name, token).created != token.created:  # its successor has the same name
+                raise Conflict(Reason("preview_outdated"))
             warnings = await self._ctx.call(self._ctx.client.revoke_token, name)
         except TrunklineError as error:
             self._ctx.show_error(error)

@@ -82,7 +82,10 @@ class _ZonePage:
             elif ctx.user.teams and not self._may_write:
                 Text("p", self._t("You can change only the records of your team's names."), "quiet")
             actions = RowActions(self._save_row, self._delete_row, self._undo_row)
-            self._table = RecordTable(self._t, actions, self._read_access_domains, may_write=self._may_edit_row)
+            search = ctx.query.get("search", "")
+            self._table = RecordTable(
+                self._t, actions, self._read_access_domains, may_write=self._may_edit_row, search=search
+            )
         self._dynamic = DynamicRecords(ctx, self._draft.zone)
         self._draw_settings()
         self._delegation = DelegationSection(ctx, lambda: self._draft.zone, self._switch_watch, on=self._is_watched)
@@ -98,6 +101,7 @@ class _ZonePage:
         """The fields in which the draft would replace the changes of others."""
         self._conflict = ""
         self._conflict_reading = RefreshTask(self._show_conflicts)
+        self._is_deleted = False
         self._is_behind = False
         """Whether the node has a newer version of the zone than the table."""
         self._show()
@@ -194,9 +198,12 @@ class _ZonePage:
         try:
             fetched = await self._ctx.get(Zone, self._draft.name)
         except NotFound:
-            self._conflict = self._t("Another user has deleted this zone.")
+            self._is_deleted = True
             self._show_bar()
             return
+        if self._is_deleted:  # it was restored
+            self._is_deleted = False
+            self._show_bar()
         if fetched.revision < self._draft.revision or fetched.body == self._draft.zone:
             return  # the fetched zone is outdated or unchanged
         if differs_only_in_dynamic_records(self._draft.zone, fetched.body):  # those never conflict with the draft
@@ -279,7 +286,9 @@ class _ZonePage:
     def _show_bar(self) -> None:
         count = self._draft.changes
         summary = self._t("Changes in the draft: {count}", count=count) if count else ""
-        self._bar.show(DraftStatus(summary, self._conflict, has_changes=count > 0, is_outdated=bool(self._conflicts)))
+        conflict = self._t("Another user has deleted this zone.") if self._is_deleted else self._conflict
+        is_outdated = self._is_deleted or bool(self._conflicts)
+        self._bar.show(DraftStatus(summary, conflict, count > 0, is_outdated, may_keep_mine=not self._is_deleted))
 
     def _replace_draft(self, draft: ZoneDraft) -> None:
         self._show_draft(draft)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import partial
@@ -13,10 +14,10 @@ from trunkline.console.i18n import Translator
 from trunkline.console.page import PageContext
 from trunkline.console.parts.data_table import Cell, draw_row, draw_table
 from trunkline.console.parts.formatting import document_title, domain_list, shorten_list
-from trunkline.console.parts.markup import MarkupElement, icon, span
+from trunkline.console.parts.markup import MarkupElement, icon, join_markup, span
 from trunkline.console.parts.widgets import Text, dialog_buttons, dialog_result, titled_dialog
 from trunkline.console.previews.changes import draw_documents, draw_records
-from trunkline.console.previews.harm import as_previewed, draw_harm, guard_by_typing
+from trunkline.console.previews.harm import as_previewed, confirmation_of, draw_harm, guard_by_typing
 from trunkline.console.traffic import draw_changed_loads
 from trunkline.console.unsaved_input import SHOWN_WARNINGS
 from trunkline.documents.access_domain import AccessDomain
@@ -101,7 +102,7 @@ async def confirm_proposal(
             dialog.submit(reason_input.value)
 
         if plan.harm:
-            typed_input = guard_by_typing(t, plan.harm.confirmation, apply_button, apply)
+            typed_input = guard_by_typing(t, confirmation_of(plan.harm), apply_button, apply)
             typed_input.props(remove="autofocus")
             reason_input.on("keydown.enter", lambda: typed_input.run_method("focus"))
         else:
@@ -162,12 +163,15 @@ async def confirm_by_name(
         if plan is not None:
             _draw_changes(t, plan)
         _, button = dialog_buttons(dialog, t("Cancel"), action)
-        guard_by_typing(t, harm.confirmation if harm else name, button, lambda: dialog.submit(True))
+        guard_by_typing(t, confirmation_of(harm) if harm else name, button, lambda: dialog.submit(True))
     return bool(await dialog_result(dialog))
 
 
-async def confirm_deletion(t: Translator, name: str, plan: Plan, with_unused: Plan | None = None) -> Plan | None:
-    """Like `confirm_by_name`, and returns the confirmed plan. `with_unused` is offered if it deletes more."""
+async def confirm_deletion(
+    t: Translator, name: str, plan: Plan, with_unused: Plan | None = None, synonyms: Sequence[str] = ()
+) -> Plan | None:
+    """Like `confirm_by_name`, and returns the confirmed plan. `with_unused` is offered if it deletes more. `synonyms`
+    are accepted in place of `name`."""
     deleted = {(change.kind, change.key) for change in plan.documents}
     unused = [change for change in (with_unused or plan).documents if (change.kind, change.key) not in deleted]
     with titled_dialog(t("Delete {name}", name=name), "plan", role="alertdialog") as dialog:
@@ -181,7 +185,8 @@ async def confirm_deletion(t: Translator, name: str, plan: Plan, with_unused: Pl
             draw_left_out_count(t, len(unused) - MAX_UNUSED)
         _draw_changes(t, plan)
         _, button = dialog_buttons(dialog, t("Cancel"), t("Delete"))
-        guard_by_typing(t, plan.harm.confirmation if plan.harm else name, button, lambda: dialog.submit(True))
+        expected = confirmation_of(plan.harm) if plan.harm else name
+        guard_by_typing(t, expected, button, lambda: dialog.submit(True), synonyms if expected == name else ())
     if not await dialog_result(dialog):
         return None
     return with_unused if offer and offer.value else plan
@@ -282,4 +287,10 @@ def draw_answer_rows(
         after = answer_text(group.row, after=True, servers=servers, language=t.reason) or t("no records")
         domains = domain_list(t, group.access_domains)
         line = t.clients(group.row.line, group.row.regions)
-        draw_row(domains, line, Cell(before, "answer"), Cell(after, "answer"), t.sentence(group.row.reason))
+        draw_row(domains, line, _answer_cell(before), _answer_cell(after), t.sentence(group.row.reason))
+
+
+def _answer_cell(answer: str) -> Cell:
+    """Browsers break lines at hyphens, which are common in names. So each word is a block of its own."""
+    parts = (span(part, "word") if part.strip() else part for part in re.split(r"( |(?<=、))", answer))
+    return Cell(join_markup(*parts), "answer")

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Collection, Iterator
 from contextlib import contextmanager
 
 from nicegui import ui
@@ -31,19 +31,36 @@ def draw_harm(t: Translator, harm: Harm | None) -> None:
         MarkupElement("div", icon("error"), html_tag("div", {}, *parts), classes="harm").props("role=alert")
 
 
-def guard_by_typing(t: Translator, expected: str, button: ui.button, confirm: Callable[[], object]) -> ui.input:
-    """Draws an input in which the user must type `expected`, and returns the input.
+def _only_ends_orders(harm: Harm) -> bool:
+    return all(group.effect == "no_order" for group in harm.groups)
+
+
+def confirmation_of(harm: Harm) -> str:
+    """What the user types to confirm the harm. If it only ends the orders of others, that is one of their servers."""
+    if _only_ends_orders(harm):
+        servers = (name for group in harm.groups for name in dict(group.reason.parameters).get("names", ()))
+        return str(next(servers, harm.confirmation))
+    return harm.confirmation
+
+
+def guard_by_typing(
+    t: Translator, expected: str, button: ui.button, confirm: Callable[[], object], synonyms: Collection[str] = ()
+) -> ui.input:
+    """Draws an input in which the user must type `expected` or one of its `synonyms`, and returns the input.
 
     Only after the user has typed that text does a click on `button`, or Enter in the input, call `confirm`.
     """
     typed_input = ui.input(t("Type {name} to confirm", name=expected)).props("autofocus autocomplete=off")
 
+    def is_confirmation(typed: str) -> bool:
+        return any(confirms(typed, text) for text in (expected, *synonyms))
+
     def confirm_if_typed() -> None:
-        if confirms(typed_input.value, expected):
+        if is_confirmation(typed_input.value):
             confirm()
 
     button.props("color=negative").on_click(confirm_if_typed)
-    button.bind_enabled_from(typed_input, "value", backward=lambda typed: confirms(typed, expected))
+    button.bind_enabled_from(typed_input, "value", backward=is_confirmation)
     typed_input.on("keydown.enter", confirm_if_typed)
     button_row = next(button.ancestors())
     typed_input.classes("why").move(button_row, target_index=0)  # so that the input stays in view with the buttons
@@ -69,8 +86,10 @@ async def confirm_harm(t: Translator, harm: Harm | None, action: str) -> bool:
     if harm is None:
         return True
     title = t("Confirm the outage") if harm.count else t("Confirm the loss of settings")
+    if _only_ends_orders(harm):
+        title = t("Confirm the end of another user's order")
     with titled_dialog(title, "plan", role="alertdialog") as dialog:
         draw_harm(t, harm)
         _, button = dialog_buttons(dialog, t("Back"), action)
-        guard_by_typing(t, harm.confirmation, button, lambda: dialog.submit(True))
+        guard_by_typing(t, confirmation_of(harm), button, lambda: dialog.submit(True))
     return bool(await dialog_result(dialog))

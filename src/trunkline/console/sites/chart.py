@@ -7,6 +7,7 @@ import math
 from collections import defaultdict
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from functools import partial
+from itertools import count
 from typing import NamedTuple
 
 from trunkline.console.i18n import Translator
@@ -96,12 +97,19 @@ def site_mark(position: int, *, is_down: bool = False) -> Markup:
     return span(str(position + 1), f"site-mark {_colour(position)}" + (" down" if is_down else ""))
 
 
-def site_chart(t: Translator, site_map: SiteMap, down: Collection[str]) -> Markup:
+def site_positions(site_map: SiteMap, former: Mapping[str, int]) -> dict[str, int]:
+    """Each site's position among the numbers and colours. It keeps its `former` one while others come and go."""
+    sites = [row.site for row in site_map.sites]
+    taken = {former[site] for site in sites if site in former}
+    free = (position for position in count() if position not in taken)
+    return {site: former[site] if site in former else next(free) for site in sites}
+
+
+def site_chart(t: Translator, site_map: SiteMap, positions: Mapping[str, int], down: Collection[str]) -> Markup:
     """The world, or one divided country if all sites are there. The sites in `down` are struck through."""
     sites = [find_site(row.site) for row in site_map.sites]
     divided = divided_regions(site_map.regions)
     countries, frame = _frame_for(sites, divided)
-    positions = {row.site: position for position, row in enumerate(site_map.sites)}
     dots = []
     users = []
     for centre, rows in _rows_by_centre([row for row in site_map.regions if row.region not in divided]).items():
@@ -113,7 +121,7 @@ def site_chart(t: Translator, site_map: SiteMap, down: Collection[str]) -> Marku
         dots.append(html_tag("g", attributes, title, *_rings(frame, centre, given)))
         users.append(frame.point(centre))
     svg = html_tag("svg", {"viewBox": f"0 0 {WIDTH} {HEIGHT}"}, _land(frame), *dots)
-    pins = _pins(t, {name: frame.point(find_site(name)) for name in positions}, users, down)
+    pins = _pins(t, {name: frame.point(find_site(name)) for name in positions}, positions, users, down)
     label = t("Chart of who gets which site. The lists say the same.")
     return html_tag("div", {"class": "site-chart", "role": "img", "aria-label": label}, svg, *pins)
 
@@ -125,14 +133,18 @@ def _land(frame: Frame) -> Markup:
 
 
 def _pins(
-    t: Translator, points: Mapping[str, Point], users: Sequence[Point], down: Collection[str]
+    t: Translator,
+    points: Mapping[str, Point],
+    positions: Mapping[str, int],
+    users: Sequence[Point],
+    down: Collection[str],
 ) -> Iterator[Markup]:
     """The number of each site at its place. Its name is on a side where it covers no other site, and fewest users."""
     taken = list(points.values())
-    for position, (site, pin) in enumerate(points.items()):
+    for site, pin in points.items():
         x, y = pin
         title = site_name(t, site)
-        parts = [site_mark(position, is_down=site in down)]
+        parts = [site_mark(positions[site], is_down=site in down)]
         ends = [end for end in (x + NAME_WIDTH, x - NAME_WIDTH) if 0 < end < WIDTH and not _covered(taken, pin, end)]
         if ends:
             end = min(ends, key=partial(_covered, users, pin))

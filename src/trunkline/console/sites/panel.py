@@ -18,7 +18,7 @@ from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.state import NO_PAGE, UNKNOWN, UP, chip, state_of
 from trunkline.console.parts.widgets import Text, icon_button, named, on_page, title_row
 from trunkline.console.servers.dialogs import add_server, retire_site
-from trunkline.console.sites.chart import divided_regions, region_title, site_chart, site_mark
+from trunkline.console.sites.chart import divided_regions, region_title, site_chart, site_mark, site_positions
 from trunkline.errors import NotFound
 from trunkline.policies import find_policy
 from trunkline.results.diagnostics import SiteMap, SiteUsers
@@ -37,6 +37,7 @@ class SitePanel(RefreshTask):
         self._state = ConsoleState()
         self._domain: DomainStatus | None = None
         self._map = SiteMap()
+        self._positions: dict[str, int] = {}
         self._shown_for: object = None
         self._section = ui.element("section").classes("panel sites").set_visibility(False)
         self._assumed: ui.select | None = None
@@ -114,8 +115,9 @@ class SitePanel(RefreshTask):
         self._section.set_visibility(bool(sites))
         self._notes.show(*_notes(t, self._map, assumed, has_failed=assumed in unavailable))
         self._divide_button.set_visibility(bool(self._map.divide) and self._ctx.may_use("POST /line_table/divide"))
-        self._chart.show(site_chart(t, self._map, down))
-        self._rows.show({row.site: self._row(row, position, row.site in down) for position, row in enumerate(sites)})
+        self._positions = site_positions(self._map, self._positions)
+        self._chart.show(site_chart(t, self._map, self._positions, down))
+        self._rows.show({row.site: self._row(row, self._positions[row.site], row.site in down) for row in sites})
         self._regions.show(_all_regions(t, self._map))
 
     def _pools(self, site: SiteUsers) -> list[PoolStatus]:

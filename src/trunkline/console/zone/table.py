@@ -181,7 +181,13 @@ class RecordTable:
     """
 
     def __init__(
-        self, t: Translator, actions: RowActions, on_draw: Callable[[], None], *, may_write: Callable[[RecordRow], bool]
+        self,
+        t: Translator,
+        actions: RowActions,
+        on_draw: Callable[[], None],
+        *,
+        may_write: Callable[[RecordRow], bool],
+        search: str = "",
     ) -> None:
         self._t = t
         self._actions = actions
@@ -190,7 +196,7 @@ class RecordTable:
         self._draft: ZoneDraft | None = None
         self._access_domains: Collection[tuple[str, str]] = frozenset()
         self._views: dict[int, RecordRowView] = {}
-        self._search = search_input(t("Search records"), self._apply_search)
+        self._search = search_input(t("Search records"), self._apply_search, search)
         with ui.element("div").classes("scroll"), ui.element("table").classes("plain records"):
             with ui.element("thead"), ui.element("tr"):
                 for title in (t("Host"), t("Record type"), t("TTL"), t("Value")):
