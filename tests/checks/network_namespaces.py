@@ -2,14 +2,19 @@
 
 from __future__ import annotations
 
+import ctypes
 import os
 import subprocess
 import sys
+from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
 
 import pytest
 
 import trunkline
+
+CLONE_NEWNET = 0x4000_0000
 
 
 def run_in_network_namespace(prepare: str, program: str, *, raw: bool) -> str:
@@ -24,3 +29,18 @@ def run_in_network_namespace(prepare: str, program: str, *, raw: bool) -> str:
     if "unshare failed" in done.stderr:
         pytest.skip("a network namespace takes a privilege")
     return done.stdout + done.stderr
+
+
+@contextmanager
+def in_network_namespace(*addresses: str) -> Iterator[None]:
+    """During the block, this thread and the processes that it starts are in a new namespace with these addresses."""
+    libc = ctypes.CDLL(None)
+    with Path("/proc/thread-self/ns/net").open() as former:
+        if libc.unshare(CLONE_NEWNET):
+            pytest.skip("a network namespace takes a privilege")
+        try:
+            commands = ["link set lo up", *(f"address add {address}/32 dev lo" for address in addresses)]
+            subprocess.run(["ip", "-batch", "-"], input="\n".join(commands) + "\n", text=True, check=True)
+            yield
+        finally:
+            assert libc.setns(former.fileno(), CLONE_NEWNET) == 0

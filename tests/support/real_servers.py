@@ -39,11 +39,11 @@ def program(name: str) -> str:
 
 
 @contextmanager
-def running_server(command: Sequence[str], port: int, log: Path) -> Iterator[None]:
-    """A process that listens on this port of 127.0.0.1 during the block. Its output goes to `log`."""
+def running_server(command: Sequence[str], port: int, log: Path, address: str = "127.0.0.1") -> Iterator[None]:
+    """A process that listens on this port during the block. Its output goes to `log`."""
     with log.open("w") as output, subprocess.Popen(command, stdout=output, stderr=output) as process:
         try:
-            eventually(lambda: process.poll() is not None or _is_listening(port))
+            eventually(lambda: process.poll() is not None or _is_listening(address, port))
             assert process.poll() is None, log.read_text()
             yield
         finally:
@@ -51,10 +51,10 @@ def running_server(command: Sequence[str], port: int, log: Path) -> Iterator[Non
             process.wait(TIMEOUT)
 
 
-def _is_listening(port: int) -> bool:
+def _is_listening(address: str, port: int) -> bool:
     """Looks at the kernel's table, because a connection would appear in the server's log."""
-    local = f"{int.from_bytes(socket.inet_aton('127.0.0.1'), 'little'):08X}:{port:04X}"
-    return f"{local} 00000000:0000 0A" in Path("/proc/net/tcp").read_text()
+    local = f"{int.from_bytes(socket.inet_aton(address), 'little'):08X}:{port:04X}"
+    return f"{local} 00000000:0000 0A" in Path("/proc/thread-self/net/tcp").read_text()
 
 
 NGINX = """

@@ -61,7 +61,8 @@ _CODES = {
         different_lengths invalid_chunk_size no_port header_variable_missing header_variable_invalid no_transport
         may_not_ping no_descriptors no_descriptors_here no_buffers no_memory no_threads no_free_port no_free_udp_port
         no_address_family not_permitted no_route destination_denied reports_after_pause process_paused resolver_busy
-        resolver_silent resolver_failed reference_silent nothing_responds references_silent
+        resolver_silent resolver_failed reference_silent nothing_responds references_silent expected_service
+        host_blocked
     """,
 }
 

@@ -153,7 +153,11 @@ class ServerScenario(Scenario):
         """The TTL that was given, or else that of `within`, or else the default."""
         if self.within is None or "ttl" in self.model_fields_set:
             return self.ttl
-        return timing_within(self.within).ttl
+        return timing_within(self.within, self._tcp_port).ttl
+
+    @property
+    def _tcp_port(self) -> int | None:
+        return self.port if self.protocol == "tcp" else None
 
     @abstractmethod
     def pools(self) -> Iterable[PoolPlan]:
@@ -244,7 +248,7 @@ class ServerScenario(Scenario):
         given = self._given(*TIMING_FIELDS)
         if self.within is None:
             return given
-        return timing_within(self.within).monitor_fields(given)
+        return timing_within(self.within, self._tcp_port).monitor_fields(given)
 
     def _checked_host(self) -> str | None:
         """The name that the checks ask for. Without one, a server with virtual hosts answers for another site."""

@@ -13,6 +13,7 @@ from typing import Annotated, Any
 
 from pydantic import BeforeValidator
 
+from trunkline.documents.monitors.known_ports import GREETING_TIMEOUT, SERVICE_BY_PORT
 from trunkline.reasons.reason import Reason
 
 
@@ -46,6 +47,13 @@ TIMINGS: Mapping[int, Timing] = {
 }
 """The choices, by the seconds within which users have a working server."""
 
+GREETING_TIMINGS: Mapping[int, Timing] = {
+    **TIMINGS,
+    30: Timing(interval=7, timeout=7, evaluation_count=2, retry_interval=1, ttl=7),
+    90: Timing(interval=10, timeout=GREETING_TIMEOUT, evaluation_count=3, retry_interval=1, ttl=45),
+}
+"""The choices for a service that may delay its greeting. The fastest has no time for that."""
+
 USUAL_CHOICE = 30
 """The choice that forms start with."""
 
@@ -57,9 +65,11 @@ _DURATION = re.compile(
 )
 
 
-def timing_within(seconds: float) -> Timing:
+def timing_within(seconds: float, tcp_port: int | None = None) -> Timing:
     """The slowest choice, and so the cheapest, that takes at most that long."""
-    return TIMINGS[max(choice for choice in TIMINGS if choice <= seconds)]
+    service = SERVICE_BY_PORT.get(tcp_port)
+    timings = GREETING_TIMINGS if service and service.delays_greeting else TIMINGS
+    return timings[max(choice for choice in timings if choice <= seconds)]
 
 
 def read_within(given: Any) -> float:

@@ -16,7 +16,7 @@ from trunkline.errors import DocumentError, Problem
 from trunkline.reasons.reason import reason_of
 from trunkline.scenarios.check_url import USUAL_PORTS, advised_check
 from trunkline.scenarios.notes import price
-from trunkline.scenarios.within import TIMINGS, USUAL_CHOICE, Timing
+from trunkline.scenarios.within import TIMINGS, USUAL_CHOICE, Timing, timing_within
 
 WEB = "web"
 PROTOCOLS = {WEB: "HTTP(S)", "tcp": "TCP", "ping": "Ping"}
@@ -32,6 +32,7 @@ class CheckInputs:
         self._model: dict[str, Json] = {"protocol": "https"}
         """The fields of the check to suggest."""
         self.within = USUAL_CHOICE
+        self._prices: dict[int, Text] = {}
         with ui.element("div") as self.box:
             Text("h2", t("Health check"))
             with ui.element("div").classes("form-fields"):
@@ -59,11 +60,18 @@ class CheckInputs:
             control.on_value_change(changed)
 
     def _draw_choice(self, seconds: int) -> ui.element:
-        timing = TIMINGS[seconds]
         with ui.element("button").classes("preset").props("type=button") as button:
             Text("strong", self._t("{seconds} s", seconds=seconds))
-            Text("span", self._t.reason(price(timing.interval, timing.timeout, timing.ttl)), "quiet")
+            self._prices[seconds] = Text("span", self._price(seconds), "quiet")
         return button.on("click", lambda: self._choose(seconds), args=[])
+
+    def _price(self, seconds: int) -> str:
+        timing = self._timing_within(seconds)
+        return self._t.reason(price(timing.interval, timing.timeout, timing.ttl))
+
+    def _timing_within(self, seconds: int) -> Timing:
+        port = read_number(self._port.value) if self._protocol.value == "tcp" else None
+        return timing_within(seconds, port if isinstance(port, int) else None)
 
     def _choose(self, seconds: int) -> None:
         self.within = seconds
@@ -77,7 +85,7 @@ class CheckInputs:
     @property
     def timing(self) -> Timing:
         """The values of the choice."""
-        return TIMINGS[self.within]
+        return self._timing_within(self.within)
 
     @property
     def host(self) -> str:
@@ -131,6 +139,8 @@ class CheckInputs:
         self._trust.set_visibility(protocol == WEB and not is_plain)
         self._authority.set_visibility(self._trust.visible and self._trust.value == "private")
         self._speed.set_visibility(has_failover and bool(protocol))
+        for seconds, text in self._prices.items():
+            text.set_text(self._price(seconds))
 
     def monitor_fields(self) -> dict[str, Json]:
         """The fields of the monitor; empty if the user wants none. Raises DocumentError."""

@@ -11,6 +11,7 @@ from trunkline.documents.monitors.dns import DnsMonitor
 from trunkline.documents.monitors.grpc import GrpcMonitor
 from trunkline.documents.monitors.http import HttpsMonitor, WebMonitor
 from trunkline.documents.monitors.monitor import Monitor
+from trunkline.documents.monitors.payload import NO_BYTES
 from trunkline.documents.monitors.ping import PingMonitor
 from trunkline.documents.monitors.requests import UdpRequest
 from trunkline.documents.monitors.tcp import TcpMonitor
@@ -35,7 +36,9 @@ def only_connecting(monitor: Monitor) -> Monitor:
     """A check that sends nothing, but may see the certificate. Raises CannotProbe for UDP, which has no connections."""
     if isinstance(monitor.request(0), UdpRequest):
         raise CannotProbe(Reason("trial_credentials", monitor=monitor.name))
-    connecting = TcpMonitor(name=monitor.name, protocol="tcp", timeout=monitor.timeout, ip_version=monitor.ip_version)
+    connecting = TcpMonitor(
+        name=monitor.name, protocol="tcp", send=NO_BYTES, timeout=monitor.timeout, ip_version=monitor.ip_version
+    )
     match monitor:
         case TcpMonitor(tls=True, client_key=None):
             name = monitor.tls_name
@@ -71,4 +74,9 @@ def _may_follow(request: Request, running: Request) -> bool:
 
 
 def _agree(new: Monitor, old: Monitor, *fields: str) -> bool:
-    return all(getattr(new, field, None) == getattr(old, field, None) for field in fields)
+    return all(_value(new, field) == _value(old, field) for field in fields)
+
+
+def _value(monitor: Monitor, field: str) -> object:
+    value = getattr(monitor, field, None)
+    return "" if (field, value) == ("send", NO_BYTES) else value

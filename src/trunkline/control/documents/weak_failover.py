@@ -38,7 +38,7 @@ def warn_of_weak_failover(config: Config, changes: Collection[DocumentChange]) -
                 warnings.append(FieldProblem("expect", Reason("silence_passes")))
             case TlsMonitor() if excludes_clients(document.client_certificate):
                 warnings.append(FieldProblem("client_certificate", Reason("certificate_not_for_clients")))
-            case TcpMonitor() if document.client_certificate and not document.needs_reply:
+            case TcpMonitor() if document.client_certificate and not document.at_port(document.port).needs_reply:
                 warnings.append(FieldProblem("client_certificate", Reason("refused_certificate_passes")))
             case Address() if document.mode == "auto" and _checked_host_names(document):
                 warnings += _only_host_name(all_host_names())

@@ -94,7 +94,7 @@ class Monitor(TeamObject):
     def check_key(self) -> str:
         """A key that is equal for two monitors if they send the same request and evaluate the reply in the same way,
         whatever their names, intervals and locations."""
-        return self.model_dump_json(exclude=_SCHEDULING_FIELDS, exclude_defaults=True)
+        return self.at_port(None).model_dump_json(exclude=_SCHEDULING_FIELDS, exclude_defaults=True)
 
     @property
     def retry_pause(self) -> float | None:
@@ -120,6 +120,10 @@ class Monitor(TeamObject):
         """The port to check, given the port in the address's reference to this monitor. None if the protocol has no
         ports."""
         return None
+
+    def at_port(self, port: int | None) -> Self:
+        """The monitor as it runs on this port, with the fields that follow from the port."""
+        return self
 
     def problems(self) -> FieldProblems:
         """Problems that are refused in new and changed monitors only.

@@ -33,6 +33,9 @@ def _check_payload(value: str) -> str:
 
 HEX = "hex:"
 
+NO_BYTES = HEX
+"""An empty payload that a user has chosen. An empty text leaves the choice to the monitor."""
+
 Payload = Annotated[str, StringConstraints(strip_whitespace=False), AfterValidator(_check_payload)]
 """Text, including line ends, or `hex:` with pairs of digits."""
 
@@ -55,7 +58,7 @@ def _redact_payload(value: Any) -> Any:
     return HIDDEN if isinstance(value, str) and is_secret_payload(value) else value
 
 
-SECRET_BY_PAYLOAD = Secrecy(_redact_payload, is_quoted=True)
+SECRET_BY_PAYLOAD = Secrecy(_redact_payload, is_withheld=lambda value: value not in ("", NO_BYTES), is_quoted=True)
 
 
 def quoted(text: str) -> str:

@@ -7,6 +7,7 @@ from typing import Any
 
 from trunkline.documents.monitors.http import WebMonitor
 from trunkline.documents.monitors.monitor import Monitor, PortMonitor
+from trunkline.documents.monitors.payload import NO_BYTES
 from trunkline.documents.monitors.tls import TLS_FIELDS
 
 
@@ -20,6 +21,8 @@ def fields_for_protocol(monitor: Monitor, patch: Mapping[str, Any]) -> tuple[dic
     if isinstance(monitor, WebMonitor) != issubclass(model, WebMonitor):
         usable -= {"pattern", "absent_pattern"}  # a pattern for a page does not suit a greeting
     settings = monitor.model_dump(exclude_defaults=True)
+    if settings.get("send") == NO_BYTES:  # it says something only to a tcp monitor
+        del settings["send"]
     kept = {name: fields[name] for name in settings if name in usable}
     if "tls" in usable and kept.keys() & {"verify", *TLS_FIELDS}:
         kept["tls"] = True

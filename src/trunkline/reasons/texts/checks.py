@@ -54,6 +54,11 @@ TEXTS = {
     "expected_match": Text("a match for the pattern {pattern}", "匹配正则表达式 {pattern}"),
     "expected_no_match": Text("no match for the pattern {pattern}", "不匹配正则表达式 {pattern}"),
     "expected_reply": Text("any reply", "任意回复"),
+    "expected_service": Text("the reply of a working {service} server", "{service} 服务器正常时的回复"),
+    "host_blocked": Text(
+        "the server has blocked this location: {received} | flush its host cache, and create the user trunkline there",
+        "服务器已封禁此探测点：{received} | 请清空其主机缓存，并在该服务器上创建用户 trunkline",
+    ),
     "packets_back": Text(
         "{received} of {sent} packets came back, in {milliseconds} ms on average",
         "{sent} 个数据包返回 {received} 个，平均 {milliseconds} ms",
