@@ -131,3 +131,30 @@ def test_a_new_outlook_needs_evaluation_count_results(checks, reported):
         assert CheckReport.model_validate(sent).report("here", now, 60).outlook is outlooks.get(expected), now
         (after_restart,) = previous_tallies({"reports": [sent]}, now).values()
         assert after_restart.outlook is outlooks.get(expected)
+
+
+@pytest.mark.parametrize(
+    ("history", "outlook"),
+    [
+        ([426], WORKS),
+        ([404, 502, 404], WORKS),
+        ([400, 502], ERROR),
+        ([200, 404], ERROR),
+        ([200, 502, 404], ERROR),
+        ([200, {"interval": 5}, 404], ERROR),
+        ([200, {"path": "/socket"}, 426], WORKS),
+    ],
+)
+async def test_a_4xx_probably_works_if_the_check_has_never_passed(history, outlook):
+    """A step is the status of a response, or a change of the monitor."""
+    fields = {"protocol": "http", "host": HOST, "status_threshold": 400}
+    monitor = given.monitor(**fields)
+    state = CheckState(Task("a", "web", 80), "127.0.0.1")
+    for now, step in enumerate(history, 1):
+        if isinstance(step, dict):
+            state.note_new_monitor(monitor, given.monitor(**fields, **step))
+            continue
+        async with serve(responding(f"{step} Status")) as port:
+            seen = await NetworkProber().check(monitor, "127.0.0.1", port)
+        state.count(unpacked(packed(Outcome(seen))).observation, Rules(evaluation_count=1), now)
+    assert state.tally.outlook is outlook

@@ -80,6 +80,7 @@ def test_packing_keeps_all_fields_of_an_outcome() -> None:
         cost=CheckCost(1, 2, 3, True),
         is_empty=True,
         seen_outlook=Outlook.LATE,
+        is_client_error=True,
     )
     unset = [field.name for field in fields(seen) if getattr(seen, field.name) == field.default]
     assert unset == ["has_references"], "which the parent adds"

@@ -71,11 +71,19 @@ class Observation:
     """Whether an HTTP response has the Content-Length 0."""
     seen_outlook: Outlook | None = field(default=None, compare=False)
     """For a failure of which the check knows more than the kind of its reason."""
+    is_client_error: bool = field(default=False, compare=False)
+    """Whether the check has failed only by a 4xx status."""
 
     @property
     def outlook(self) -> Outlook:
         """What users can expect, if the check has failed."""
         return self.seen_outlook or Outlook.of_kind(self.reason)
+
+    @property
+    def outlook_if_usual(self) -> Outlook:
+        """The outlook of a check that has never passed. Its 4xx may be how the working server responds to this page,
+        as a WebSocket server does."""
+        return Outlook.PROBABLY_WORKS if self.is_client_error else self.outlook
 
     @property
     def detail(self) -> str:

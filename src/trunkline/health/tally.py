@@ -59,6 +59,8 @@ class Tally:
     """For a task that is down: what its failures have shown."""
     last_outlooks: tuple[Outlook, ...] = field(default=(), compare=False)
     """Those of the last `evaluation_count` checks since one has passed."""
+    has_passed: bool = field(default=False, compare=False)
+    """Whether a check has passed since the request last changed."""
 
     def add(self, observation: Observation, rules: Rules, at: float) -> Tally:
         """The tally after one more check.
@@ -74,8 +76,9 @@ class Tally:
         steadiness = self.steadiness.after_pass(at)
         reason = delay or observation.reason
         outlook = self.outlook if delay else None
+        has_references = observation.has_references
         return Tally(
-            state, 0, since, reason, successes, good_since, at, steadiness, observation.has_references, outlook
+            state, 0, since, reason, successes, good_since, at, steadiness, has_references, outlook, has_passed=True
         )
 
     def with_outlook(self, seen: Outlook, rules: Rules) -> Tally:
@@ -116,8 +119,9 @@ class Tally:
             has_references=observation.has_references,
             outlook=self.outlook,
             last_outlooks=self.last_outlooks,
+            has_passed=self.has_passed,
         )
-        return failed.with_outlook(observation.outlook, rules)
+        return failed.with_outlook(observation.outlook if self.has_passed else observation.outlook_if_usual, rules)
 
     def _success_streak(self, rules: Rules, at: float) -> tuple[int, float]:
         """The number of successes in a row, including the new success, and the time of the first.

@@ -48,15 +48,19 @@ def packed(outcome: Outcome) -> tuple[Any, ...]:
         cost,
         seen.is_empty,
         seen.seen_outlook,
+        seen.is_client_error,
         *rest,
     )
 
 
 def unpacked(values: tuple[Any, ...]) -> Outcome:
-    ok, code, parameters, latency, load, cost, is_empty, outlook, *rest = values
+    ok, code, parameters, latency, load, cost, is_empty, outlook, is_client_error, *rest = values
     reason = Reason(code, **dict(parameters))
     cost = cost and CheckCost(*cost)
-    return Outcome(Observation(ok, reason, latency, load, cost=cost, is_empty=is_empty, seen_outlook=outlook), *rest)
+    seen = Observation(
+        ok, reason, latency, load, cost=cost, is_empty=is_empty, seen_outlook=outlook, is_client_error=is_client_error
+    )
+    return Outcome(seen, *rest)
 
 
 class Channel(asyncio.Protocol):

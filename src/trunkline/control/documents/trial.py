@@ -254,7 +254,7 @@ class Trial:
             raise CannotProbe(Reason("http_rate_limited"))
         if response.status in REDIRECTS and sent != monitor:
             raise CannotProbe(Reason("trial_redirected"))
-        return response._replace(outlook=observation.seen_outlook)
+        return response._replace(outlook=None if observation.ok else observation.outlook_if_usual)
 
 
 def _find_pages(comparisons: Sequence[Comparison]) -> list[Page]:
