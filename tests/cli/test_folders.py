@@ -31,6 +31,7 @@ ZONE = "$TTL 60\n@ SOA ns.example.org. hostmaster 1 3600 600 86400 60\n@ NS ns.e
         ({".prettierrc.json": '{"overrides": [{"files": "*"}]}', ".b.yml": "teams: [{name: a}]\nlabels: []"}, [], ""),
         ({"README.md": f"# Zones\n{ZONE}", "test.sh": "#!/bin/sh\ndig a.test SOA +short"}, [], ""),
         ({"a.txt": "; a dump\n\na.test. 60 IN SOA a. b. 1 2 3 4 5"}, [], "does not end in .zone: a.txt"),
+        ({"gtm.yaml.txt": POOL, "ci.yml.txt": "stages: [a]", "notes.txt": POOL}, [], "in .txt: gtm.yaml.txt ("),
         ({"a.zone": ZONE, "a.zone.bak": ZONE, "._a.zone": "", ".#a.zone": Path("lock")}, ["a"], ""),
         ({"a.test.ZONE": ZONE, "a.test.ZONE.BAK": ZONE, ".OLD.YAML": POOL}, ["a.test"], "hidden: .OLD.YAML"),
     ],

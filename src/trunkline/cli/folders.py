@@ -22,6 +22,9 @@ from trunkline.reasons.reason import text
 ZONE_SUFFIX = ".zone"
 SUFFIXES = (".yaml", ".yml", ".json", ZONE_SUFFIX)
 
+TEXT_SUFFIX = ".txt"
+"""Notepad may add it to the name that a user has typed."""
+
 MAX_LISTED_FILES = 5
 """A warning lists at most this many ignored files."""
 
@@ -109,9 +112,11 @@ class _Folder:
         """Warns of what may be configuration, but is not among the real paths that are read."""
         yield from self._failures
         misnamed = list(filter(_is_misnamed_zone, self.files))
+        saved_as_text = list(filter(_is_saved_as_text, self.files))
         hidden = list(filter(_is_configuration, self._hidden))
         for files, cause, remedy in (
             (misnamed, f"the name does not end in {ZONE_SUFFIX}", "rename zone files, or move them away"),
+            (saved_as_text, f"the name ends in {TEXT_SUFFIX}", "remove that ending, or move the file away"),
             (
                 hidden,
                 "the file or its folder is hidden",
@@ -145,8 +150,13 @@ def _is_misnamed_zone(path: Path) -> bool:
     return bool(_ZONE_START.match(content) and _SOA.search(content))
 
 
+def _is_saved_as_text(path: Path) -> bool:
+    """Whether this is a file with objects, such as gtm.yaml.txt."""
+    return suffix_of(path) == TEXT_SUFFIX and suffix_of(path.with_suffix("")) in SUFFIXES and _is_configuration(path)
+
+
 def _is_configuration(path: Path) -> bool:
-    """Whether a hidden file may have objects. One that cannot be opened may."""
+    """Whether an ignored file may have objects. One that cannot be opened may."""
     try:
         if not path.is_file() or path.name.startswith("._"):  # an editor's lock, or attributes from macOS
             return False
