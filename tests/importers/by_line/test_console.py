@@ -135,6 +135,9 @@ def test_a_table_without_a_column_for_weights_may_have_lost_them(source):
         (f"Host,Type,Value,Value\nwww,A,{ONE},{TWO}\n", WWW, "column 4 (Value)"),
         (f"Host,Type,Value\nwww,A,{ONE},more\n", WWW, "column 4 'more'"),
         (f"Host,Type,Value\nwww,A,{ONE}\n,A,{TWO}\n", "a.csv, row 3", "it has no host"),
+        (f"Host,Type,Value\nwww,A,{ONE}\n#NAME?,A,{TWO}\n", "a.csv, row 3", "changed its host to #NAME?"),
+        (f"Host,Type,Value\nwww,A,{ONE}\n'@,A,{TWO}\n", "a.csv, row 3", "changed its host to '@"),
+        (f"Host,Type,Value\nwww,A,{ONE}\nid,TXT,2.02701E+20\n", "a.csv, row 3", "changed its value to 2.02701E+20"),
         (f"a,A,{TWO}\nHost,Type,Value\nwww,A,{ONE}\n", "a.csv, row 1", "above the headings"),
     ],
 )

@@ -55,6 +55,13 @@ _IGNORED_IN_HEADINGS = re.compile(r"\(.*\)|[\s*_-]")
 _DURATION = re.compile(rf"([0-9]{{1,9}})\s*({'|'.join(SECONDS_IN)})s?", re.IGNORECASE)
 _FORMATTED_NUMBER = re.compile(r"([0-9]+(?:[.,\s][0-9]{3})*)(?:[.,]00?)?")
 """Matches a whole number as spreadsheet programs may show it, such as 86,400 or 600.0."""
+_FORMULA_ERROR = r"#(NAME\?|VALUE!|REF!|DIV/0!|NUM!|NULL!|N/A)"
+_ROUNDED_NUMBER = r"[0-9]([.,][0-9]+)?E\+[0-9]{2,3}"
+_REWRITTEN = {
+    "Host": re.compile(rf"{_FORMULA_ERROR}|{_ROUNDED_NUMBER}|'.*"),
+    "Value": re.compile(rf"{_FORMULA_ERROR}|{_ROUNDED_NUMBER}"),
+}
+"""By field, what a spreadsheet program makes of a cell. An apostrophe keeps it from taking @ for a formula."""
 _ZONE = re.compile(r"(?:[^\W_]+(?:-+[^\W_]+)*\.)+(?:[^\W\d_]{2,}|xn--[a-z0-9-]+)")
 """Matches a domain name in any script, with at least two labels."""
 
@@ -177,6 +184,10 @@ def _record(row: dict[str, str], reader: RecordReader) -> dict[str, str]:
     """The cells of a row with the names and values that the provider's API has."""
     if "Host" not in row:
         raise Unusable("it has no host", "write @ for the zone itself")
+    for field, rewritten in _REWRITTEN.items():
+        if rewritten.fullmatch(row.get(field, "")):
+            cause = f"a spreadsheet program has changed its {field.lower()} to {row[field]}"
+            raise Unusable(cause, "import the export as it was downloaded, or correct this cell")
     record = dict(row)
     for field in ("TTL", "Weight", "Priority"):
         if number := _FORMATTED_NUMBER.fullmatch(row.get(field, "")):
