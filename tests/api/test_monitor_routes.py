@@ -26,3 +26,9 @@ def test_a_field_of_another_protocol_is_refused(http: httpx.Client) -> None:
     refused = http.put("/v1/monitors/a", json={"name": "a", "protocol": "tcp", "path": "/"})
     assert refused.status_code == 422
     assert "tcp has no path; only http and https have it" in refused.text
+
+
+def test_a_patch_with_status_codes_replaces_the_threshold(http: httpx.Client) -> None:
+    http.put("/v1/monitors/a", json={"name": "a", "protocol": "http", "status_threshold": 400}).raise_for_status()
+    http.patch("/v1/monitors/a", json={"status_codes": [426]}).raise_for_status()
+    assert "status_codes replaces status_threshold" in http.patch("/v1/monitors/a", json={"status_threshold": 400}).text

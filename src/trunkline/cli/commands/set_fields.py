@@ -19,7 +19,7 @@ from trunkline.cli.options import AllNodes, DryRun, Reason
 from trunkline.cli.servers import single_key
 from trunkline.cli.session import Session
 from trunkline.client import Client, Fetched, Json
-from trunkline.documents.editing.merge_patch import merge_patch
+from trunkline.documents.editing.merge_patch import merge_monitor_patch
 from trunkline.errors import DocumentError
 
 YAML_STARTS = ("[", "{", '"', "'")
@@ -77,7 +77,7 @@ def set_fields(
         write = partial(client.edit_many, edit)
     elif kind == "monitor" and (matching := _matching_monitors(client, name)):
         _require_common_fields(patch, matching.body)
-        sections = {"monitors": [merge_patch(monitor, patch) for monitor in matching.body]}
+        sections = {"monitors": [merge_monitor_patch(monitor, patch) for monitor in matching.body]}
         client.act_by_hand()
         make_plan = partial(client.plan, sections)
         write = partial(client.apply, sections, expected=matching.revision)

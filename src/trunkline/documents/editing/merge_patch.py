@@ -6,6 +6,15 @@ from collections.abc import Mapping
 from typing import Any
 
 
+def merge_monitor_patch(monitor: Mapping[str, Any], patch: Mapping[str, Any]) -> Any:
+    """Like `merge_patch`, with the rules of two fields."""
+    replaced = {"status_threshold": None} if patch.get("status_codes") else {}
+    merged = merge_patch(monitor, {**replaced, **patch})
+    if "retry_interval" in patch:
+        merged["retry_interval"] = patch["retry_interval"]  # null is a value here, and not the default
+    return merged
+
+
 def merge_patch(target: Any, patch: Any) -> Any:
     """Applies a JSON merge patch (RFC 7396): null deletes a field, objects are merged, and all other values replace the
     old value. `target` is not changed."""
