@@ -47,7 +47,7 @@ CASES: dict[str, tuple[Document, Document, list[str]]] = {
     "a long text": (address("a"), address("a", remark="x" * 200), [f"remark none → {'x' * 120}…"]),
     "one of two headers": (monitor(protocol="http", headers={"Accept": "*/*", "X-Check": "1"}),
      monitor(protocol="http", headers={"Accept": "*/*", "X-Check": "2"}), ["headers.X-Check 1 → 2"]),
-    "another protocol": (monitor(), monitor(protocol="ping"),
+    "another protocol": (monitor(send=""), monitor(protocol="ping"),
      ["protocol tcp → ping", "packets none → 4", "loss_rate none → 100"]),
     "a long list": (line(*TENS), line(*TENS[1:], "192.0.2.0/24"), ["networks + 192.0.2.0/24; - 10.0.0.0/16"]),
     "a record set": (zone("example.com", WWW),
@@ -67,7 +67,7 @@ CASES: dict[str, tuple[Document, Document, list[str]]] = {
      ["send changed (hidden)", r"quit none → QUIT\r\n"]),
     "wrong quotes": (monitor(send="PING\r\n"), monitor(send=r"PING\r\n"), [r'send "PING\r\n" → "PING\\r\\n"']),
     "a space": (monitor(send="PING"), monitor(send="PING "), ['send "PING" → "PING "']),
-    "the word none": (monitor(), monitor(send="none"), ['send "" → "none"']),
+    "the word none": (monitor(send=""), monitor(send="none"), ['send "" → "none"']),
     "a late difference": (monitor(send="a" * 200 + "1"), monitor(send="a" * 200 + "2"),
      [f'send …{"a" * 20}1" → …{"a" * 20}2"']),
 }  # fmt: skip
