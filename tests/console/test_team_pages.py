@@ -116,6 +116,10 @@ def test_a_team_is_offered_what_it_owns(
 
     console.go(page, "/contacts")
     page.get_by_label(t("URL"), exact=True).fill("json://127.0.0.1:9/")
+    admin.apply({"contact_groups": [{"name": "shared", "channels": [{"url": "json://127.0.0.1:9/"}]}]})
+    page.get_by_label(t("Name"), exact=True).fill("shared")
+    button(page, t("Save contact")).click()
+    expect(page.locator(".q-field--error")).to_contain_text(t("The name {name} is already in use.", name="shared"))
     page.get_by_label(t("Name"), exact=True).fill("on-call")
     button(page, t("Save contact")).click()
     expect(page.get_by_role("row").filter(has_text="on-call")).to_contain_text(t("team {team}", team="shop"))

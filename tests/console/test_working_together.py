@@ -16,11 +16,13 @@ from playwright.sync_api import Page, expect
 from tests.console.conftest import Open
 from tests.console.console_server import TutorialConsole
 from tests.console.steps import CANVAS, agree, choose, plan
+from tests.console.translated_steps import choose_scenario, create, field
 from tests.support.given import address, domain, monitor, pool
 from tests.support.processes import CLIENTS, UNICOM
 from tests.support.waiting import eventually
 from trunkline.client import Client
 from trunkline.client.harm import accepting_harm
+from trunkline.console.i18n import Translator
 from trunkline.documents.pool import Override
 from trunkline.documents.silence import Silence
 
@@ -187,6 +189,23 @@ def test_a_token_that_was_created_again_is_not_revoked(open_page: Open, admin: C
         expect(page.get_by_text("Another user changed this")).to_be_visible()
     finally:
         admin.revoke_token("rotated")  # this fails if the page has revoked it
+
+
+def test_a_new_access_domain_is_created_only_as_previewed(open_page: Open, admin: Client) -> None:
+    page = open_page("/domains/new")
+    choose_scenario(page, Translator(), "Active-standby failover")
+    field(page, "Domain name").fill("new.example.com")
+    for number, addresses in enumerate(
+        page.get_by_role("textbox", name=re.compile("^(Primary|Standby) addresses")).all(), 1
+    ):
+        addresses.fill(f"127.0.9.{number}")
+    pool_name = page.locator(".new-objects tbody th").first
+    expect(page.locator(".new-objects")).to_contain_text("127.0.9.2")
+    admin.put(pool(pool_name.inner_text(), ["server-unicom"]))
+    press(page, "Create")
+    expect(page.get_by_text("The preview has changed")).to_be_visible()
+    assert len(admin.list("access_domain").body) == 1
+    create(page, Translator())
 
 
 NEW_OBJECTS = [

@@ -16,7 +16,7 @@ from trunkline.console.previews.confirm import Proposal, confirm_proposals
 from trunkline.console.previews.harm import confirm_harm
 from trunkline.documents.editing.differences import body_changes
 from trunkline.documents.field_change import FieldChange
-from trunkline.errors import Conflict, DocumentError
+from trunkline.errors import Conflict, DocumentError, Forbidden
 from trunkline.reasons.reason import Reason
 from trunkline.results.documents import ApplyResult
 
@@ -37,7 +37,12 @@ class DraftConflict(Conflict):
 
 async def plan_draft(ctx: PageContext, draft: Draft) -> Proposal:
     """Merges the draft with what others have written, and plans it. Raises DraftConflict and other TrunklineErrors."""
-    state = await ctx.read_documents(draft.changes)
+    try:
+        state = await ctx.read_documents(draft.changes)
+    except Forbidden:  # the node says that only of a document that exists
+        if [change.before for change in draft.changes.values()] == [None]:
+            raise name_in_use(ctx.t, *draft.changes) from None
+        raise
     for _ in range(MAX_ATTEMPTS):
         if taken := draft.taken_names(state):
             raise name_in_use(ctx.t, taken[0])

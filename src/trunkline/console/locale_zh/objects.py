@@ -341,4 +341,5 @@ WORDS = {
     "No lines found.": "没有找到线路。",
     "No custom lines yet.": "还没有自定义线路。",
     "This changes other answers than the preview had shown. Check it, and press Drain again.": "受影响的应答与之前的预览不同。请核对后再次点击“摘除”。",
+    "The preview has changed in the meantime. Check it, and press Create again.": "预览在此期间已有变化。请核对后再次点击“创建”。",
 }

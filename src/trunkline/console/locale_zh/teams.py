@@ -19,7 +19,5 @@ WORDS = {
     "Those that its monitors and contacts may use, one per line.": "该团队的监控和联系人可以使用的变量，每行一个。",
     "Without a team, only the role limits the token.": "不选团队时，令牌只受角色限制。",
     "You can change only the domain names and objects of your teams.": "你只能修改所属团队的域名和对象。",
-    "{name} is saved. Choose it under Alerts in the form of an access domain.": (
-        "{name} 已保存。请在接入域名表单的“告警”中选择该联系人。"
-    ),
+    "{name} now receives the alerts of its team.": "{name} 现在会接收其团队的告警。",
 }

@@ -21,7 +21,7 @@ from trunkline.console.new_domain.pictures import picture_of
 from trunkline.console.new_domain.scenario_inputs import TEXTS, ScenarioInputs
 from trunkline.console.page import PageContext
 from trunkline.console.parts.data_table import Cell, draw_row, draw_table
-from trunkline.console.parts.fields import Fields
+from trunkline.console.parts.fields import Fields, field_error
 from trunkline.console.parts.formatting import document_title, site_name
 from trunkline.console.parts.markup import MarkupElement
 from trunkline.console.parts.price import draw_price
@@ -63,6 +63,9 @@ class NewDomainForm:
         self._keeps_check = False  # IPv6 that is added to a name gets the check of its IPv4
         self._shows_errors = False  # errors appear only after an attempt to create
         self._creating = asyncio.Lock()
+        self._input_count = 0
+        self._shown: dict[int, Draft] = {}
+        """The draft of the last preview, by the `_input_count` for which it was made."""
         self._refresh = RefreshTask(self._update_after_pause)
         with panel(t("Scenario")), named(ui.element("div"), t("Scenario")).classes("presets").props("role=group"):
             self._buttons = {code: self._draw_scenario(code) for code in TEXTS}
@@ -105,6 +108,7 @@ class NewDomainForm:
         self._show_applicable()
 
     def _show_applicable(self) -> None:
+        self._input_count += 1
         self._own_pools.values["type"] = self._names.type.value
         needs_check = self._own_pools.unmonitored_addresses() if self._scenario == EMPTY else not self._keeps_check
         self._check.box.set_visibility(bool(needs_check))
@@ -156,6 +160,7 @@ class NewDomainForm:
 
     async def _preview(self) -> Draft | None:
         """Shows what would be created, or the errors. Returns the draft, unless it has errors."""
+        input_count = self._input_count
         try:
             with without_trial():  # the last step has the trial
                 draft = await self._accepted_draft()
@@ -166,6 +171,7 @@ class NewDomainForm:
                 self._show_error(error)
             return None
         self._clear_errors()
+        self._shown = {input_count: draft}
         with self._summary.clear():
             self._draw_summary(draft, draft.applied_to(state))
         return draft
@@ -222,7 +228,12 @@ class NewDomainForm:
             self._shows_errors = True
             if self._scenario == EMPTY and not await self._own_pools.controls.finish():
                 return
-            if draft := await self._preview():
+            shown = self._shown.get(self._input_count)
+            draft = await self._preview()
+            if draft and shown and draft != shown:
+                text = self._t("The preview has changed in the meantime. Check it, and press Create again.")
+                self._show_error(field_error("", text))
+            elif draft:
                 reason = self._t("new access domain, created in the console")
                 try:
                     if not await write_draft(self._ctx, draft, reason, self._t("Create")):

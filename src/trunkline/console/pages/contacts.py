@@ -148,9 +148,7 @@ class ContactForm:
             control.set_value("")
         self._show_inputs()
         if group.get("team"):
-            text = self._t(
-                "{name} is saved. Choose it under Alerts in the form of an access domain.", name=group["name"]
-            )
+            text = self._t("{name} now receives the alerts of its team.", name=group["name"])
         else:
             text = self._t("{name} now receives alerts.", name=group["name"])
         ui.notify(text, type="positive")
