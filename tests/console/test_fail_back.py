@@ -24,6 +24,9 @@ def test_a_button_on_home_fails_back(open_page: Open, console: TutorialConsole, 
     expect(card.locator("h3")).to_contain_text("Telecom")
     button(page, t("Fail back {name} …", name=NAME)).click()
     expect(page.get_by_role("dialog")).to_contain_text(MOBILE)
+    expect(page.get_by_role("dialog")).not_to_contain_text(
+        t("Nothing changes: the node already has this configuration.")
+    )
     agree(page, t)
     expect(card).to_have_count(0)
     eventually(lambda: node.ask("198.51.100.1", NAME) == {MOBILE})

@@ -154,6 +154,12 @@ def test_the_machine_stays_when_the_list_gets_another_name_or_level(level, mode)
     assert scene.machines() == "b"
 
 
+def test_it_is_harm_if_the_record_of_the_zone_takes_over_from_a_standby(level):
+    scene = on_standby(lists(level))
+    _, *disabled = lists(level, enabled=False)
+    assert scene.apply([given.zone("example.com", given.records("db", "A", IPS["a"])), *disabled]) == ["other_member"]
+
+
 def test_a_deleted_name_returns_on_its_standby(level):
     scene = on_standby(lists(level))
     scene.apply([given.zone()])

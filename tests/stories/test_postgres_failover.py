@@ -19,7 +19,8 @@ from tests.support.processes import Node, running_node
 from tests.support.waiting import eventually
 
 NAME = "db.example.com"
-PRIMARY, STANDBY = "127.0.72.1", "127.0.72.2"
+PRIMARY = "127.0.72.1"
+STANDBY = "127.0.72.2"
 TTL = 1
 
 FILE = """\

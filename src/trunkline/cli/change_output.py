@@ -128,8 +128,9 @@ def render_plan(plan: Plan, locate: Locate = list, *, list_all: bool = False) ->
         yield from changed_answers(plan.answers_after_rollout, list_all=list_all, titles=AFTER_ROLLOUT_TITLES)
     if plan.answers or plan.answers_when_up or plan.answers_after_rollout:
         yield ""
-    summary = f"compared with revision {plan.revision}: {_summary(plan.documents)}"
-    if plan.documents:
+    objects = "the same objects" if plan.answers and not plan.documents else _summary(plan.documents)
+    summary = f"compared with revision {plan.revision}: {objects}"
+    if plan.documents or plan.answers:
         summary += f"; {count(len(plan.answers), 'steered answer')} would change"
     if plan.answers_when_up or plan.answers_after_rollout:
         summary += " at once"

@@ -48,7 +48,6 @@ from trunkline.console.take_out.drain import drain_address, drain_servers, drain
 from trunkline.console.take_out.whole_servers import own_addresses, servers_of
 from trunkline.console.teams import if_addresses_are_owned
 from trunkline.documents.drains.drain_tags import SITE_TAG
-from trunkline.impact.name_counts import names_of
 from trunkline.reasons.reason import Reason
 from trunkline.results.problem_kinds import MAX_LISTED_ADDRESSES
 from trunkline.results.problem_types import ON_STANDBY
@@ -334,7 +333,7 @@ def _actions(ctx: PageContext, problem: ListedProblem) -> Iterator[tuple[str, Ac
     """The buttons. Several addresses are drained, put back and silenced together."""
     t = ctx.t
     if problem.id == ON_STANDBY.kind.id_of(ON_STANDBY.code) and ctx.may_change("access_domain"):
-        for domain_name in sorted(names_of(problem.examples)):
+        for domain_name in dict.fromkeys(key.rpartition("/")[0] for key in problem.examples):
             yield t("Fail back {name} …", name=domain_name), partial(fail_back, ctx, domain_name)
     if not (problem.addresses and ctx.may_change("override")):
         return

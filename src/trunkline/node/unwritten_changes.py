@@ -58,7 +58,8 @@ def lead_of(document: Document | None, other: Document | None) -> int:
     """1 if an active member with manual_failback has come further than the other, -1 if it is behind, and else 0."""
     if not (isinstance(document, ActiveMember) and isinstance(other, ActiveMember)):
         return 0
-    ours, theirs = document.progress, other.progress
+    ours = document.progress
+    theirs = other.progress
     return (ours > theirs) - (ours < theirs) if ours and theirs else 0
 
 

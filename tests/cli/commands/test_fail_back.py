@@ -89,6 +89,7 @@ def test_a_name_stays_on_its_standby_through_a_rename_until_an_operator_fails_ba
     assert (refused.exit_code, answer(gtm)) == (14, {"127.0.71.2"})
     assert "will leave its active member" in refused.output
 
+    assert "1 steered answer would change" in run("fail-back", NAME, "--dry-run").output
     done = run("fail-back", NAME, "--refuse-harm")
     assert (done.exit_code, answer(gtm)) == (0, {"127.0.71.1"})
     eventually(lambda: "standby" not in run("status").output)

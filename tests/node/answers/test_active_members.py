@@ -6,11 +6,13 @@ import pytest
 
 from tests.support import given
 from tests.support.in_process_node import DOWN, UP, NodeHarness, web
+from tests.support.memory_store import MemoryStore
 from tests.support.waiting import wait_until
 from trunkline.documents.document import Document
 from trunkline.node import store_session
 from trunkline.node.loops import writer
 from trunkline.runtime import supervise
+from trunkline.store.document_codec import edit_of
 
 pytestmark = pytest.mark.anyio
 
@@ -93,6 +95,45 @@ async def test_active_member_chosen_during_a_store_failure_is_stored_afterwards(
         assert harness.query("one.example.com") == {P2}
         vars(harness.store).update(dict.fromkeys(failure))
         await wait_until(lambda: [problem.code for problem in harness.node.problems.present] == ["on_standby"])
+        await wait_until(lambda: stored_active_members(harness), lambda members: members == ["P2"])
+        assert harness.query("one.example.com") == {P2}
+
+
+async def test_manual_failback_does_not_wait_for_a_store_that_hangs(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(writer, "URGENT_WRITE_TIMEOUT", 3600)
+    harness = NodeHarness(tmp_path)
+    await wait_until_all_up(harness)
+    await harness.put(*three_pools(sequence_mode="manual_failback"))
+    async with harness.running():
+        await wait_for_active_pool(harness, "P1")
+        harness.store.hangs = True
+        harness.prober.set_result(P1, DOWN)
+        await wait_for_active_pool(harness, "P2")
+        harness.store.hangs = False
+        await wait_until(lambda: stored_active_members(harness), lambda members: members == ["P2"])
+
+
+@pytest.mark.usefixtures("quick_store_checks")
+async def test_manual_failback_outlasts_a_store_that_has_lost_the_failover(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(store_session, "RETRY_DELAY", 0.05)
+    harness = NodeHarness(tmp_path)
+    await wait_until_all_up(harness)
+    await harness.put(*three_pools(sequence_mode="manual_failback"))
+    async with harness.running():
+        await wait_for_active_pool(harness, "P1")
+        (earlier,) = harness.node.stored.active_members.values()
+        harness.prober.set_result(P1, DOWN)
+        await wait_until(lambda: stored_active_members(harness), lambda members: members == ["P2"])
+        await wait_until_all_up(harness)
+        await wait_until(lambda: harness.node.published.availability.pools["P1"].available)
+        harness.store.broken = "the disk is gone"
+        await wait_until(lambda: harness.node.storage.documents.has_failed)
+        await MemoryStore.write(harness.store, [edit_of(earlier)], by="a restore", why="", at=0.0)
+        harness.store.broken = None
         await wait_until(lambda: stored_active_members(harness), lambda members: members == ["P2"])
         assert harness.query("one.example.com") == {P2}
 

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from trunkline.cli.change_output import changed_answers, effect_of, print_change, print_plan
+from trunkline.cli.change_output import brief_warnings, changed_answers, effect_of, print_change, print_plan
 from trunkline.cli.consent import Consent
 from trunkline.cli.harm import confirm_harm
 from trunkline.cli.options import AllNodes, DryRun, Reason
@@ -43,6 +43,7 @@ def fail_back(
         return
 
     def render(result: ApplyResult) -> Output:
+        yield from brief_warnings(result.further_warnings)
         yield from changed_answers(plan.answers, list_all=False)
         yield f"revision {result.revision}: {effect_of(result)}"
 

@@ -70,7 +70,8 @@ def undrain(
 ) -> None:
     """Put addresses back: end their drain or forced state, so that health checks decide again.
 
-    Planned maintenance stays, unless you add --planned or --series.
+    Planned maintenance stays, unless you add --planned or --series. A name that has stayed on its standby returns with
+    `trunkline fail-back`.
 
     For example: trunkline undrain server-mobile
     """

@@ -106,7 +106,8 @@ def draw_documents(t: Translator, plan: Plan) -> None:
             group_key = (change.kind, separate_key, change.what, change.timing, lines)
             groups.setdefault(group_key, []).append(change.key)
     if not groups:
-        Text("p", t("Nothing changes: the node already has this configuration."))
+        if not plan.answers:  # a failback changes no object of the configuration
+            Text("p", t("Nothing changes: the node already has this configuration."))
     elif len(groups) <= MAX_OPEN_GROUPS:
         _draw_groups(t, groups)
     else:

@@ -55,7 +55,8 @@ def fail_back(name: str, to: str | None, availability: Availability, caller: Pri
         after = present.changed(members, (), present.revision)
         for owner, member in moves:
             _require_available(member, owner, after, availability)
-        return Draft(carried_over=members)
+        warning = Problem("", "", Reason("dns_does_not_fence", member=moves[0][1]))
+        return Draft(carried_over=members, warnings=(warning,))
 
     return ConfigChange(derive, reason=str(Reason("change_failed_back", name=name)), is_undoable=False)
 

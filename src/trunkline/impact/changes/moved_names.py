@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Set
 
 from trunkline.documents.access_domain import AccessDomain
-from trunkline.documents.active_members import active_member, lists_of, member_names
+from trunkline.documents.active_members import active_member, active_position, lists_of, member_names
 from trunkline.documents.config import Config
 from trunkline.impact.changes.forecast import Transition
 from trunkline.snapshot.compile import Choices
@@ -19,11 +19,16 @@ def moved_keys(transition: Transition) -> Iterator[str]:
     after = transition.after.state.compiled
     judged: dict[tuple[int, int], bool] = {}  # equal access domains share their choices
     for key in transition.keys if before.config.active_members else ():
-        old, new = before.choices.get(key), after.choices.get(key)
-        if not (old and new) or old is new:
+        old = before.choices.get(key)
+        new = after.choices.get(key)
+        if not old or old is new:
+            continue
+        domain = before.config.access_domains[key]
+        if not new:  # the records of the zone answer, and these usually have the primary
+            if any(active_position(owner, before.config) for owner in lists_of(domain, before.config)):
+                yield key
             continue
         if (id(old), id(new)) not in judged:
-            domain = before.config.access_domains[key]
             judged[id(old), id(new)] = _has_moved(domain, _answered(old), before.config, _answered(new), after.config)
         if judged[id(old), id(new)]:
             yield key

@@ -163,6 +163,11 @@ TEXTS = {
         "{given} is not in the sequence of {name} | choose {names: or }",
         "{given} 不在 {name} 的顺序列表中 | 请选择 {names: 或 }",
     ),
+    "dns_does_not_fence": Text(
+        "open connections and caches keep the former server, so {member} must have all data, and be the only one that "
+        "accepts writes",
+        "已建立的连接和缓存仍会使用原服务器，因此 {member} 必须拥有全部数据，并且是唯一接受写入的服务器",
+    ),
     "already_active": Text("{member} is already the active member of {name}", "{member} 已是 {name} 的当前成员"),
     "member_unavailable": Text(
         "{member} is not available: {cause} | wait until its checks pass, or choose another member« with --to»",
