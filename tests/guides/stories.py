@@ -19,6 +19,7 @@ from tests.guides.line_files import write_line_files
 from tests.guides.lost_nodes import lose_all_nodes_and_restore, recipe
 from tests.guides.pages import PAGES, ROOT
 from tests.guides.reader import STATE, Reader
+from tests.support.postgres import postgres_program
 from tests.support.processes import CLIENTS, example
 from trunkline.client.decode import decode
 from trunkline.console.doctor_card import unknown_ways_in
@@ -559,6 +560,47 @@ def failover(reader: Reader) -> None:
     reader.wait_for("trunkline show addresses | grep -c 'HTTP 200'", "3")
     servers.interrupt()
     reader.wait_for("trunkline brake", "server-")
+
+
+@story
+def databases(reader: Reader) -> None:
+    """Two PostgreSQL servers without replication. Web servers with a file stand for Patroni."""
+    primary, standby = "192.0.2.10", "198.51.100.10"
+    as_owner = "cd /; setpriv --reuid nobody"
+    control = f"{as_owner} {postgres_program('pg_ctl')} --log /run/data/log --pgdata /run/data"
+
+    def start(address: str) -> None:
+        reader.run(f"({control}/{address} start --options '-h {address} -k /run/data/{address} -F')")
+
+    def stop(address: str) -> None:
+        reader.run(f"({control}/{address} stop --mode immediate)")
+
+    reader.run("rm -rf /run/data; install --directory --owner nobody /run/data")
+    reader.run(f"({as_owner} {postgres_program('initdb')} --no-sync --no-locale /run/data/{primary})")
+    reader.run(f"cp --archive /run/data/{primary} /run/data/{standby}")
+    start(primary)
+    start(standby)
+    start_node(reader, "zones: [{name: example.com, records: [{type: NS, data: ns.example.org.}]}]")
+    dig = "dig @127.0.0.1 -p 5300 +short"
+    healthy_count = "trunkline show addresses | grep -c 'answered in'"
+    reader.paste("trunkline scenario")
+    reader.wait_for(f"{dig} db.example.com", primary)
+    stop(primary)
+    reader.wait_for(f"{dig} db.example.com", standby)
+    start(primary)
+    reader.wait_for(healthy_count, "2")
+    assert standby in reader.run(f"{dig} db.example.com").output
+    reader.paste("trunkline fail-back")
+    reader.wait_for(f"{dig} db.example.com", primary)
+    stop(primary)
+    stop(standby)
+
+    reader.write("pg-2/primary", "")
+    reader.run("python -m http.server 8008 --bind 192.0.2.11 --directory pg-1")
+    reader.run("python -m http.server 8008 --bind 198.51.100.11 --directory pg-2")
+    reader.write("patroni.yaml", reader.page.files()[0])
+    reader.run("trunkline apply patroni.yaml")
+    reader.wait_for(f"{dig} pg.example.com", "198.51.100.11")
 
 
 @story
