@@ -8,6 +8,7 @@ from tests.support import given
 from trunkline.control import object_status
 from trunkline.control.other_ways import OtherWays
 from trunkline.health.resolution import NOTHING_RESOLVED
+from trunkline.impact.problems.faults import Faults
 from trunkline.impact.weak_points import search
 
 SERVERS = {"a": "192.0.2.1", "b": "192.0.2.2"}
@@ -79,3 +80,16 @@ def test_the_failure_of_a_server_looks_only_at_the_own_addresses_of_each_name(mo
     config = imported(50)
     list(search.Search(given.present(config)).steps(config.access_domains, ["server"]))
     assert 0 < len(lookups) <= 10 * 50
+
+
+def test_the_past_failure_of_one_name_is_described_without_the_other_names_of_its_server():
+    def calls(names):
+        config = imported(names)
+        Faults.in_past(config).subjects(["a0"])
+        with cProfile.Profile() as profile:
+            (subject,) = Faults.in_past(config).subjects(["a1"])
+            config.servers.titles(["a1"])
+        assert str(subject) == "n1.example.com on a"
+        return sum(entry.callcount for entry in profile.getstats())
+
+    assert calls(100) <= calls(20)

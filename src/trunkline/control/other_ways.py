@@ -144,13 +144,13 @@ class OtherWays:
         if address.type not in _OTHER_VERSION:
             return []
         version, record_type = _OTHER_VERSION[address.type]
-        if version in config.servers.of(address.name).endpoints:
+        if version in config.servers.of(address.name).sizes:
             return []
         twins = (config.access_domains.get(f"{domain.name}/{record_type}") for domain in self._domains_of(address.name))
         pools = {ref.pool for twin in twins if twin and twin.enabled for ref in twin.pools}
         members = (config.addresses[ref.address] for pool in pools for ref in config.pools[pool].addresses)
         names = sorted({member.name for member in members if member.enabled and member.type == version})
-        names = [name for name in names if address.type not in config.servers.of(name).endpoints]
+        names = [name for name in names if address.type not in config.servers.of(name).sizes]
         return [] if any(map(self._is_taken_out, names)) else names
 
     def _targets(self, address: Address) -> set[str]:

@@ -42,14 +42,24 @@ class Server:
         With `among`, its other addresses are ignored."""
         if not self.is_named and len(addresses) == 1:
             return list(addresses)
-        types = {self.types[name] for name in addresses if name in self.types}
-        given = set(addresses)
-        others = {type_ for name, type_ in self.types.items() if name not in given and (among is None or name in among)}
+        given = self.count_types(addresses)
+        sizes = self.sizes if among is None else self.count_types(name for name in self.types if name in among)
+        others = sizes - self.count_types(name for name in addresses if among is None or name in among)
+        types = set(given)
         if types and not others:
             return [self.name]
         if types in ({"IPv4"}, {"IPv6"}) and types.isdisjoint(others):
             return [Reason("version_of_server", version=min(types), name=self.name)]
         return list(addresses)
+
+    def count_types(self, addresses: Iterable[str]) -> Counter[str]:
+        """For each type: how many of these addresses are its own, and in use."""
+        return Counter(self.types[name] for name in set(addresses) if name in self.types)
+
+    @cached_property
+    def sizes(self) -> Counter[str]:
+        """For each type: the number of addresses in use."""
+        return Counter(self.types.values())
 
     @cached_property
     def endpoints(self) -> Mapping[str, Counter[str]]:

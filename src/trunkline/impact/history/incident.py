@@ -176,7 +176,7 @@ class Incident:
         if self.names and not of_checks:
             return self._shared_by_pages(config)
         sites = as_sites(self.servers, config) if of_checks else None
-        subjects: Sequence[Title] = [sites] if sites else Faults(config).subjects(self.servers)
+        subjects: Sequence[Title] = [sites] if sites else Faults.in_past(config).subjects(self.servers)
         names = subjects or sorted(name for _, name in self.objects)
         listed = tuple(names[:MAX_IN_SENTENCE])
         more = len(names) - len(listed) or None

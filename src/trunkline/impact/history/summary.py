@@ -290,7 +290,7 @@ def _server_causes(incident: Incident, config: Config) -> tuple[Cause, ...]:
     named = {*groups, *(name for failure in incident.failures for name in failure.beside)}
     if not followers and all(config.servers.titles([name]) == [name] for name in named):
         return ()
-    faults = Faults(config)
+    faults = Faults.in_past(config)
     causes = []
     for cause in _causes([failure for failure in incident.failures if failure.cause not in followers]):
         names = groups[cause.name] if cause.kind == "address" else [cause.name]

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Set
 from functools import cache
-from typing import NamedTuple
+from typing import ClassVar, NamedTuple
 
 from trunkline.documents.config import Config
 from trunkline.documents.servers import Server, Title
@@ -30,6 +30,8 @@ class Faults:
     """Describes failed addresses at one moment. `works` says whether an address is known to work, and
     `reason_of` why it does not."""
 
+    _last_in_past: ClassVar[Faults | None] = None
+
     def __init__(
         self,
         config: Config,
@@ -40,6 +42,17 @@ class Faults:
         self.config = config
         self._works = works
         self._names_in = cache(self._find_names_in)
+        self._addresses_of_names = cache(self._find_addresses_of_names)
+        self._working_names = cache(self.working_names)
+
+    @classmethod
+    def in_past(cls, config: Config) -> Faults:
+        """No address is known to work. The last result is reused, because a list of incidents asks for each."""
+        faults = cls._last_in_past
+        if faults is None or faults.config is not config:
+            faults = cls(config)
+            cls._last_in_past = faults
+        return faults
 
     @classmethod
     def at(cls, config: Config, availability: Availability) -> Faults:
@@ -100,7 +113,7 @@ class Faults:
         failures = ((address, reason) for address, reason in reasons if reason)
         name = failing_name(min(names), failures, self.config)
         more = len(names) - 1 or None
-        working = 0 if is_everywhere else min(map(self.working_names, groups))
+        working = 0 if is_everywhere else min(map(self._working_names, groups))
         code = "names_fail_on" if more else "name_fails_on"
         subject = Reason("names_on_servers", name=name, more=more, version=version, servers=where)
         sentence = Reason(code, name=name, more=more, version=version, servers=where, count=working or None)
@@ -110,15 +123,18 @@ class Faults:
         """The names of these addresses, with their IP version if the names have another on this server."""
         if not server.is_named and len(failed) == 1:
             return None
-        types = {server.types[name] for name in failed if name in server.types}
-        remaining = server.types.keys() - set(failed)
-        of_same_type = [name for name in remaining if server.types[name] in types]
-        if not of_same_type:
+        types = server.count_types(failed)
+        if types.keys().isdisjoint(server.sizes - types):
             return None
         names = self.names_on(failed)
-        if not names or not names.isdisjoint(self.names_on(of_same_type)):
+        remaining_types = server.count_types(self._addresses_of_names(names).difference(failed))
+        if not names or not types.keys().isdisjoint(remaining_types):
             return None
-        return names, None if names.isdisjoint(self.names_on(remaining)) else min(types)
+        return names, min(types) if remaining_types else None
+
+    def _find_addresses_of_names(self, names: frozenset[str]) -> frozenset[str]:
+        domains = (domain for name in names for domain in self.config.domains_named(name) if domain.enabled)
+        return frozenset(address.name for address in self.config.addresses_of(domains))
 
     def _leave_no_other(self, addresses: Collection[str]) -> bool:
         domains = (self.config.access_domains[key] for key in self._keys_in(self._pools_of(addresses)))
