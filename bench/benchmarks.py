@@ -58,6 +58,11 @@ BENCHMARKS = {
         "1,000 ALIAS records: the CPU time of their lookups, and the delay of a change; fails if a target is missed",
         "python -m scale.flatten",
     ),
+    "growth": Benchmark(
+        "everyday operations by command, API and console with 200 and 2,000 names; fails above 13 times the CPU time",
+        "python -m growth",
+        (INSTALL_BROWSER,),
+    ),
     "history": Benchmark(
         "1,000 updates of one record in zones of 10 to 4,000; fails above 2 MB, or if old changes are slow to read",
         "python -m changes.history_growth",

@@ -52,7 +52,8 @@ def main() -> None:
             failover_before = _failover(node, web)
         with new_node() as node:
             apply_size(node, SIZE, port)
-            _add_month(node, web)
+            time_failover(node, web)
+            add_month(node, INCIDENTS)
             responses = dict(_response_times(node))
             failover = _failover(node, web)
     for title, seconds in responses.items():
@@ -69,28 +70,28 @@ def _failover(node: Node, web: subprocess.Popen[str]) -> float:
     return statistics.median(samples)
 
 
-def _add_month(node: Node, web: subprocess.Popen[str]) -> None:
-    time_failover(node, web)
+def add_month(node: Node, incidents: int) -> None:
+    """Fills the past month with repeats of the node's only failure."""
     with node.client() as client:
         wait_for(lambda: any(incident.ended for incident in client.logged_incidents()), "incident")
     time.sleep(2)  # for its log entries
     node.stop()
-    asyncio.run(_repeat_entries(SqliteStore.open(node.state / "store.sqlite")))
+    asyncio.run(_repeat_entries(SqliteStore.open(node.state / "store.sqlite"), incidents))
     node.start()
     wait_for(node.is_ready, "ready node")
     with node.client() as client:
-        wait_for(lambda: len(client.logged_incidents(limit=INCIDENTS)) == INCIDENTS, "month of incidents")
+        wait_for(lambda: len(client.logged_incidents(limit=incidents)) == incidents, "month of incidents")
 
 
-async def _repeat_entries(store: SqliteStore) -> None:
+async def _repeat_entries(store: SqliteStore, incidents: int) -> None:
     logged = await store.last_per_subject(INCIDENT)
     (names_entry,) = [entry for entry in logged if entry.kind == incident_entries.NAMES]
     names = {names_entry.key: incident_entries.names_of(names_entry)}
     (failure,) = [incident_entries.failure_of(entry, names) for entry in logged if entry.kind == "failure"]
     assert failure
     others = [*await store.read_log(MOMENT, limit=2), *await store.read_log(STATUS, limit=2)]
-    for number in range(INCIDENTS, 0, -1):
-        shift = -MONTH * number / INCIDENTS
+    for number in range(incidents, 0, -1):
+        shift = -MONTH * number / incidents
         repeats = _repeats(failure, shift)
         entries = [incident_entries.failure_entry(copy.detected, copy, lambda _: names_entry.key) for copy in repeats]
         await store.record([*entries, *_shifted_entries(others, shift)])

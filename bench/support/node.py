@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import os
 import resource
 import signal
 import subprocess
@@ -24,8 +23,7 @@ TRUNKLINE = (sys.executable, "-m", "trunkline")
 
 def worked(pid: int) -> float:
     """CPU seconds that a process has used."""
-    user, system = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[11:13]
-    return (int(user) + int(system)) / os.sysconf("SC_CLK_TCK")
+    return time.clock_gettime((~pid << 3) | 2)  # the clock that clock_getcpuclockid(3) returns
 
 
 def cpu_of_ended_children() -> float:
@@ -79,19 +77,19 @@ class Node:
             self.process.wait()
             self.process = None
 
-    def run(self, *arguments: str) -> float:
+    def run(self, *arguments: str, exit_codes: Sequence[int] = (0,)) -> float:
         """Runs a command and returns its duration in seconds."""
         began = time.perf_counter()
         options = ["--url", f"http://127.0.0.1:{self.http}", "--state", str(self.state)]
-        done = subprocess.run([*self.command, *arguments, *options], capture_output=True, text=True)
-        if done.returncode:
+        done = subprocess.run([*self.command, *arguments, *options], input="", capture_output=True, text=True)
+        if done.returncode not in exit_codes:
             raise SystemExit(f"trunkline {arguments[0]} failed: {done.stderr}")
         return time.perf_counter() - began
 
-    def client(self) -> Client:
+    def client(self, *, accepts_harm: bool = True) -> Client:
         """A client of the node's API."""
         token = (self.state / "token").read_text().strip()
-        return Client(f"http://127.0.0.1:{self.http}", token, timeout=WAIT_TIMEOUT, accepts_harm=True)
+        return Client(f"http://127.0.0.1:{self.http}", token, timeout=WAIT_TIMEOUT, accepts_harm=accepts_harm)
 
     def is_ready(self) -> bool:
         """Whether the node answers from its documents."""

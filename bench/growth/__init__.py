@@ -1,0 +1,1 @@
+"""How the cost of everyday operations grows with the number of names."""
