@@ -57,7 +57,8 @@ def following_rename(config: Config, draft: Draft) -> list[HandChange]:
     because the rename may be undone."""
     if not (draft.is_renaming and draft.put):
         return []
-    kind, new = draft.put[0].kind, draft.put[0].key
+    kind = draft.put[0].kind
+    new = draft.put[0].key
     old = next(name for deleted_kind, name in draft.deleted if deleted_kind == kind)
     reference = re.compile(rf"(?<=[. ]){re.escape(old)}(?=[. ]|$)")
 
