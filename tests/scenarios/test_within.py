@@ -9,10 +9,10 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from trunkline.documents.config import Config
-from trunkline.documents.failover_time import monitor_detection_time
+from trunkline.documents.failover_time import detection_time, monitor_detection_time
 from trunkline.errors import DocumentError
 from trunkline.scenarios.presets import read_scenario
-from trunkline.scenarios.within import TIMINGS, read_within
+from trunkline.scenarios.within import TIMINGS, read_within, timing_within
 
 SERVERS = {"name": "www.example.com", "primary": ["127.1.1.1"], "standby": ["127.2.2.2"]}
 
@@ -102,3 +102,10 @@ def test_the_printed_time_is_never_longer_than_the_chosen_one(seconds: int) -> N
 def test_checks_ask_for_the_name_that_users_type(parameters: dict[str, Any], host: str | None) -> None:
     (monitor,) = set_up(**parameters).monitors.values()
     assert monitor.model_dump().get("host") == host
+
+
+@pytest.mark.parametrize(("within", "timeout"), [(10, 1), (30, 7), (90, 10)])
+def test_mail_gets_the_longest_timeout_that_keeps_the_promise(within, timeout):
+    timing = timing_within(within, tcp_port=25)
+    assert timing.timeout == timeout
+    assert detection_time(**timing.monitor_fields()) + timing.ttl <= within
