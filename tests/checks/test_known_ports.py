@@ -10,6 +10,7 @@ from trunkline.documents.monitors.requests import TcpReply
 from trunkline.documents.monitors.tcp import TcpMonitor
 from trunkline.health.assignment import Assignment
 from trunkline.health.observation import Task
+from trunkline.reasons.causes import causes_in
 from trunkline.store.document_codec import document_of, stored_body_of
 
 
@@ -96,3 +97,13 @@ def test_a_server_is_down_only_if_it_refuses_every_client(port, reply, error):
 @pytest.mark.parametrize(("port", "beginning"), [(25, b"220-a\r\n"), (25, b"220-a\r\n220 b"), (3306, GREETING)])
 def test_the_beginning_of_a_reply_decides_nothing(port, beginning):
     assert not written().at_port(port).request(0).enough(beginning)
+
+
+@pytest.mark.parametrize(
+    ("timeout", "reply", "is_up"),
+    [(5, b"220-a\r\n", True), (7, b"220-a\r\n", False), (5, b"220-a\r\n421 busy\r\n", False), (5, b"", False)],
+)
+def test_the_first_line_of_a_greeting_suffices_only_if_there_is_no_time_for_the_last(timeout, reply, is_up):
+    result = written(timeout=timeout).at_port(25).judge(TcpReply(0.1, reply, is_late=True))
+    assert result.ok == is_up
+    assert [*causes_in(result.reason, is_cause=True)] == [result.reason]

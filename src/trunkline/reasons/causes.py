@@ -87,7 +87,7 @@ def causes_in(reason: Reason, *, is_cause: bool = False) -> Iterator[Reason | st
         is_cause = True
         nested_reasons = reasons_among([parameters["cause"]])
     else:
-        nested_reasons = reasons_among(parameters.values())
+        nested_reasons = reasons_among(value for name, value in parameters.items() if name != "expected")
     for nested_reason in nested_reasons:
         yield from causes_in(nested_reason, is_cause=is_cause)
     if not nested_reasons:

@@ -70,7 +70,12 @@ SERVICE_BY_PORT: Mapping[int | None, Service] = {
 SERVICE_BY_PATTERN: Mapping[str | None, Service] = {service.pattern: service for service in SERVICE_BY_PORT.values()}
 
 GREETING_TIMEOUT = 10.0
-"""The default timeout in seconds for a service that `delays_greeting`. Postfix's postscreen waits for six."""
+"""The default timeout in seconds for a service that `delays_greeting`."""
+
+GREETING_DELAY = 6.0
+"""Seconds for which Postfix's postscreen holds back the last line of its greeting."""
+
+_UNFINISHED_GREETING = re.compile(rb"(220-[^\n]*\n)+")
 
 _ERRORS = (
     re.compile(rb"\x00\x00[\x00-\x04]\xff..(?:#\w{5})?([^\x00]{1,512})\Z", re.DOTALL),  # MySQL
@@ -82,6 +87,11 @@ def error_text(reply: bytes) -> bytes:
     """The message in a database's binary error. Any other reply is returned whole."""
     matches = (error.search(reply) for error in _ERRORS)
     return next((match[1] for match in matches if match), reply)
+
+
+def is_greeting_in_time(reply: bytes, timeout: float) -> bool:
+    """Whether a mail server has begun its greeting, and the timeout was too short to expect the end."""
+    return timeout <= GREETING_DELAY and bool(_UNFINISHED_GREETING.fullmatch(reply))
 
 
 def has_blocked_host(reply: bytes) -> bool:

@@ -18,6 +18,7 @@ from trunkline.documents.monitors.known_ports import (
     Service,
     error_text,
     has_blocked_host,
+    is_greeting_in_time,
 )
 from trunkline.documents.monitors.patterns import SEARCHED_BYTES, PatternMonitor
 from trunkline.documents.monitors.payload import SECRET_BY_PAYLOAD, Payload, payload_bytes, quoted, quoted_reply
@@ -93,7 +94,8 @@ class TcpMonitor(TlsMonitor, PatternMonitor):
         if service and has_blocked_host(reply.data):
             blocked = Reason("host_blocked", received=quoted_reply(error_text(reply.data), sent=""))
             return CheckResult(False, blocked, says_nothing=True)
-        if expected is None:
+        may_be_delayed = reply.is_late and service is not None and service.delays_greeting
+        if expected is None or (may_be_delayed and is_greeting_in_time(reply.data, self.timeout)):
             code = "answered" if self.needs_reply else "connected"
             milliseconds = round_milliseconds(reply.latency)
             passed = Reason(code, milliseconds=milliseconds, transport=transport_of(reply.certificate))
