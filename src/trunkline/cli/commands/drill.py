@@ -113,7 +113,8 @@ def drill(
     """Test a failover: take a server out of service for a while, and show who moves where, and how fast.
 
     The server returns to service at the end or with Ctrl-C, and even if this command is killed. If another server of
-    the same access domains fails meanwhile, the drill ends at once with exit code 11.
+    the same access domains fails meanwhile, the drill ends at once with exit code 11. A non-preemptive name, such as
+    that of a database, stays on its standby until you fail back.
 
     For example: trunkline drill server-mobile --for 2m
     """
@@ -341,6 +342,7 @@ def _render(report: Report, answers: Answers, server: str, argument: str) -> Out
         yield ""
         yield Text("These answers are not as before the drill:", "yellow")
         yield _table(report.not_restored, answers)
+        yield f"To move a name back from its standby: {hint('trunkline fail-back NAME')}"
 
 
 def _table(moved: Sequence[Moved], answers: Answers) -> RenderableType:
