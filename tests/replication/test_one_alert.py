@@ -44,6 +44,16 @@ def test_other_nodes_send_only_alerts_about_themselves() -> None:
     assert delivered == ["ns2"]
 
 
+def test_an_alert_is_remembered_only_while_it_could_be_sent_again(monkeypatch: pytest.MonkeyPatch) -> None:
+    other = sender(Delivered())
+    for hour in range(5):
+        monkeypatch.setattr(time, "monotonic", lambda hour=hour: hour * 3600.0)
+        monkeypatch.setattr(time, "time", lambda hour=hour: START + hour * 3600.0)
+        other.send([alert(f"hour {hour}", hour * 3600)])
+    assert [key for _, _, key, _ in other._sent] == ["hour 2", "hour 3", "hour 4"]
+    assert [held.alert.key for held in other._held] == ["hour 4"]
+
+
 def test_problem_that_all_nodes_notice_is_not_sent_again_by_the_next_sender() -> None:
     delivered = Delivered()
     next_one = sender(delivered)

@@ -9,7 +9,7 @@ from collections import deque
 from collections.abc import AsyncIterator, Callable, Iterable, Mapping, Sequence
 from dataclasses import replace
 from functools import cache
-from itertools import islice
+from itertools import islice, takewhile
 from typing import Protocol
 
 from trunkline.alerts.alert import Alert, still_true
@@ -29,6 +29,9 @@ RESEND_WINDOW = 3600.0
 
 MAX_REMEMBERED_ALERTS = 100_000
 """The maximum number of sent alerts that are remembered, so that they are not sent twice."""
+
+REMEMBERED_FOR = 2 * RESEND_WINDOW
+"""Seconds for which they are remembered. Older ones are never read from the log again."""
 
 HOLD_TIME = 90.0
 """Seconds for which a node keeps alerts that another node should send. That node may keep a recovery for a minute."""
@@ -87,7 +90,8 @@ class AlertSender:
         self._timer: asyncio.TimerHandle | None = None
         self._delivery = delivery
         self._config = config
-        self._sent: dict[AlertId, None] = {}
+        self._sent: dict[AlertId, float] = {}
+        """The monotonic time at which each alert first came, oldest first."""
         self._held: deque[Addressed] = deque(maxlen=MAX_HELD_ALERTS)
         self._is_sender = is_sender
         self._console_url = console_url
@@ -132,15 +136,21 @@ class AlertSender:
         for addressed in alerts:
             with self._gate.observers.guard("alert_groups"):
                 has_added |= self._add(addressed, is_sender, now)
-        for oldest in list(islice(self._sent, max(0, len(self._sent) - MAX_REMEMBERED_ALERTS))):
-            del self._sent[oldest]
+        self._forget_old(now)
         if has_added:
             self._deliver_due()
+
+    def _forget_old(self, now: float) -> None:
+        while self._held and self._held[0].alert.at < time.time() - HOLD_TIME:
+            self._held.popleft()
+        expired = sum(1 for _ in takewhile(lambda came: came < now - REMEMBERED_FOR, self._sent.values()))
+        for oldest in list(islice(self._sent, max(expired, len(self._sent) - MAX_REMEMBERED_ALERTS))):
+            del self._sent[oldest]
 
     def _add(self, addressed: Addressed, is_sender: Callable[[], bool], now: float) -> bool:
         """Keeps an alert for its message, or for another node. Returns whether a message may have become due."""
         alert = addressed.alert
-        self._sent[_id(alert)] = None
+        self._sent.setdefault(_id(alert), now)
         self._on_alert(alert)
         is_for_all_nodes = alert.kind != NODE or alert.key == ALL_NODES
         ends_own_message = alert.event not in BAD and self._grouping.is_failing(alert)
