@@ -97,6 +97,13 @@ def test_only_a_mistake_is_refused_and_has_its_line(do, run):
     assert "standard input:1: a.b: unknown section" in run("apply", "-", typed="a.b: [{name: a}]").stderr
 
 
+def test_many_new_fields_are_applied_and_many_mistakes_stop_the_reading(do, run):
+    lines = [f"- {{name: m{number}, protocol: tcp, colour: red}}\n" for number in range(150)]
+    do("apply -", "monitors:\n" + "".join(lines))
+    result = run("apply", "-", typed="monitors:\n" + "".join(lines).replace("colour", "colur"))
+    assert "standard input:102: reading stops here, after 100 problems" in result.stderr
+
+
 def test_a_comparison_ignores_unknown_fields_but_guesses_no_value(do, gtm):
     with pytest.raises(DocumentError, match=r"pool Mobile: policy: .*upgrade trunkline"):
         ThisNode(gtm, "example.com")

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
+from itertools import islice
 
 from trunkline.client import Client, Json, sections_of
 from trunkline.client.harm import without_trial
@@ -11,7 +12,7 @@ from trunkline.documents.kind_names import OPERATIONS, SECTION_OF
 from trunkline.documents.kinds import KINDS
 from trunkline.documents.operations import as_declared
 from trunkline.documents.reading.newer import read_known_fields
-from trunkline.documents.reading.read import ParsedDocument, RawDocument, split_texts
+from trunkline.documents.reading.read import MAX_PROBLEMS, ParsedDocument, RawDocument, invalid_documents, split_texts
 from trunkline.errors import DocumentError, Forbidden, Problem, TrunklineError
 from trunkline.reasons.reason import text
 
@@ -42,11 +43,13 @@ class NewerObjects:
         """
         sources: dict[str, list[RawDocument]] = {}
         try:
+            if len(refusal.problems) > MAX_PROBLEMS and self._stops_node_too(texts):
+                raise refusal
             known, unknown = split_texts(texts)
             for raw in unknown:
                 sources.setdefault(raw.section, []).append(raw)
                 self.add(raw.section, raw.data)
-            problems = self._problems_at_node()
+            problems = self._problems_at_node(self._sections)
         except (TrunklineError, ValueError):  # a syntax error, no node, or a value that JSON cannot hold
             raise refusal from None
         if not problems:
@@ -55,10 +58,17 @@ class NewerObjects:
             raise refusal  # the node has stopped at a section, so the refusal says more
         raise DocumentError([_in_file(problem, sources) for problem in problems])
 
-    def _problems_at_node(self) -> list[Problem]:
+    def _stops_node_too(self, texts: Sequence[tuple[str, str]]) -> bool:
+        """Whether the node stops reading at the first invalid objects. Then the others need not be looked at."""
+        sections: dict[str, list[Json]] = {}
+        for raw in islice(invalid_documents(texts), MAX_PROBLEMS + 1):
+            sections.setdefault(raw.section, []).append(raw.data)
+        return len(self._problems_at_node(sections)) > MAX_PROBLEMS
+
+    def _problems_at_node(self, sections: dict[str, list[Json]]) -> list[Problem]:
         try:
             with without_trial():
-                self._client.plan(self._sections)
+                self._client.plan(sections)
         except DocumentError as error:  # other problems may come from the missing rest of the files
             return [problem for problem in error.problems if problem.place.startswith(IN_REQUEST)]
         except Forbidden:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from difflib import get_close_matches
 from functools import partial
+from itertools import filterfalse
 from types import MappingProxyType
 from typing import Any, NamedTuple, TypeVar
 
@@ -115,19 +116,28 @@ def split_texts(texts: Iterable[tuple[str, str]]) -> tuple[tuple[ParsedDocument,
     """
     valid = []
     others = []
-    for source, text in texts:
-        for raw in _raw_from_text(source, text, any_section=True):
-            if raw.section in SECTIONS and _is_valid(raw):
-                valid.append(raw)
-            else:
-                others.append(raw)
+    for raw in _raw_of_any_section(texts):
+        if _is_valid(raw):
+            valid.append(raw)
+        else:
+            others.append(raw)
     return read_raw(valid), others
+
+
+def invalid_documents(texts: Iterable[tuple[str, str]]) -> Iterator[RawDocument]:
+    """The second result of `split_texts`, one by one."""
+    return filterfalse(_is_valid, _raw_of_any_section(texts))
+
+
+def _raw_of_any_section(texts: Iterable[tuple[str, str]]) -> Iterator[RawDocument]:
+    for source, text in texts:
+        yield from _raw_from_text(source, text, any_section=True)
 
 
 def _is_valid(raw: RawDocument) -> bool:
     """Describes no problem, because that would take most of the time."""
-    model = SECTIONS[raw.section]
     try:
+        model = SECTIONS[raw.section]
         return not values_too_long(_concrete_model(model, raw.data), raw.data) and bool(model.model_validate(raw.data))
     except Exception:
         return False
