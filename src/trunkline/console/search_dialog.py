@@ -289,9 +289,9 @@ def find(t: Translator, pages: Sequence[Page], text: str, documents: Sequence[Ma
     found = (_document(t, kind, row, text) for kind, row in documents if not isinstance(row, FoundRecord))
     results = [*page_results]
     results += nsmallest(MAX_RESULTS, found, key=lambda result: (_rank(result.title, text), len(result.title)))
+    results += (_document(t, kind, row, text) for kind, row in documents if isinstance(row, FoundRecord))
     results += [*_lines_of_client(t, text), *_lines(t, text)]
     results.sort(key=lambda result: _rank(result.title, text))
-    results += (_document(t, kind, row, text) for kind, row in documents if isinstance(row, FoundRecord))
     return results[:MAX_RESULTS]
 
 

@@ -14,7 +14,7 @@ from trunkline.console.i18n import Translator
 from trunkline.console.page import PageContext
 from trunkline.console.parts.data_table import Cell, draw_row, draw_table
 from trunkline.console.parts.formatting import document_title, domain_list, shorten_list
-from trunkline.console.parts.markup import MarkupElement, icon, join_markup, span
+from trunkline.console.parts.markup import Markup, MarkupElement, icon, join_markup, span
 from trunkline.console.parts.widgets import Text, dialog_buttons, dialog_result, titled_dialog
 from trunkline.console.previews.changes import draw_documents, draw_records
 from trunkline.console.previews.harm import as_previewed, confirmation_of, draw_harm, guard_by_typing
@@ -287,10 +287,16 @@ def draw_answer_rows(
         after = answer_text(group.row, after=True, servers=servers, language=t.reason) or t("no records")
         domains = domain_list(t, group.access_domains)
         line = t.clients(group.row.line, group.row.regions)
-        draw_row(domains, line, _answer_cell(before), _answer_cell(after), t.sentence(group.row.reason))
+        draw_row(domains, line, _answer_cell(before), _answer_cell(after), _whole_names(t.sentence(group.row.reason)))
 
 
 def _answer_cell(answer: str) -> Cell:
-    """Browsers break lines at hyphens, which are common in names. So each word is a block of its own."""
-    parts = (span(part, "word") if part.strip() else part for part in re.split(r"( |(?<=、))", answer))
-    return Cell(join_markup(*parts), "answer")
+    """Lines break between the entries, if these fit."""
+    parts = re.split(r"((?<=,) |(?<=、))", answer)
+    return Cell(join_markup(*(span(_whole_names(part), "whole") if part.strip() else part for part in parts)), "answer")
+
+
+def _whole_names(text: str) -> Markup:
+    """Browsers would break lines at the hyphens in names."""
+    parts = re.split(r"(\w+-[\w.-]+)", text, flags=re.ASCII)
+    return join_markup(*(span(part, "whole") if index % 2 else part for index, part in enumerate(parts)))
