@@ -160,6 +160,49 @@ def test_it_is_harm_if_the_record_of_the_zone_takes_over_from_a_standby(level):
     assert scene.apply([given.zone("example.com", given.records("db", "A", IPS["a"])), *disabled]) == ["other_member"]
 
 
+def test_another_name_for_the_same_service_begins_and_returns_with_the_first(level):
+    scene = on_standby(lists(level))
+    scene.write(apply(list(lists(level, "x=a y=b z=c", name="pg.example.com", prefix="pg-"))))
+    assert scene.machines("pg.example.com/A") == "b"
+    scene.fail_back()
+    assert scene.machines("pg.example.com/A") == "a"
+
+
+def test_a_deleted_name_returns_on_its_standby_with_other_names_for_its_members(level):
+    scene = on_standby(lists(level))
+    scene.apply([given.zone()])
+    scene.apply(lists(level, "x=a y=b z=c"))
+    assert scene.machines() == "b"
+
+
+def ipv6_lists(*, are_paired):
+    for letter in "abc":
+        server = f"machine-{letter}" if are_paired else None
+        yield given.address(letter, IPS[letter], monitors=["web"], server=server)
+        yield given.address(f"{letter}6", f"2001:db8::{letter}", server=server)
+        yield given.pool(f"{letter}6", [f"{letter}6"], type="IPv6")
+    yield given.domain(NAME, ["a6", "b6", "c6"], type="AAAA", **MANUAL)
+
+
+def test_a_new_ip_version_begins_on_the_standby():
+    config = on_standby(lists("pools")).config
+    after = prepare(Alone(), apply(list(ipv6_lists(are_paired=True))), OPERATOR, config).after
+    assert after.active_members[f"access_domain {NAME}/AAAA"].member == "b6"
+
+
+@pytest.mark.parametrize(
+    ("documents", "message"),
+    [
+        (list(ipv6_lists(are_paired=False)), "could get different servers"),
+        ([given.domain(NAME, ["a", "b"], sequence_mode="manual_failback")], "round_robin ignores it"),
+        ([given.monitor(protocol="tcp", port=5432), given.pool("b", ["b", "c"])], "several databases at once"),
+    ],
+)
+def test_a_list_that_would_give_two_databases_is_refused(documents, message):
+    with pytest.raises(DocumentError, match=message):
+        on_standby(lists("pools")).write(apply(documents))
+
+
 def test_a_deleted_name_returns_on_its_standby(level):
     scene = on_standby(lists(level))
     scene.apply([given.zone()])

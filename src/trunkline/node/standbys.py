@@ -40,7 +40,8 @@ class Standbys:
         key = min(self._moved & lists.keys() or lists)
         name = config.access_domains[key].name
         others = sorted(names_of(lists) - {name})
-        returned = sorted(names_of(self._moved) - names_of(lists))
+        answering = (key for key in self._moved & config.access_domains.keys() if config.access_domains[key].enabled)
+        returned = sorted(names_of(answering) - names_of(lists))
         reason = Reason(
             ON_STANDBY.code,
             name=name,

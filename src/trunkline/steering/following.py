@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Collection, Iterable, Iterator
+from collections.abc import Collection, Hashable, Iterable, Iterator
 from functools import cached_property
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.active_members import (
     Owner,
     active_member,
+    active_position,
     is_manual,
     is_non_preemptive,
     left_members,
@@ -36,6 +37,27 @@ def marks_of_addresses(names: Iterable[str], config: Config) -> Marks:
 def addresses_of_member(member: str, owner: Owner, config: Config) -> tuple[str, ...]:
     """The address itself, or all addresses of a pool."""
     return (member,) if isinstance(owner, Pool) else member_names(config.pools[member])
+
+
+def service_of(owner: Owner, config: Config) -> Hashable:
+    """Equal for lists of one team whose members have the same endpoints and checked ports, in the same order."""
+
+    def checked(address: Address) -> tuple[str, frozenset[int | None]]:
+        return address.endpoint, frozenset(config.monitors[ref.monitor].port_for(ref.port) for ref in address.monitors)
+
+    members = (addresses_of_member(member, owner, config) for member in member_names(owner))
+    checks = tuple(frozenset(checked(config.addresses[name]) for name in names) for names in members)
+    return config.team_of(owner), checks
+
+
+def manual_lists_by_service(config: Config) -> dict[Hashable, list[Owner]]:
+    """The enabled lists with manual_failback. Those of one service must have the same active member."""
+    lists: dict[Hashable, list[Owner]] = {}
+    for kind, _, key in (name.partition(" ") for name in config.active_members):
+        owner = config.documents.get((kind, key))
+        if isinstance(owner, Owner) and owner.enabled and is_manual(owner):
+            lists.setdefault(service_of(owner, config), []).append(owner)
+    return lists
 
 
 def followed_members(before: Config, after: Config, changed_keys: Collection[Key]) -> list[ActiveMember]:
@@ -85,7 +107,10 @@ class _Follower:
         return self._most_alike(marks, owner) or (active if is_listed else None)
 
     def _of_peers(self, owner: Owner) -> Iterator[str]:
-        """The active members of the names with the same pools, and with no other team."""
+        """The active members of the names with the same pools and no other team, and of the same service."""
+        if is_manual(owner):
+            peers = self._by_service.get(service_of(owner, self._after), ())
+            yield from (member_names(owner)[active_position(peer, self._before)] for peer in peers if peer != owner)
         if isinstance(owner, AccessDomain):
             users = self._by_pools.get(member_names(owner), {})
             teams = self._after.team_of(owner), None
@@ -112,10 +137,10 @@ class _Follower:
         return next((name for name in names if left_marks.isdisjoint(self._marks(name, owner))), names[-1])
 
     def _kept(self, owner: Owner) -> str | None:
-        """What a deleted list of the same name has left behind, if that fits the new one."""
-        kept = self._before.active_members.get(list_name(owner.kind, owner.key))
+        """The member that a deleted list of the same name has left behind, by its name or else its position."""
         names = member_names(owner)
-        return kept.member if kept and kept.member in names else next(iter(names), None)
+        kept = active_member(owner, self._before)
+        return kept if kept in names else next(iter(names), None)
 
     def _most_alike(self, marks: Marks, owner: Owner) -> str | None:
         def likeness(member: str) -> float:
@@ -129,8 +154,17 @@ class _Follower:
         return marks_of_addresses(addresses_of_member(member, owner, config), config)
 
     def _active_marks(self, former: Owner) -> Marks:
+        """They include the names that the change gives to these machines, as when it adds their IPv6 addresses."""
         active = active_member(former, self._before)
-        return self._marks(active, former, self._before) if active and active in member_names(former) else frozenset()
+        if not (active and active in member_names(former)):
+            return frozenset()
+        addresses = (self._before.addresses[name] for name in addresses_of_member(active, former, self._before))
+        new_labels = filter(None, map(self._after.servers.own_label_of, addresses))
+        return self._marks(active, former, self._before).union(new_labels)
+
+    @cached_property
+    def _by_service(self) -> dict[Hashable, list[Owner]]:
+        return manual_lists_by_service(self._before)
 
     @cached_property
     def _by_pools(self) -> dict[tuple[str, ...], dict[tuple[str, str | None], AccessDomain]]:

@@ -132,7 +132,7 @@ def lists_apart(config: Config) -> list[tuple[Owner, Owner]]:
     Unless names of servers pair them, positions count."""
     keys = (name.partition(" ") for name in sorted(config.active_members))
     owners = (config.documents.get((kind, key)) for kind, _, key in keys)
-    pairs = ((owner, twin) for owner in owners if isinstance(owner, Owner) for twin in _twins(owner, config))
+    pairs = ((owner, twin) for owner in owners if isinstance(owner, Owner) for twin in twins_of(owner, config))
     apart = [(owner, twin) for owner, twin in pairs if owner.key < twin.key and _are_apart(owner, twin, config)]
     for users in active_by_pools(config).values():
         by_member = {member: domain for (member, _), domain in users.items()}
@@ -144,7 +144,7 @@ def untied_pools(domain: AccessDomain, config: Config) -> Iterator[tuple[Pool, O
     """The pools of an access domain, each with a twin that would move together with it if both had one owner."""
     for pool in filter(_keeps_active, config.pools_of([domain])):
         tied = moving_with(pool, config)
-        twins = (twin for twin in _twins(pool, config) if twin not in tied)
+        twins = (twin for twin in twins_of(pool, config) if twin not in tied)
         yield from ((pool, twin) for twin in twins if _have_same_servers(pool, twin, config))
 
 
@@ -152,7 +152,7 @@ def lists_with_other_servers(domain: AccessDomain, config: Config) -> Iterator[t
     """The lists of an access domain, each with a twin that would move together with it if both had the same servers."""
     for owner in _lists([domain], config):
         is_named = any(server.is_named for servers in _servers_by_member(owner, config).values() for server in servers)
-        twins = _twins(owner, config) if is_named else ()
+        twins = twins_of(owner, config) if is_named else ()
         yield from ((owner, twin) for twin in twins if not _have_same_servers(owner, twin, config))
 
 
@@ -180,7 +180,7 @@ def _keeps_active(owner: Owner) -> bool:
     return owner.enabled and is_non_preemptive(owner)
 
 
-def _twins(owner: Owner, config: Config, *, of_one_team: bool = False) -> Iterator[Owner]:
+def twins_of(owner: Owner, config: Config, *, of_one_team: bool = False) -> Iterator[Owner]:
     """The non-preemptive lists with which the same names answer for the other IP version. The twin of a pool is at the
     same position in its access domain. With `of_one_team`, both lists and the name must have the same team, or none."""
     team = config.team_of(owner)
@@ -204,7 +204,7 @@ def moving_with(owner: Owner, config: Config) -> Sequence[Owner]:
     lists = [owner]
     seen = {owner.key}
     for known in lists:
-        for twin in _twins(known, config, of_one_team=True):
+        for twin in twins_of(known, config, of_one_team=True):
             if twin.key not in seen and _have_same_servers(owner, twin, config):
                 lists.append(twin)
             seen.add(twin.key)

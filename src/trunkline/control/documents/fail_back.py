@@ -13,6 +13,7 @@ from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.active_members import (
     Owner,
     active_member,
+    is_manual,
     is_non_preemptive,
     lists_of,
     member_names,
@@ -24,7 +25,7 @@ from trunkline.documents.pool import Pool
 from trunkline.errors import DocumentError, NotFound, Problem
 from trunkline.health.availability import Availability, pool_status
 from trunkline.reasons.reason import Reason
-from trunkline.steering.following import addresses_of_member, marks_of_addresses
+from trunkline.steering.following import addresses_of_member, manual_lists_by_service, marks_of_addresses, service_of
 from trunkline.steering.memory import moving_with
 
 
@@ -62,8 +63,11 @@ def fail_back(name: str, to: str | None, availability: Availability, caller: Pri
 
 
 def _with_tied(lists: Sequence[Owner], config: Config) -> Sequence[Owner]:
-    """The lists, those of names with the same pools and owner, and those for their other IP version."""
-    peers = [peer for owner in lists if isinstance(owner, AccessDomain) for peer in _peers(owner, config)]
+    """The lists, those of names with the same pools or service and owner, and those for their other IP version."""
+    peers: list[Owner] = [peer for owner in lists if isinstance(owner, AccessDomain) for peer in _peers(owner, config)]
+    by_service = manual_lists_by_service(config)
+    services = (service_of(owner, config) for owner in lists if is_manual(owner))
+    peers += (peer for service in services for peer in by_service.get(service, ()))
     tied = (twin for owner in (*lists, *peers) for twin in moving_with(owner, config))
     return list({(owner.kind, owner.key): owner for owner in tied if member_names(owner)}.values())
 

@@ -20,11 +20,12 @@ def missing_modes(sent: Iterable[Document], config: Config) -> Iterator[Problem]
             continue
         if "sequence_mode" in owner.model_fields_set or len(member_names(owner)) < 2:
             continue
-        if port := min(DATABASE_PORTS.intersection(_checked_ports(owner, config)), default=None):
+        if port := min(DATABASE_PORTS.intersection(checked_ports(owner, config)), default=None):
             yield Problem(f"{owner.kind} {owner.key}", "sequence_mode", Reason("database_needs_mode", port=port))
 
 
-def _checked_ports(owner: Owner, config: Config) -> Iterator[int | None]:
+def checked_ports(owner: Owner, config: Config) -> Iterator[int | None]:
+    """The port of each check of each address in a list."""
     pools = [owner] if isinstance(owner, Pool) else [config.pools[name] for name in member_names(owner)]
     for address in (config.addresses[name] for pool in pools for name in member_names(pool)):
         yield from (config.monitors[ref.monitor].port_for(ref.port) for ref in address.monitors)

@@ -166,6 +166,18 @@ TEXTS = {
         "未填写，而端口 {port} 是数据库的端口，原主库恢复时可能缺少最新的写入 | 请选择 manual_failback（仅由运维人员"
         "切回），或 preemptive（通过健康检查后自动切回）",
     ),
+    "pool_has_two_databases": Text(
+        "the pool {pool} would give clients several databases at once | give each database its own pool, or list them "
+        "all in one pool with the policy sequence and manual_failback",
+        "地址池 {pool} 会让客户端同时解析到多个数据库 | 请为每个数据库单独建一个地址池，或把它们全部放入一个使用"
+        "策略 sequence 和 manual_failback 的地址池",
+    ),
+    "versions_would_part": Text(
+        "IPv4 and IPv6 clients could get different servers for good | give both addresses of each machine the same "
+        "`server`, and both lists the same machines and team",
+        "IPv4 和 IPv6 的客户端可能长期解析到不同的服务器 | 请为每台机器的两个地址设置相同的 `server`，并让两个列表"
+        "包含相同的机器、属于同一个团队",
+    ),
     "sequence_mode_ignored": Text(
         "{policy} ignores it | use the policy {policies: or }, or leave sequence_mode out",
         "策略 {policy} 不使用此项 | 请选择策略 {policies: 或 }，或删去 sequence_mode",
