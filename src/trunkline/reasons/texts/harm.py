@@ -155,7 +155,8 @@ TEXTS = {
     "failover_lasts": Text(
         "the active member changes for {names:, }[ and {more:,} more], and a non-preemptive sequence does not move "
         "back by itself« | to return, use `trunkline fail-back`»",
-        "{names:、}[ 及另外 {more:,} 个] 的当前成员将改变，非抢占式的顺序策略不会自动切回« | 如需切回，请使用 `trunkline fail-back`»",
+        "{names:、}[ 及另外 {more:,} 个] 的当前成员将改变，非抢占式的顺序策略不会自动切回"
+        "« | 如需切回，请使用 `trunkline fail-back`»",
     ),
     "harm_refused": Text(
         "nothing was changed, because the change does harm that was not confirmed: {cause}",
