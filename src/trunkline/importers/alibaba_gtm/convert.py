@@ -237,7 +237,8 @@ class _Builder:
             difference = (
                 f"has failed over to {active.name} without preemption: trunkline begins with the first {kind.noun}"
             )
-            self._conversion.differs(self._name, difference, f"change the order, or drain the first {kind.noun} once")
+            remedy = f"change the order before you apply, or drain the first {kind.noun} once"
+            self._conversion.differs(self._name, difference, remedy)
         return members
 
     def _share(self, member: _Member, body: Body) -> Body:
