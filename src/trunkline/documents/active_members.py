@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Hashable, Sequence
 
 from trunkline.documents.access_domain import AccessDomain, SteeringSettings
 from trunkline.documents.config import Config
 from trunkline.documents.node_documents import ActiveMember, list_name
-from trunkline.documents.pool import Pool
+from trunkline.documents.pool import Address, Pool
 from trunkline.documents.reference import AddressReference, PoolReference
 from trunkline.policies import find_policy
 
@@ -113,4 +113,30 @@ def lists_on_standby(config: Config) -> dict[str, Owner]:
         if isinstance(owner, Owner) and owner.enabled and active_position(owner, config):
             keys = config.domains_of_pool.get(key, ()) if isinstance(owner, Pool) else [key]
             lists |= {key: owner for key in keys if config.access_domains[key].enabled and key not in lists}
+    return lists
+
+
+def addresses_of_member(member: str, owner: Owner, config: Config) -> tuple[str, ...]:
+    """The address itself, or all addresses of a pool."""
+    return (member,) if isinstance(owner, Pool) else member_names(config.pools[member])
+
+
+def service_of(owner: Owner, config: Config) -> Hashable:
+    """Equal for lists of one team whose members have the same endpoints and checked ports, in the same order."""
+
+    def checked(address: Address) -> tuple[str, frozenset[int | None]]:
+        return address.endpoint, frozenset(config.monitors[ref.monitor].port_for(ref.port) for ref in address.monitors)
+
+    members = (addresses_of_member(member, owner, config) for member in member_names(owner))
+    checks = tuple(frozenset(checked(config.addresses[name]) for name in names) for names in members)
+    return config.team_of(owner), checks
+
+
+def manual_lists_by_service(config: Config) -> dict[Hashable, list[Owner]]:
+    """The enabled lists with manual_failback. Those of one service must have the same active member."""
+    lists: dict[Hashable, list[Owner]] = {}
+    for kind, _, key in (name.partition(" ") for name in config.active_members):
+        owner = config.documents.get((kind, key))
+        if isinstance(owner, Owner) and owner.enabled and is_manual(owner):
+            lists.setdefault(service_of(owner, config), []).append(owner)
     return lists

@@ -11,12 +11,15 @@ from trunkline.documents.active_members import (
     Owner,
     active_member,
     active_position,
+    addresses_of_member,
     is_manual,
     is_non_preemptive,
     left_members,
     lists_of,
+    manual_lists_by_service,
     member_names,
     moved_to,
+    service_of,
 )
 from trunkline.documents.config import Config, Key
 from trunkline.documents.node_documents import ActiveMember, list_name
@@ -32,32 +35,6 @@ def marks_of_addresses(names: Iterable[str], config: Config) -> Marks:
     addresses = [config.addresses[name] for name in names]
     labels = filter(None, map(config.servers.own_label_of, addresses))
     return frozenset([*(address.endpoint for address in addresses), *labels])
-
-
-def addresses_of_member(member: str, owner: Owner, config: Config) -> tuple[str, ...]:
-    """The address itself, or all addresses of a pool."""
-    return (member,) if isinstance(owner, Pool) else member_names(config.pools[member])
-
-
-def service_of(owner: Owner, config: Config) -> Hashable:
-    """Equal for lists of one team whose members have the same endpoints and checked ports, in the same order."""
-
-    def checked(address: Address) -> tuple[str, frozenset[int | None]]:
-        return address.endpoint, frozenset(config.monitors[ref.monitor].port_for(ref.port) for ref in address.monitors)
-
-    members = (addresses_of_member(member, owner, config) for member in member_names(owner))
-    checks = tuple(frozenset(checked(config.addresses[name]) for name in names) for names in members)
-    return config.team_of(owner), checks
-
-
-def manual_lists_by_service(config: Config) -> dict[Hashable, list[Owner]]:
-    """The enabled lists with manual_failback. Those of one service must have the same active member."""
-    lists: dict[Hashable, list[Owner]] = {}
-    for kind, _, key in (name.partition(" ") for name in config.active_members):
-        owner = config.documents.get((kind, key))
-        if isinstance(owner, Owner) and owner.enabled and is_manual(owner):
-            lists.setdefault(service_of(owner, config), []).append(owner)
-    return lists
 
 
 def followed_members(before: Config, after: Config, changed_keys: Collection[Key]) -> list[ActiveMember]:

@@ -13,11 +13,14 @@ from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.active_members import (
     Owner,
     active_member,
+    addresses_of_member,
     is_manual,
     is_non_preemptive,
     lists_of,
+    manual_lists_by_service,
     member_names,
     moved_to,
+    service_of,
 )
 from trunkline.documents.config import Config
 from trunkline.documents.node_documents import list_name
@@ -25,7 +28,7 @@ from trunkline.documents.pool import Pool
 from trunkline.errors import DocumentError, NotFound, Problem
 from trunkline.health.availability import Availability, pool_status
 from trunkline.reasons.reason import Reason
-from trunkline.steering.following import addresses_of_member, manual_lists_by_service, marks_of_addresses, service_of
+from trunkline.steering.following import marks_of_addresses
 from trunkline.steering.memory import moving_with
 
 

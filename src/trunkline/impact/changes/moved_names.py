@@ -5,12 +5,18 @@ from __future__ import annotations
 from collections.abc import Iterator, Set
 
 from trunkline.documents.access_domain import AccessDomain
-from trunkline.documents.active_members import active_member, active_position, lists_of, member_names
+from trunkline.documents.active_members import (
+    active_member,
+    active_position,
+    addresses_of_member,
+    lists_of,
+    member_names,
+)
 from trunkline.documents.config import Config
 from trunkline.impact.changes.forecast import Transition
 from trunkline.snapshot.compile import Choices
 from trunkline.steering.choice import distinct_choices
-from trunkline.steering.following import addresses_of_member, marks_of_addresses
+from trunkline.steering.following import marks_of_addresses
 
 
 def moved_keys(transition: Transition) -> Iterator[str]:
