@@ -138,6 +138,12 @@ class ActiveStandbyMultiIsp(ServerScenario):
     standby_telecom: Endpoints = Field(("127.5.5.5",), description="the standby's addresses on China Telecom's network")
     standby_unicom: Endpoints = Field(("127.6.6.6",), description="the standby's addresses on China Unicom's network")
 
+    @model_validator(mode="after")
+    def _is_no_database(self) -> Self:
+        if self.port in DATABASE_PORTS:
+            raise ValueError(Reason("scenario_fails_back", port=self.port))
+        return self
+
     def pools(self) -> Iterable[PoolPlan]:
         """Mobile Primary, Telecom Primary, Unicom Primary and Global Primary, then four such pools for the standby."""
         for centre in CENTRES:

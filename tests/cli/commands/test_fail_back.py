@@ -51,6 +51,13 @@ def test_a_scenario_lets_only_operators_fail_a_database_back(run, gtm, options, 
     assert (f"trunkline fail-back {NAME}" in " ".join(done.output.split())) == (mode == "manual_failback")
 
 
+def test_the_scenario_that_always_fails_back_refuses_a_database(run):
+    servers = "--primary-mobile 127.0.0.1 --standby-mobile 127.0.0.2 --protocol tcp --port 5432"
+    done = run("scenario", "active-standby-multi-isp", NAME, *servers.split())
+    assert done.exit_code
+    assert "use active-standby" in " ".join(done.output.split())
+
+
 @pytest.mark.parametrize("command", ["plan", "apply"])
 def test_a_file_must_choose_a_mode_for_a_database(run, write, command):
     assert run("apply", write("preemptive")).exit_code == 0

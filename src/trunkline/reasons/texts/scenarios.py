@@ -80,6 +80,11 @@ TEXTS = {
         "server, or only one IP version",
         "使用 {mode} 时，IPv4 和 IPv6 可能长期停留在不同的站点 | 请填写每台服务器的两个地址，或只填写一种 IP 版本",
     ),
+    "scenario_fails_back": Text(
+        "port {port} is that of a database, and this scenario sends clients back to a former primary | use "
+        "active-standby",
+        "端口 {port} 是数据库的端口，而此场景会把客户端切回原主库 | 请使用 active-standby",
+    ),
     "servers_of_non_preemptive": Text(
         "{name} keeps an active member, which a new name would not follow« | use --pools-of»",
         "{name} 会保持当前成员，而新域名不会跟随该成员« | 请改用 --pools-of»",
