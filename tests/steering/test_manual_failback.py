@@ -175,13 +175,13 @@ def test_a_deleted_name_returns_on_its_standby_with_other_names_for_its_members(
     assert scene.machines() == "b"
 
 
-def ipv6_lists(*, are_paired):
+def ipv6_lists(*, are_paired, mode=MANUAL, off=""):
     for letter in "abc":
         server = f"machine-{letter}" if are_paired else None
         yield given.address(letter, IPS[letter], monitors=["web"], server=server)
-        yield given.address(f"{letter}6", f"2001:db8::{letter}", server=server)
+        yield given.address(f"{letter}6", f"2001:db8::{letter}", server=server, enabled=letter != off)
         yield given.pool(f"{letter}6", [f"{letter}6"], type="IPv6")
-    yield given.domain(NAME, ["a6", "b6", "c6"], type="AAAA", **MANUAL)
+    yield given.domain(NAME, ["a6", "b6", "c6"], type="AAAA", **mode)
 
 
 def test_a_new_ip_version_begins_on_the_standby():
@@ -194,6 +194,7 @@ def test_a_new_ip_version_begins_on_the_standby():
     ("documents", "message"),
     [
         (list(ipv6_lists(are_paired=False)), "could get different servers"),
+        (list(ipv6_lists(are_paired=True, mode={"policy": "sequence"})), "could get different servers"),
         ([given.domain(NAME, ["a", "b"], sequence_mode="manual_failback")], "round_robin ignores it"),
         ([given.monitor(protocol="tcp", port=5432), given.pool("b", ["b", "c"])], "several databases at once"),
     ],
@@ -201,6 +202,42 @@ def test_a_new_ip_version_begins_on_the_standby():
 def test_a_list_that_would_give_two_databases_is_refused(documents, message):
     with pytest.raises(DocumentError, match=message):
         on_standby(lists("pools")).write(apply(documents))
+
+
+def test_a_new_port_that_would_give_two_databases_is_refused():
+    scene = on_standby(lists("pools"))
+    scene.write(apply([given.pool("c", ["a", "c"])]))
+    with pytest.raises(DocumentError, match="several databases at once"):
+        scene.write(apply([given.monitor(protocol="tcp", port=5432)]))
+
+
+def test_ipv6_follows_to_a_standby_whose_ipv6_address_is_disabled():
+    scene = Scene(given.config(lists("pools")))
+    scene.write(apply(list(ipv6_lists(are_paired=True))))
+    scene.write(apply(list(ipv6_lists(are_paired=True, off="b"))))
+    scene.fail("a c")
+    assert [active.member for _, active in sorted(scene.config.active_members.items())] == ["b", "b6"]
+
+
+def test_a_failover_of_one_name_moves_the_others_of_its_service(level):
+    scene = on_standby([*lists(level), *lists(level, "x=a y=b z=c", name="pg.example.com", prefix="pg-")])
+    assert scene.machines("pg.example.com/A") == "b"  # although x has passed all checks
+
+
+def test_a_failback_to_one_address_leaves_the_other_pools_of_the_name():
+    documents = [*lists("addresses", "a b", prefix="p"), *lists("addresses", "c d", prefix="q")]
+    scene = Scene(given.config([*documents, given.domain(NAME, ["pdb", "qdb"], policy="sequence")]))
+    scene.fail("a c")
+    scene.fail("")
+    scene.fail_back("a")
+    assert [scene.fail(down) for down in ("", "a b")] == ["a", "d"]
+
+
+def test_a_rename_does_not_outrank_the_failover_of_a_node_that_is_cut_off(level):
+    scene = Scene(given.config(lists(level)))
+    scene.fail("")
+    scene.apply(lists(level, "x=a b c"))
+    assert [(active.member, active.progress) for active in scene.config.active_members.values()] == [("x", (0, 0))]
 
 
 def test_a_deleted_name_returns_on_its_standby(level):

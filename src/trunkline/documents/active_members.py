@@ -133,10 +133,10 @@ def service_of(owner: Owner, config: Config) -> Hashable:
 
 
 def manual_lists_by_service(config: Config) -> dict[Hashable, list[Owner]]:
-    """The enabled lists with manual_failback. Those of one service must have the same active member."""
+    """The lists with manual_failback, also disabled ones. Those of one service must have the same active member."""
     lists: dict[Hashable, list[Owner]] = {}
     for kind, _, key in (name.partition(" ") for name in config.active_members):
         owner = config.documents.get((kind, key))
-        if isinstance(owner, Owner) and owner.enabled and is_manual(owner):
+        if isinstance(owner, Owner) and is_manual(owner):
             lists.setdefault(service_of(owner, config), []).append(owner)
     return lists

@@ -48,7 +48,10 @@ def followed_members(before: Config, after: Config, changed_keys: Collection[Key
             continue
         name = list_name(*key)
         stored = after.active_members.get(name)
-        active = moved_to(member, owner, before.active_members.get(name))
+        former = before.active_members.get(name)
+        active = moved_to(member, owner, former)
+        if former and former.position == active.position:  # a rename is no return, so it outranks no failover
+            active = former.model_copy(update={"member": member})
         if active != stored and (stored or member != member_names(owner)[0]):
             members.append(active)
     return members

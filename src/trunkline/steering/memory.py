@@ -8,6 +8,7 @@ are the same servers, and if they have one owner: nothing that a team writes may
 from __future__ import annotations
 
 from collections.abc import Collection, Hashable, Iterable, Iterator, Mapping, Sequence
+from functools import cache
 from itertools import pairwise
 from typing import NamedTuple
 
@@ -15,11 +16,15 @@ from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.active_members import (
     Owner,
     active_member,
+    active_position,
+    addresses_of_member,
     is_manual,
     is_non_preemptive,
     left_members,
+    manual_lists_by_service,
     member_names,
     moved_to,
+    service_of,
 )
 from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
@@ -68,7 +73,8 @@ def documents_to_store(
         return owner.key not in (held_pools if isinstance(owner, Pool) else held)
 
     decided: dict[Hashable, Mapping[str, str]] = {}
-    for owner in filter(is_free, _lists(domains, config)):
+    free_lists = list(filter(is_free, _lists(domains, config)))
+    for owner in free_lists:
         if (ActiveMember.kind, list_name(owner.kind, owner.key)) in wanted_documents:  # it has moved with another
             continue
         situation, stem = _situation_of(owner, config, held)
@@ -82,6 +88,7 @@ def documents_to_store(
             if active is None or active_member(moving, config) != member:
                 active = moved_to(member, moving, active)
             wanted_documents[active.kind, active.name] = active
+    _move_partners(filter(is_manual, free_lists), wanted_documents, config)
     for domain in domains:
         if domain.all_down != "last_good":
             continue
@@ -94,14 +101,45 @@ def documents_to_store(
     return put, deleted
 
 
+def _move_partners(lists: Iterable[Owner], wanted: dict[Key, Document], config: Config) -> None:
+    """Lets the lists for the other IP version, and those for the same service, follow each of these `lists` to its
+    standby, whatever their own checks say. Otherwise some clients would write to the former primary."""
+    by_service = cache(lambda: manual_lists_by_service(config))
+    followed: set[Hashable] = set()
+
+    def position_of(owner: Owner) -> int:
+        active = wanted.get((ActiveMember.kind, list_name(owner.kind, owner.key)))
+        if isinstance(active, ActiveMember) and active.member in member_names(owner):
+            return member_names(owner).index(active.member)
+        return active_position(owner, config)
+
+    def move(partner: Owner, position: int) -> None:
+        if position > position_of(partner):
+            name = list_name(partner.kind, partner.key)
+            former = config.active_members.get(name)
+            wanted[ActiveMember.kind, name] = moved_to(member_names(partner)[position], partner, former)
+
+    for owner in lists:
+        position = position_of(owner)
+        if not position:
+            continue
+        for twin in filter(is_manual, moving_with(owner, config)[1:]):
+            move(twin, _listed_servers(twin, config).index(_listed_servers(owner, config)[position]))
+        service = service_of(owner, config)
+        if (service, position) not in followed:  # thousands of names may share it
+            followed.add((service, position))
+            for peer in by_service().get(service, ()):
+                move(peer, position)
+
+
 def _situation_of(owner: Owner, config: Config, held: Collection[str]) -> tuple[Hashable, str]:
     """All that decides the next member of a list, so that thousands of names with the same pools need one decision.
     Also returns the beginning that the keys of their lists do not have in common."""
     if isinstance(owner, Pool):
         return owner.name, ""
     situation: Hashable = owner.type, owner.settings, active_member(owner, config)
-    twin = config.access_domains.get(f"{owner.name}/{_OTHER_TYPE.get(owner.type)}")
-    if twin and twin.enabled and twin.key not in held and config.team_of(twin) == config.team_of(owner):
+    twin = other_version(owner, config)
+    if twin and twin.key not in held and config.team_of(twin) == config.team_of(owner):
         situation = situation, twin.settings, active_member(twin, config)
     return situation, owner.name
 
@@ -132,7 +170,7 @@ def lists_apart(config: Config) -> list[tuple[Owner, Owner]]:
     Unless names of servers pair them, positions count."""
     keys = (name.partition(" ") for name in sorted(config.active_members))
     owners = (config.documents.get((kind, key)) for kind, _, key in keys)
-    pairs = ((owner, twin) for owner in owners if isinstance(owner, Owner) for twin in twins_of(owner, config))
+    pairs = ((owner, twin) for owner in owners if isinstance(owner, Owner) for twin in _twins(owner, config))
     apart = [(owner, twin) for owner, twin in pairs if owner.key < twin.key and _are_apart(owner, twin, config)]
     for users in active_by_pools(config).values():
         by_member = {member: domain for (member, _), domain in users.items()}
@@ -144,7 +182,7 @@ def untied_pools(domain: AccessDomain, config: Config) -> Iterator[tuple[Pool, O
     """The pools of an access domain, each with a twin that would move together with it if both had one owner."""
     for pool in filter(_keeps_active, config.pools_of([domain])):
         tied = moving_with(pool, config)
-        twins = (twin for twin in twins_of(pool, config) if twin not in tied)
+        twins = (twin for twin in _twins(pool, config) if twin not in tied)
         yield from ((pool, twin) for twin in twins if _have_same_servers(pool, twin, config))
 
 
@@ -152,7 +190,7 @@ def lists_with_other_servers(domain: AccessDomain, config: Config) -> Iterator[t
     """The lists of an access domain, each with a twin that would move together with it if both had the same servers."""
     for owner in _lists([domain], config):
         is_named = any(server.is_named for servers in _servers_by_member(owner, config).values() for server in servers)
-        twins = twins_of(owner, config) if is_named else ()
+        twins = _twins(owner, config) if is_named else ()
         yield from ((owner, twin) for twin in twins if not _have_same_servers(owner, twin, config))
 
 
@@ -180,7 +218,13 @@ def _keeps_active(owner: Owner) -> bool:
     return owner.enabled and is_non_preemptive(owner)
 
 
-def twins_of(owner: Owner, config: Config, *, of_one_team: bool = False) -> Iterator[Owner]:
+def other_version(domain: AccessDomain, config: Config) -> AccessDomain | None:
+    """The enabled access domain of the same name for the other IP version."""
+    other = config.access_domains.get(f"{domain.name}/{_OTHER_TYPE.get(domain.type)}")
+    return other if other and other.enabled else None
+
+
+def _twins(owner: Owner, config: Config, *, of_one_team: bool = False) -> Iterator[Owner]:
     """The non-preemptive lists with which the same names answer for the other IP version. The twin of a pool is at the
     same position in its access domain. With `of_one_team`, both lists and the name must have the same team, or none."""
     team = config.team_of(owner)
@@ -191,8 +235,8 @@ def twins_of(owner: Owner, config: Config, *, of_one_team: bool = False) -> Iter
     keys = config.domains_of_pool.get(owner.name, ()) if isinstance(owner, Pool) else [owner.key]
     twins: dict[str, Owner] = {}
     for domain in map(config.access_domains.__getitem__, keys):
-        other = config.access_domains.get(f"{domain.name}/{_OTHER_TYPE.get(domain.type)}")
-        if other and other.enabled and counts(domain):
+        other = other_version(domain, config)
+        if other and counts(domain):
             pairs = zip(domain.pools, other.pools, strict=False)
             pools = {theirs.pool: config.pools[theirs.pool] for ours, theirs in pairs if ours.pool == owner.name}
             twins |= pools if isinstance(owner, Pool) else {other.key: other}
@@ -204,7 +248,7 @@ def moving_with(owner: Owner, config: Config) -> Sequence[Owner]:
     lists = [owner]
     seen = {owner.key}
     for known in lists:
-        for twin in twins_of(known, config, of_one_team=True):
+        for twin in _twins(known, config, of_one_team=True):
             if twin.key not in seen and _have_same_servers(owner, twin, config):
                 lists.append(twin)
             seen.add(twin.key)
@@ -212,9 +256,19 @@ def moving_with(owner: Owner, config: Config) -> Sequence[Owner]:
 
 
 def _have_same_servers(owner: Owner, twin: Owner, config: Config) -> bool:
-    ours = set(_servers_by_member(owner, config).values())
+    """With manual_failback, disabled members count too, so that disabling an address does not part two lists."""
+    if is_manual(owner) or is_manual(twin):
+        ours, theirs = (set(_listed_servers(each, config)) for each in (owner, twin))
+    else:
+        ours, theirs = (set(_servers_by_member(each, config).values()) for each in (owner, twin))
     is_named = any(server.is_named for servers in ours for server in servers)
-    return is_named and ours == set(_servers_by_member(twin, config).values())
+    return is_named and ours == theirs
+
+
+def _listed_servers(owner: Owner, config: Config) -> list[frozenset[_Machine]]:
+    """The servers of each member, also of a disabled one."""
+    members = (addresses_of_member(member, owner, config) for member in member_names(owner))
+    return [frozenset(_machine_of(config.addresses[name], config) for name in names) for names in members]
 
 
 def _servers_by_member(owner: Owner, config: Config) -> dict[str, frozenset[_Machine]]:

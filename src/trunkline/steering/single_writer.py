@@ -5,36 +5,55 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator
 
 from trunkline.documents.access_domain import AccessDomain
-from trunkline.documents.active_members import Owner, is_manual
+from trunkline.documents.active_members import Owner, is_manual, lists_of
 from trunkline.documents.config import Config, Key
 from trunkline.documents.monitors.known_ports import DATABASE_PORTS
+from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.pool import Address, Pool
 from trunkline.documents.validation.databases import checked_ports
 from trunkline.errors import Problem
 from trunkline.policies import find_policy, policies_with
 from trunkline.reasons.reason import Reason
-from trunkline.steering.memory import moving_with, twins_of
+from trunkline.steering.memory import moving_with, other_version
+
+_KINDS = (Monitor.kind, Address.kind, Pool.kind, AccessDomain.kind)
 
 
-def second_writers(config: Config, changed_keys: Collection[Key]) -> Iterator[Problem]:
-    """The problems of the lists that a change affects. `config` is valid, and has the change."""
-    keys = (key for key in changed_keys if key[0] in (Address.kind, Pool.kind, AccessDomain.kind))
-    owners = (config.documents.get(key) for key in config.dependents(keys))
+def second_writers(before: Config, after: Config, changed_keys: Collection[Key]) -> list[Problem]:
+    """The problems that a change adds. `after` is valid."""
+    keys = after.dependents(key for key in changed_keys if key[0] in _KINDS)
+    problems = list(dict.fromkeys(_problems_of(keys, after)))
+    known = set(_problems_of(keys, before)) if problems else set()
+    return [problem for problem in problems if problem not in known]
+
+
+def _problems_of(keys: Collection[Key], config: Config) -> Iterator[Problem]:
+    owners = (config.documents.get(key) for key in sorted(keys))
     for owner in owners:
-        if isinstance(owner, Owner) and owner.sequence_mode == "manual_failback":
+        if isinstance(owner, Owner):
             yield from (Problem(f"{owner.kind} {owner.key}", "sequence_mode", why) for why in _reasons(owner, config))
 
 
 def _reasons(owner: Owner, config: Config) -> Iterator[Reason]:
-    if not is_manual(owner):
+    if owner.sequence_mode == "manual_failback" and not is_manual(owner):
         yield Reason("sequence_mode_ignored", policy=owner.policy, policies=policies_with("keeps_active"))
+    if isinstance(owner, Pool):
         return
-    for pool in config.pools_of([owner]) if isinstance(owner, AccessDomain) else ():
+    for pool in config.pools_of([owner]) if is_manual(owner) else ():
         if _shares_clients(pool, config) and not DATABASE_PORTS.isdisjoint(checked_ports(pool, config)):
             yield Reason("pool_has_two_databases", pool=pool.name)
-    tied = moving_with(owner, config)
-    if owner.enabled and any(twin not in tied for twin in twins_of(owner, config)):
+    other = other_version(owner, config) if owner.enabled else None
+    if other and not (_is_followed(owner, other, config) and _is_followed(other, owner, config)):
         yield Reason("versions_would_part")
+
+
+def _is_followed(domain: AccessDomain, other: AccessDomain, config: Config) -> bool:
+    """Whether each of its lists with manual_failback moves together with such a list of the `other` IP version."""
+    for owner in filter(is_manual, lists_of(domain, config)):
+        theirs = list(filter(is_manual, lists_of(other, config)))
+        if owner.enabled and not any(twin in theirs for twin in moving_with(owner, config)):
+            return False
+    return True
 
 
 def _shares_clients(pool: Pool, config: Config) -> bool:

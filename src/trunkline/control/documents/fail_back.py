@@ -47,7 +47,8 @@ def fail_back(name: str, to: str | None, availability: Availability, caller: Pri
         lists = [owner for _, key in keys for owner in lists_of(present.access_domains[key], present)]
         if not lists:
             raise NotFound(Reason("no_active_member", name=name))
-        targets = list(_targets(_with_tied(lists, present), to, present))
+        found = (target for owner in lists for target in _targets(_with_tied(owner, present), to, present))
+        targets = list({(owner.kind, owner.key): (owner, member) for owner, member in found}.values())
         if not targets:
             names = tuple(dict.fromkeys(member for owner in lists for member in member_names(owner)))
             raise NotFound(Reason("not_a_member", given=to, name=name, names=names))
@@ -65,14 +66,13 @@ def fail_back(name: str, to: str | None, availability: Availability, caller: Pri
     return ConfigChange(derive, reason=str(Reason("change_failed_back", name=name)), is_undoable=False)
 
 
-def _with_tied(lists: Sequence[Owner], config: Config) -> Sequence[Owner]:
-    """The lists, those of names with the same pools or service and owner, and those for their other IP version."""
-    peers: list[Owner] = [peer for owner in lists if isinstance(owner, AccessDomain) for peer in _peers(owner, config)]
-    by_service = manual_lists_by_service(config)
-    services = (service_of(owner, config) for owner in lists if is_manual(owner))
-    peers += (peer for service in services for peer in by_service.get(service, ()))
-    tied = (twin for owner in (*lists, *peers) for twin in moving_with(owner, config))
-    return list({(owner.kind, owner.key): owner for owner in tied if member_names(owner)}.values())
+def _with_tied(owner: Owner, config: Config) -> Sequence[Owner]:
+    """The list, those of names with the same pools or service and owner, and those for their other IP version."""
+    peers: list[Owner] = [*_peers(owner, config)] if isinstance(owner, AccessDomain) else []
+    if is_manual(owner):
+        peers += manual_lists_by_service(config).get(service_of(owner, config), ())
+    tied = (twin for known in (owner, *peers) for twin in moving_with(known, config))
+    return list({(twin.kind, twin.key): twin for twin in tied if member_names(twin)}.values())
 
 
 def _peers(domain: AccessDomain, config: Config) -> Iterator[AccessDomain]:
@@ -84,11 +84,11 @@ def _peers(domain: AccessDomain, config: Config) -> Iterator[AccessDomain]:
 
 
 def _targets(lists: Sequence[Owner], to: str | None, config: Config) -> Iterator[tuple[Owner, str]]:
-    """A list in which `to` means nothing, like that of the other IP version, takes the member at the same position."""
+    """The `lists` move together. One in which `to` means nothing takes the member at the others' position."""
     positions = [_position_of(to, owner, config) if to else 0 for owner in lists]
-    by_kind = {owner.kind: position for owner, position in zip(lists, positions, strict=True) if position is not None}
+    common = next((position for position in positions if position is not None), None)
     for owner, own_position in zip(lists, positions, strict=True):
-        position = by_kind.get(owner.kind) if own_position is None else own_position
+        position = common if own_position is None else own_position
         names = member_names(owner)
         if position is not None and position < len(names):
             yield owner, names[position]

@@ -167,16 +167,15 @@ TEXTS = {
         "切回），或 preemptive（通过健康检查后自动切回）",
     ),
     "pool_has_two_databases": Text(
-        "the pool {pool} would give clients several databases at once | give each database its own pool, or list them "
-        "all in one pool with the policy sequence and manual_failback",
-        "地址池 {pool} 会让客户端同时解析到多个数据库 | 请为每个数据库单独建一个地址池，或把它们全部放入一个使用"
-        "策略 sequence 和 manual_failback 的地址池",
+        "the pool {pool} would give clients several databases at once | give each database its own pool, or choose "
+        "another sequence_mode",
+        "地址池 {pool} 会让客户端同时解析到多个数据库 | 请为每个数据库单独建一个地址池，或选择其他 sequence_mode",
     ),
     "versions_would_part": Text(
         "IPv4 and IPv6 clients could get different servers for good | give both addresses of each machine the same "
-        "`server`, and both lists the same machines and team",
+        "`server`, and both lists the same machines, mode and team",
         "IPv4 和 IPv6 的客户端可能长期解析到不同的服务器 | 请为每台机器的两个地址设置相同的 `server`，并让两个列表"
-        "包含相同的机器、属于同一个团队",
+        "的机器、模式和所属团队都相同",
     ),
     "sequence_mode_ignored": Text(
         "{policy} ignores it | use the policy {policies: or }, or leave sequence_mode out",
