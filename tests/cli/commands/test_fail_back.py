@@ -4,6 +4,8 @@ from pathlib import Path
 
 import pytest
 
+from tests.support.node_process import running_node
+from tests.support.patience import patient_main
 from tests.support.waiting import eventually
 from trunkline.cli.commands.check import check_paths
 from trunkline.errors import DocumentError
@@ -20,6 +22,13 @@ addresses:
 pools: [{{name: {pool}, policy: sequence, addresses: [db-a, db-b]{mode}}}]
 access_domains: [{{name: db.example.com, enabled: true, pools: [{pool}]}}]
 """
+
+
+@pytest.fixture(scope="module")
+def node(tmp_path_factory):
+    """Not the shared one: a node deletes an active member later than its list, which would be in another test."""
+    with running_node(tmp_path_factory.mktemp("node"), entry=patient_main) as own_node:
+        yield own_node
 
 
 @pytest.fixture
