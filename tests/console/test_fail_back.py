@@ -4,9 +4,9 @@ from playwright.sync_api import expect
 
 from tests.console.conftest import Open
 from tests.console.console_server import TutorialConsole
-from tests.console.translated_steps import agree, button, in_both_languages
+from tests.console.translated_steps import agree, button, in_both_languages, preview
 from tests.support.given import domain
-from tests.support.processes import MOBILE
+from tests.support.processes import MOBILE, UNICOM
 from tests.support.waiting import eventually
 from trunkline.console.i18n import Translator
 
@@ -30,3 +30,19 @@ def test_a_button_on_home_fails_back(open_page: Open, console: TutorialConsole, 
     agree(page, t)
     expect(card).to_have_count(0)
     eventually(lambda: node.ask("198.51.100.1", NAME) == {MOBILE})
+
+
+def test_a_failback_goes_only_to_the_previewed_member(open_page: Open, console: TutorialConsole) -> None:
+    t = Translator()
+    node = console.tutorial.node
+    sequence = {"policy": "sequence", "sequence_mode": "manual_failback"}
+    with node.client() as client:
+        client.put(domain(NAME, ["Mobile", "Telecom", "Unicom"], **sequence))
+        client.fail_back(NAME, to="Unicom")
+        page = open_page("/")
+        button(page, f"Fail back {NAME} …").click()
+        expect(preview(page, t)).to_contain_text(MOBILE)
+        client.put(domain(NAME, ["Telecom", "Mobile", "Unicom"], **sequence))
+    button(page, "Apply").click()
+    expect(page.get_by_text("Another user changed this")).to_be_visible()
+    assert node.ask("198.51.100.1", NAME) == {UNICOM}

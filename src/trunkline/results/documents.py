@@ -120,7 +120,7 @@ class Plan(_Warned):
 
     `price` says what checks would cost the servers. Only the plan of giving a name its own checks has it.
 
-    `digest` identifies the changed objects in their present versions, for the parameter `previewed` of a write.
+    `digest` identifies the changes and the versions that they replace, for the parameter `previewed` of a write.
 
     `warnings` report valid but unusual settings in the changed objects. `warning_reasons` has these warnings as data.
     """
