@@ -150,6 +150,52 @@ def test_the_form_of_a_server_keeps_or_shows_a_new_ip_address(open_page: Open, a
     expect(plan(page)).to_contain_text("127.0.9.2 → 127.0.9.3")
 
 
+def test_a_server_is_added_only_as_previewed(open_page: Open, admin: Client) -> None:
+    admin.apply([address("spare", "127.0.9.1"), pool("Spare", ["spare"])])
+    page = open_page("/addresses/spare")
+    press(page, "More")
+    page.get_by_role("menuitem", name="Add a server beside it").click()
+    page.get_by_role("dialog").get_by_label("Name", exact=True).fill("new")
+    page.get_by_role("dialog").get_by_label("IP addresses").fill("127.0.9.2")
+    press(page, "Preview changes")
+    expect(plan(page)).to_be_visible()
+    admin.patch("address", "spare", {"mode": "manual", "manual_status": "unavailable"})
+    press(page, "Apply")
+    expect(page.get_by_text("Another user changed this")).to_be_visible()
+    assert len(admin.get("pool", "Spare").body["addresses"]) == 1
+
+
+def test_restored_input_keeps_what_was_drafted_since(open_page: Open, console: TutorialConsole, admin: Client) -> None:
+    admin.patch("pool", "Unicom", {"policy": "weight", "addresses": ["server-unicom", "server-mobile"]})
+    admin.put(domain("new.example.com", ["Unicom"]))
+    page = open_page("/domains/new.example.com/A")
+    choose(page, "Pools", "Unicom").get_by_role("button", name="Edit").click()
+    page.get_by_role("dialog").get_by_label("Weight", exact=True).first.fill("2")
+    expect(page.locator(".preview")).to_contain_text("weight 2")
+    console.go(page, "/domains/new.example.com/A")
+    choose(page, "Addresses", "server-mobile").get_by_role("button", name="Move up").click()
+    choose(page, "Pools", "Unicom").get_by_role("button", name="Edit").click()
+    press(page, "Save to draft")
+    expect(page.get_by_role("dialog")).to_have_count(0)
+    press(page, "Review and apply")
+    agree(page)
+    expect(page.get_by_text("Applied as revision")).to_be_visible()
+    members = sorted(admin.get("pool", "Unicom").body["addresses"], key=lambda member: member["serial"])
+    assert [(member["address"], member["weight"]) for member in members] == [("server-mobile", 1), ("server-unicom", 2)]
+
+
+def test_a_form_takes_a_drafted_change_back(open_page: Open, admin: Client) -> None:
+    admin.patch("pool", "Unicom", {"policy": "weight", "addresses": ["server-unicom", "server-mobile"]})
+    admin.put(domain("new.example.com", ["Unicom"]))
+    page = open_page("/domains/new.example.com/A")
+    for weight, draft_count in ("2", 1), ("1", 0):
+        choose(page, "Pools", "Unicom").get_by_role("button", name="Edit").click()
+        page.get_by_role("dialog").get_by_label("Weight", exact=True).first.fill(weight)
+        press(page, "Save to draft")
+        expect(page.get_by_role("dialog")).to_have_count(0)
+        expect(page.get_by_role("button", name="Review and apply")).to_have_count(draft_count)
+
+
 def test_a_form_does_not_bring_back_what_another_has_renamed(open_page: Open, admin: Client) -> None:
     page = open_page("/addresses/server-unicom")
     press(page, "Edit …")

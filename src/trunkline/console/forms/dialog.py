@@ -74,7 +74,7 @@ class SavedForm:
     changes: Draft
     applied: ApplyResult | None = None
     earlier: Draft = field(default_factory=Draft)
-    """The draft with which the form was opened."""
+    """The draft on which the input is based."""
 
 
 class FormDialog:
@@ -104,6 +104,8 @@ class FormDialog:
         self._kind = kind
         self._key = key
         self._draft = draft or Draft()
+        self._earlier = self._draft
+        """The draft on which the input is based. Restored input is older than the present draft."""
         self._to_draft = to_draft
         self._can_apply = can_apply
         self._saving = asyncio.Lock()
@@ -171,6 +173,7 @@ class FormDialog:
         original = last_input["original"]
         self._original = stored_document(KINDS[self._kind], original) if original else None
         self._related.draft |= Draft.from_json(last_input["created"])
+        self._earlier = Draft.from_json(last_input.get("earlier"))
 
     def _changed(self) -> None:
         self._save_input()
@@ -179,7 +182,8 @@ class FormDialog:
     def _save_input(self) -> None:
         """Stores the input, so that it survives if the user leaves the page. Saving or cancelling deletes it."""
         original = values_of(self._original) or None
-        self._stored_input.save({"values": self._values, "original": original, "created": self._created().to_json()})
+        drafts = {"created": self._created().to_json(), "earlier": self._earlier.to_json()}
+        self._stored_input.save({"values": self._values, "original": original, **drafts})
 
     def _created(self) -> Draft:
         """The new documents that the form refers to."""
@@ -205,15 +209,18 @@ class FormDialog:
         document = self._document()
         if self._key is None and self._related.document(DocumentId.of(document)) is not None:
             raise name_in_use(self._t, DocumentId.of(document))
-        changes = self._created().with_change(DocumentEdit(self._original, document))
+        changes = self._created()
+        edit = DocumentEdit(self._original, document)
+        if edit.fields or DocumentId.of(document) in self._draft.changes:  # the form may take a drafted change back
+            changes |= Draft.of(edit)
         for change in self._changes_of_other_types(document):
             changes = changes.with_change(change)
-        return SavedForm(document.key, changes, earlier=self._draft)
+        return SavedForm(document.key, changes, earlier=self._earlier)
 
     def _changes_of_other_types(self, document: Document) -> Iterator[DocumentEdit]:
         """Users type the same names for A and AAAA, so a change of them or of their failover is made in both."""
         id = DocumentId.of(document)
-        before = self._draft.changes[id].after if id in self._draft.changes else self._original
+        before = self._earlier.changes[id].after if id in self._earlier.changes else self._original
         if not (isinstance(document, AccessDomain) and isinstance(before, AccessDomain)):
             return
         values = {name: getattr(document, name) for name in ("public_names", "fail_over_alone")}
@@ -226,7 +233,9 @@ class FormDialog:
     async def _propose(self, *, keeps_mine: bool = False) -> Proposal:
         """The form together with the draft. Raises TrunklineError. With `keeps_mine`, conflicts raise none."""
         ctx = self._ctx
-        draft = self._draft | self._changes().changes
+        draft = self._draft
+        for change in self._changes().changes.changes.values():
+            draft = draft.with_merged_change(change, self._earlier)
         if self._key and self._new_name:
             if not self._can_apply:
                 raise field_error("name", self._t("Apply or discard the draft before you change a name."))
