@@ -9,6 +9,7 @@ from tests.console.conftest import Open
 from tests.console.console_server import TutorialConsole
 from tests.console.steps import serious
 from tests.console.translated_steps import agree, button, in_both_languages
+from tests.support.given import domain
 from trunkline.client import Client
 from trunkline.console.i18n import Translator
 
@@ -131,3 +132,14 @@ def test_a_team_is_offered_what_it_owns(
     button(admin_page, t("Save")).click()
     expect(admin_page.get_by_role("dialog")).to_have_count(0)
     assert "team" not in admin.get("address", "shop-1").body
+
+
+def test_a_team_is_offered_to_fail_back_only_its_names(open_page: Open, admin: Client) -> None:
+    admin.apply({"teams": [{"name": "shop", "names": ["www.example.net"]}]})
+    token = admin.create_token("ann", role="operator", teams=["shop"])
+    for name, pools in {"www.example.net": ["Mobile", "Unicom"], "db.example.net": ["Mobile", "Telecom"]}.items():
+        admin.put(domain(name, pools, policy="sequence", sequence_mode="manual_failback"))
+        admin.fail_back(name, to=pools[1])
+    page = open_page("/", token=token.secret)
+    expect(page.locator(".problem-list > li").filter(has_text="standby")).to_contain_text("db.example.net")
+    expect(page.get_by_role("button", name="Fail back")).to_have_text(["Fail back www.example.net …"])

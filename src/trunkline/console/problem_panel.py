@@ -333,7 +333,8 @@ def _actions(ctx: PageContext, problem: ListedProblem) -> Iterator[tuple[str, Ac
     """The buttons. Several addresses are drained, put back and silenced together."""
     t = ctx.t
     if problem.id == ON_STANDBY.kind.id_of(ON_STANDBY.code) and ctx.may_change("access_domain"):
-        for domain_name in dict.fromkeys(key.rpartition("/")[0] for key in problem.examples):
+        domain_names = dict.fromkeys(key.rpartition("/")[0] for key in problem.examples)
+        for domain_name in filter(ctx.owns_name, domain_names):
             yield t("Fail back {name} …", name=domain_name), partial(fail_back, ctx, domain_name)
     if not (problem.addresses and ctx.may_change("override")):
         return
