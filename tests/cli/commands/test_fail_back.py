@@ -76,9 +76,15 @@ def test_a_file_must_choose_a_mode_for_a_database(run, write, command):
     assert run(command, write(port=25)).exit_code == 0
 
 
-def test_check_refuses_such_a_file_without_a_node(write):
-    with pytest.raises(DocumentError, match="choose manual_failback"):
-        check_paths([Path(write())], None, known_lines=(), warn_of_lines=lambda config: (), as_json=False)
+@pytest.mark.parametrize(
+    ("policy", "message"),
+    [("sequence", "choose manual_failback"), ("weight, sequence_mode: manual_failback", "weight ignores it")],
+)
+def test_check_refuses_such_a_file_without_a_node(write, policy, message):
+    path = Path(write())
+    path.write_text(path.read_text().replace("policy: sequence", f"policy: {policy}"))
+    with pytest.raises(DocumentError, match=message):
+        check_paths([path], None, known_lines=(), warn_of_lines=lambda config: (), as_json=False)
 
 
 def test_a_stored_database_without_a_mode_can_be_edited_and_exported(run, write, tmp_path):

@@ -22,6 +22,7 @@ from trunkline.documents.zones.secondary_zone import has_only_settings
 from trunkline.errors import DocumentError, Problem
 from trunkline.reasons.reason import Reason
 from trunkline.runtime.memory import gc_paused
+from trunkline.steering.single_writer import second_writers
 
 
 @gc_paused()
@@ -47,6 +48,7 @@ def check_paths(
     # none, so all documents count as new.
     problems = texts_too_long(documents, {}) or refused_names(documents, {}) or problems
     problems = problems or list(missing_modes(documents, config))
+    problems = problems or second_writers(Config.of(()), config, config.documents)
     if not problems:
         problems = [
             problem
