@@ -141,8 +141,9 @@ async def responses(primary: Primary, query: dns.message.Message) -> AsyncIterat
     """A context in which the query has been sent, and the messages of the response can be read. Any error inside the
     context, including the caller's, is raised as TransferFailed."""
     target = primary.target
+    deadline = asyncio.timeout(TRANSFER_TIMEOUT)
     try:
-        async with asyncio.timeout(TRANSFER_TIMEOUT):
+        async with deadline:
             await target.address()  # raises CannotProbe if the destination is denied
             async with asyncio.timeout(SILENCE_TIMEOUT):
                 connection = await connect(target.endpoint, target.port, None, "", "", target.source)
@@ -158,7 +159,8 @@ async def responses(primary: Primary, query: dns.message.Message) -> AsyncIterat
     except TransferFailed:
         raise
     except TimeoutError:
-        raise TransferFailed(Reason("no_answer", seconds=int(SILENCE_TIMEOUT))) from None
+        seconds = TRANSFER_TIMEOUT if deadline.expired() else SILENCE_TIMEOUT
+        raise TransferFailed(Reason("no_answer", seconds=int(seconds))) from None
     except (CannotProbe, OSError) as error:
         raise TransferFailed(reason_of_failure(error)) from error
     except (dns.tsig.PeerError, dns.message.UnknownTSIGKey, dns.tsig.BadSignature) as error:
