@@ -18,8 +18,8 @@ from tests.support.given import address
 from tests.support.node_process import NodeProcess
 from tests.support.patience import PATIENT_COMPLETION
 from trunkline.client import Client
-from trunkline.console.i18n import Translator
-from trunkline.reasons.reason import Reason
+from trunkline.reasons.chinese import chinese_language
+from trunkline.reasons.reason import ENGLISH, Language, Reason
 from trunkline.reasons.shell import shell_arguments
 
 SHELLS = [
@@ -103,7 +103,7 @@ def test_pasted_names_are_read_as_they_are(tmp_path: Path, shell: str) -> None:
     assert printed.stdout == "".join(f"<{name}>" for name in names)
 
 
-@pytest.mark.parametrize("language", ["en", "zh"])
+@pytest.mark.parametrize("language", [ENGLISH, chinese_language(ENGLISH.shown)], ids=["en", "zh"])
 @pytest.mark.parametrize(
     ("reason", "command"),
     [
@@ -113,5 +113,5 @@ def test_pasted_names_are_read_as_they_are(tmp_path: Path, shell: str) -> None:
     ],
     ids=["special", "option", "command"],
 )
-def test_names_in_the_commands_of_reasons_are_quoted(language: str, reason: Reason, command: str) -> None:
-    assert f"“{command}”" in Translator(language).reason(reason)
+def test_names_in_the_commands_of_reasons_are_quoted(language: Language, reason: Reason, command: str) -> None:
+    assert f"`{command}`" in language(reason)
