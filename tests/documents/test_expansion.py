@@ -1,5 +1,7 @@
 """Limits count what a text expands to, and reading stops after some problems."""
 
+import tracemalloc
+
 import pytest
 
 from trunkline.documents.reading.read import RawDocument, read_data, read_raw, read_texts
@@ -85,3 +87,21 @@ def test_the_last_problem_says_where_reading_stopped(data, place):
 def test_a_hundred_problems_are_all_reported_with_their_lines():
     problems = refusal_of(read_texts, [("f", "addresses:\n" + "- {name: a}\n" * 100)]).problems
     assert [(problem.place, problem.field) for problem in problems] == [(f"f:{n}", "endpoint") for n in range(2, 102)]
+
+
+def test_a_mistake_in_every_entry_of_a_long_list_takes_little_memory():
+    data = {"zones": [{"name": "example.com", "records": [{}] * 50_000}]}
+    tracemalloc.start()
+    try:
+        problems = refusal_of(read_data, data).problems
+        _, peak = tracemalloc.get_traced_memory()
+    finally:
+        tracemalloc.stop()
+    assert (len(problems), peak < 10 << 20) == (101, True)
+
+
+def test_a_few_mistakes_are_found_in_the_whole_of_a_long_list():
+    records = [{"name": f"a{number}", "type": "A", "data": ["192.0.2.1"]} for number in range(10_500)]
+    del records[1]["type"], records[10_400]["type"]
+    problems = refusal_of(read_data, {"zones": [{"name": "example.com", "records": records}]}).problems
+    assert [problem.field for problem in problems] == ["records.1.type", "records.10400.type"]

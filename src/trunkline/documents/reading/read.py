@@ -32,6 +32,9 @@ P = TypeVar("P", bound=Part)
 MAX_PROBLEMS = 100
 """Reading stops after this many problems. Describing a problem takes far longer than reading a valid document."""
 
+FIRST_ENTRIES = 1000
+"""So many entries are validated in advance if a list has over ten times as many, which costs at most a tenth more."""
+
 Known = Mapping[tuple[str, str], Document]
 """Valid documents by kind and key. Data that are exactly those of one of them need no validation, and no memory."""
 
@@ -138,7 +141,7 @@ def _is_valid(raw: RawDocument) -> bool:
     """Describes no problem, because that would take most of the time."""
     try:
         model = SECTIONS[raw.section]
-        return not values_too_long(_concrete_model(model, raw.data), raw.data) and bool(model.model_validate(raw.data))
+        return not values_too_long(_concrete_model(model, raw.data), raw.data) and bool(_validated(model, raw.data))
     except Exception:
         return False
 
@@ -239,10 +242,27 @@ def read_document(
     if long_values:
         raise DocumentError([Problem(locate(path), shown_path(path), reason) for path, reason in long_values])
     try:
-        return model.model_validate(data).compact()
+        return _validated(model, data, max_problems).compact()
     except ValidationError as error:
         problems = _problems(_concrete_model(model, data), error.errors(include_url=False), locate)
         raise DocumentError(first_problems(problems, max_problems)) from None
+
+
+def _validated(model: type[P], data: Mapping[str, Any], max_problems: int = MAX_PROBLEMS) -> P:
+    """Raises ValidationError. Pydantic cannot stop after some errors, and needs a kilobyte for each. So long lists are
+    first tried with their first entries, which show a mistake that all entries repeat."""
+    starts = {
+        field: value[:FIRST_ENTRIES]
+        for field, value in data.items()
+        if type(value) is list and len(value) > 10 * FIRST_ENTRIES
+    }
+    if starts:
+        try:
+            model.model_validate({**data, **starts})
+        except ValidationError as error:
+            if error.error_count() > max_problems:
+                raise
+    return model.model_validate(data)
 
 
 def _concrete_model(model: type[Part], data: Mapping[str, Any]) -> type[Part]:
