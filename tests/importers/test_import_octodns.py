@@ -144,6 +144,13 @@ def test_files_are_included(tmp_path):
     assert [result.records(name, "A") for name in (WWW, "8.example.com")] == [{"192.0.2.1"}] * 2
 
 
+def test_included_files_count_together_with_what_they_expand_to(tmp_path):
+    for name in "ab":
+        (tmp_path / f"{name}.yaml").write_text(f"type: TXT\nvalues:\n- &a {'x' * 60_000}\n" + "- *a\n" * 600)
+    with pytest.raises(DocumentError, match=r"example\.com\.yaml:2: the file expands to more than 64 MiB"):
+        imported("octodns", {f"{tmp_path}/example.com.yaml": "a: !include a.yaml\nb: !include b.yaml"})
+
+
 BILLION = "a0: &a0 [x, x, x, x, x, x, x, x, x, x]\n" + "".join(
     f"a{level}: &a{level} [{', '.join([f'*a{level - 1}'] * 10)}]\n" for level in range(1, 9)
 )

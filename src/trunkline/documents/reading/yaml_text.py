@@ -211,12 +211,16 @@ class YamlBuilder:
         """Counts a repeated use of a value, and returns the value. Raises DocumentError if too much repeats."""
         for part in _all_values(value):
             self._repeated_values += 1
-            self._expanded_bytes += byte_count(part) if isinstance(part, str) else 0
             if self._repeated_values > MAX_REPEATED:
                 raise self._error(line, Reason("yaml_aliases", limit=MAX_REPEATED))
-            if self._expanded_bytes > MAX_BODY:
-                raise self._error(line, Reason("expands_too_far", limit=MAX_BODY >> 20))
+            if isinstance(part, str):
+                self._add_bytes(byte_count(part), line)
         return value
+
+    def _add_bytes(self, count: int, line: int) -> None:
+        self._expanded_bytes += count
+        if self._expanded_bytes > MAX_BODY:
+            raise self._error(line, Reason("expands_too_far", limit=MAX_BODY >> 20))
 
     def _merge(self, values: dict[str, Any], line: int) -> None:
         """Applies `<<: *other`, which adds the fields that `values` lacks. In a list, earlier mappings win."""

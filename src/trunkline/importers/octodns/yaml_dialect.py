@@ -145,6 +145,7 @@ class _OctodnsBuilder(YamlBuilder):
         self._result.notes += [(warning.place, str(warning.reason)) for warning in file.warnings]
         builder = _OctodnsBuilder(file, self._result, self._folder, has_names=has_names, level=self._level + 1)
         self._result.included[key] = builder.build()
+        self._add_bytes(builder._expanded_bytes, line)
         return self._result.included[key]
 
     def _permitted_file(self, path: Path, line: int) -> Path:
