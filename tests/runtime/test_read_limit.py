@@ -15,6 +15,7 @@ from tests.alerts.sent_alerts import group
 from tests.support.endless_server import OK, EndlessServer
 from tests.support.local_servers import Webhook
 from trunkline.alerts import attempt
+from trunkline.cli.downloads import download
 from trunkline.errors import Unreachable
 from trunkline.reasons.reason import reason_of
 from trunkline.replication import remote_node
@@ -95,6 +96,14 @@ async def test_a_redirect_is_followed_without_reading_its_body():
         server = EndlessServer(redirect, b"x", trickles=True)
         assert (await outcome(WEBHOOK.format(server.port)), await is_cut_off(server)) == ("sent", True)
         assert hook.got.qsize() == 1
+
+
+def test_a_download_follows_a_redirect_without_reading_its_body(tmp_path):
+    file = EndlessServer(OK + b"Content-Length: 7\r\n\r\ncontent", b"x", trickles=True)
+    redirect = b"HTTP/1.1 302 Found\r\nLocation: http://127.0.0.1:%d/\r\n\r\n" % file.port
+    server = EndlessServer(redirect, BODY[1])
+    path = download(f"http://127.0.0.1:{server.port}/lines.csv", tmp_path, lambda *_: None)
+    assert (path.read_text(), server.is_cut_off()) == ("content", True)
 
 
 @pytest.mark.parametrize("response", [BODY, BOMB, SLOW_BODY, SLOW_HEADER, CONTINUES], ids=range(5))

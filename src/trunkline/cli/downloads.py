@@ -32,7 +32,11 @@ class _Transport(httpx.BaseTransport):
         proxy = proxy_for(str(request.url))
         self.proxy_name = name_of(proxy) if proxy else None
         transport = self._transports.enter_context(httpx.HTTPTransport(verify=trusting_context(), proxy=proxy))
-        return transport.handle_request(request)
+        response = transport.handle_request(request)
+        if response.has_redirect_location:  # httpx would read its body into memory, however long it is
+            response.close()
+            return httpx.Response(response.status_code, headers=response.headers)
+        return response
 
     def close(self) -> None:
         self._transports.close()
