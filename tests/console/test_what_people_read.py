@@ -78,7 +78,7 @@ PREVIEWS = (
 )
 NOT_READING = (
     *("scenario", "silence", "unsilence", "drill", "share", "unshare", "apply", "enable", "rename", "delete", "undo"),
-    *("override", "disable", "version"),
+    *("override", "disable", "fail-back", "version"),
     *("rollback", "alerts", "login", "logout", "invite", "token create", "token revoke", "nodes remove"),
     *("nodes promote", "nodes authority", "zone dnssec", "zone retransfer", "zone delete-dynamic"),
     *(f"lines {verb}" for verb in ("fetch-provinces", "import", "update", "divide", "remove", "rebuild", "rollback")),
