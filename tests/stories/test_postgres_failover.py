@@ -142,5 +142,5 @@ def test_no_write_reaches_the_former_primary(tmp_path: Path) -> None:
         late_writes = f"select count(*) from writes where asked > {caches_expired}"
         assert primary.sql(late_writes) == "0"
 
-        assert nodes["ns2"].run("fail-back", NAME).returncode == 0
+        eventually(lambda: nodes["ns2"].run("fail-back", NAME).returncode == 0)  # once it has found the primary again
         eventually(lambda: primary.sql(late_writes) != "0")
