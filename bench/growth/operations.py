@@ -71,7 +71,7 @@ def _drain(client: Client) -> None:
 
 
 def _add_name(client: Client) -> None:
-    client.apply({"access_domains": [{"name": f"new.{ZONE}", "enabled": True, "pools": ["app0 default"]}]})
+    client.apply({"access_domains": [{"name": f"added.{ZONE}", "enabled": True, "pools": ["app0 default"]}]})
 
 
 def _add_record(client: Client) -> None:
