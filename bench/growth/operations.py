@@ -96,8 +96,11 @@ def _open(tab: Page, path: str, awaited: str = "main") -> None:
     tab.locator(awaited).first.wait_for()
 
 
-def dialog(button: str, inputs: dict[str, str], *confirmations: str, stays: bool = False) -> Operation:
-    """Makes a change with a button on the page of a server. With `stays`, the page of the last operation is used."""
+def dialog(button: str, inputs: dict[str, str], *confirmations: str, stays: bool = False, shows: str = "") -> Operation:
+    """Makes a change with a button on the page of a server. With `stays`, the page of the last operation is used.
+
+    `shows` is a text of a preview that must appear before the first confirmation.
+    """
 
     def prepare(installation: Installation) -> None:
         if not stays:
@@ -109,6 +112,8 @@ def dialog(button: str, inputs: dict[str, str], *confirmations: str, stays: bool
         tab.get_by_role("button", name=button, exact=True).first.click()
         for label, text in inputs.items():
             tab.get_by_role("dialog").get_by_label(label, exact=True).fill(text)
+        if shows:
+            tab.get_by_role("dialog").get_by_text(shows).wait_for()
         for label in confirmations:
             tab.get_by_role("dialog").get_by_role("button", name=label, exact=True).click()
         toast = tab.get_by_text("Applied as revision")
@@ -195,14 +200,19 @@ FURTHER: tuple[Story, ...] = (
     (page("/weak-points", "[role=status].message:not(:has-text('Searching'))"),),
     (Operation("console", "search", _search, _leave),),
     (dialog("Drain …", REASON, "Drain"), dialog("Put back …", {}, "Apply")),
-    (
-        dialog("Edit …", {"IP addresses": SPARE_ENDPOINT}, "Preview changes", "Apply"),
-        dialog("Undo", {}, "Apply", stays=True),
-    ),
 )
+
+EDITS = {
+    "shared": dialog("Edit …", {"IP address or domain name": SPARE_ENDPOINT}, "Save", shows="Answers that change"),
+    "own": dialog("Edit …", {"IP addresses": SPARE_ENDPOINT}, "Preview changes", "Apply"),
+}
+"""By set-up: a server with only one address has the form of that address."""
 
 
 def stories_of(setup: str) -> list[Story]:
     """Those in the console come last, because a running console follows all changes."""
-    stories = (*OVERVIEWS, *(OF_ONE_INCIDENT if setup == "incidents" else FURTHER))
+    if setup == "incidents":
+        stories = (*OVERVIEWS, *OF_ONE_INCIDENT)
+    else:
+        stories = (*OVERVIEWS, *FURTHER, (EDITS[setup], dialog("Undo", {}, "Apply", stays=True)))
     return sorted(stories, key=lambda story: ("command", "API", "console").index(story[0].way))
