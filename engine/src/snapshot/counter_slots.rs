@@ -19,7 +19,7 @@ const MAX_UNTAKEN_VERSIONS: usize = 200_000;
 /// A former version of a steered name, with the counters that the next version does not use.
 #[derive(Debug)]
 struct Released {
-    name: SmallVec<[u8; 32]>,
+    name: SmallVec<u8, 32>,
     steered: Steered,
     lines: CounterRange,
     records: CounterRange,

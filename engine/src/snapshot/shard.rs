@@ -41,7 +41,7 @@ impl Bucket {
 #[repr(C, align(64))]
 pub struct Entry<V> {
     value: Option<V>,
-    name: SmallVec<[u8; MAX_INLINE_NAME_LENGTH]>,
+    name: SmallVec<u8, MAX_INLINE_NAME_LENGTH>,
 }
 
 impl<V> Default for Entry<V> {

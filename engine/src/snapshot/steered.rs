@@ -231,7 +231,7 @@ pub struct SteeredNode {
     is_alias: bool,
     /// The number of nodes directly below this one.
     children: u32,
-    entries: SmallVec<[Steered; 1]>,
+    entries: SmallVec<Steered, 1>,
 }
 
 impl SteeredNode {
