@@ -96,7 +96,7 @@ class Node:
         try:
             with self.client() as client:
                 return client.status().ready
-        except (OSError, TrunklineError):  # there is no token yet, or the API is not ready
+        except OSError, TrunklineError:  # there is no token yet, or the API is not ready
             return False
 
     def worked(self) -> float:

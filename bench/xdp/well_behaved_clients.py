@@ -104,5 +104,5 @@ async def _record(stats: QueryStats, answered: Coroutine[None, None, bool]) -> N
     try:
         if await asyncio.wait_for(answered, TIMEOUT):
             stats.waits.append(time.monotonic() - began)
-    except (TimeoutError, OSError, asyncio.IncompleteReadError):
+    except TimeoutError, OSError, asyncio.IncompleteReadError:
         pass  # counted as a query without an answer

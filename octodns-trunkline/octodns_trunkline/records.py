@@ -80,7 +80,7 @@ def _normalized(type: str, text: str, origin: dns.name.Name) -> str:
         return _joined_strings(text)
     try:
         rdata = dns.rdata.from_text("IN", "CNAME" if type == "ALIAS" else type, text, origin, relativize=False)
-    except (dns.exception.DNSException, ValueError):
+    except dns.exception.DNSException, ValueError:
         return text
     return _joined_strings(rdata.to_text()) if type in TEXT_TYPES else rdata.to_text(chunksize=0)
 

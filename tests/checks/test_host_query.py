@@ -134,7 +134,7 @@ def test_a_damaged_response_is_read_as_by_dnspython_or_refused():
         try:
             response = read_response(bytes(wire), FOR_MOBILE)
             chain = dns.message.from_wire(bytes(wire)).resolve_chaining()
-        except (LookupFailed, dns.exception.DNSException):
+        except LookupFailed, dns.exception.DNSException:
             continue
         if response.ips and chain.cnames:  # dnspython ignores a CNAME record beside an A record
             compared += 1

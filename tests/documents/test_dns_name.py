@@ -99,7 +99,7 @@ def test_names_that_need_no_parser_are_read_as_by_dnspython():
         text = ".".join(chance.choices(labels, k=chance.randint(1, 6)))
         try:
             name = dns.name.from_text(text)
-        except (dns.exception.DNSException, UnicodeError):
+        except dns.exception.DNSException, UnicodeError:
             with pytest.raises(ValueError, match="domain name"):
                 normalize_name(text)
         else:

@@ -87,7 +87,7 @@ class Operator:
                 self._chance.shuffle(self._deck)
             try:
                 description = self._deck.pop()()
-            except (Refused, TrunklineError):
+            except Refused, TrunklineError:
                 continue
             self._revisions.append(self._client.documents().revision)
             self._client.nodes(self._revisions[-1], wait=TIMEOUT)

@@ -22,7 +22,7 @@ def serial_at(server: tuple[str, int], zone: str) -> int | None:
     """None if the server does not answer for the zone."""
     try:
         response = dns.query.udp(dns.message.make_query(zone, "SOA"), server[0], 1.0, server[1])
-    except (OSError, dns.exception.DNSException):
+    except OSError, dns.exception.DNSException:
         return None
     return next((rrset[0].serial for rrset in response.answer if rrset.rdtype == RdataType.SOA), None)
 

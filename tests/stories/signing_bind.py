@@ -93,7 +93,7 @@ class Bind:
 def serial_at(address: str, zone: str) -> int | None:
     try:
         response = dns.query.udp(dns.message.make_query(zone, "SOA"), address, timeout=1)
-    except (OSError, dns.exception.DNSException):
+    except OSError, dns.exception.DNSException:
         return None
     return response.answer[0][0].serial if response.answer else None
 

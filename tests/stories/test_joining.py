@@ -42,7 +42,7 @@ def roles_at(client: Client) -> dict[str, str]:
     """The role of each node; empty while a node that returns waits for its token."""
     try:
         return {member.name: member.role for member in client.nodes()}
-    except (Unauthorized, StoreUnreadable):
+    except Unauthorized, StoreUnreadable:
         return {}
 
 

@@ -50,7 +50,7 @@ def running_etcd(folder: Path, port: int = 0, **more: str) -> Iterator[str]:
 def _is_healthy(url: str) -> bool:
     try:
         return httpx.get(f"{url}/health", verify=False).json()["health"] == "true"
-    except (httpx.HTTPError, ValueError):
+    except httpx.HTTPError, ValueError:
         return False
 
 

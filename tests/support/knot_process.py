@@ -115,7 +115,7 @@ class Knot:
         query = dns.message.make_query("example.com", "SOA")
         try:
             response = dns.query.tcp(query, "127.0.0.1", port=self.port, timeout=5)
-        except (OSError, EOFError, dns.exception.DNSException):
+        except OSError, EOFError, dns.exception.DNSException:
             return None
         return response.answer[0][0].serial if response.answer else None
 

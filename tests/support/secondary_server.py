@@ -75,7 +75,7 @@ class SecondaryServer:
         query = dns.message.make_query(name, type_)
         try:
             response = dns.query.udp(query, self.where[0], port=self.where[1], timeout=0.5)
-        except (OSError, dns.exception.DNSException):
+        except OSError, dns.exception.DNSException:
             return set()
         return {rdata.to_text() for rrset in response.answer for rdata in rrset}
 

@@ -68,7 +68,7 @@ class Unbound:
         """Whether it answers for localhost, for which it queries no server."""
         try:
             dns.query.tcp(dns.message.make_query("localhost", "A"), self.address, TIMEOUT, self.port)
-        except (OSError, EOFError, dns.exception.DNSException):
+        except OSError, EOFError, dns.exception.DNSException:
             return False
         return True
 

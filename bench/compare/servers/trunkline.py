@@ -109,7 +109,7 @@ class Trunkline(Server):
         try:
             with self.client() as client:
                 return not client.status().stale
-        except (OSError, TrunklineError):  # there is no token yet, or the API or the store is not ready
+        except OSError, TrunklineError:  # there is no token yet, or the API or the store is not ready
             return False
 
 

@@ -27,7 +27,7 @@ def read_sections(text: str, known: Known = NONE_KNOWN) -> tuple[ParsedDocument,
     if not has_escaped_surrogate(text):  # only `parse_json_text` checks that surrogates come in pairs
         try:
             return read_raw(_documents(_Scanner(text)), known=known)
-        except (_UnexpectedText, RecursionError):
+        except _UnexpectedText, RecursionError:
             pass  # parse the whole text below, which either succeeds or says exactly what is wrong
     return read_data(parse_json_text(text))
 

@@ -279,7 +279,7 @@ def _next_hop(hop: _Hop, first: _Hop, reply: HttpReply) -> _Hop:
         if url.scheme == hop.scheme and (host, name) == _host_of(urlsplit(hop.url)):
             host = hop.host
             port = hop.port  # the Host header may not have the real port
-    except (KeyError, ValueError):
+    except KeyError, ValueError:
         raise BadReply(Reason("redirect_invalid")) from None
     if not name:
         raise BadReply(Reason("redirect_invalid"))

@@ -124,7 +124,7 @@ def _ask(harm: Harm) -> None:
     print_error(f"To continue, type {subject} ({harm.confirmation}): ", end="")
     try:
         typed = sys.stdin.readline()
-    except (KeyboardInterrupt, UnicodeDecodeError):
+    except KeyboardInterrupt, UnicodeDecodeError:
         typed = ""
     if not typed.endswith("\n"):
         print(file=sys.stderr)
@@ -138,7 +138,7 @@ def agrees(question: str) -> bool:
     print_error(f"{question} [y/N] ", end="")
     try:
         return sys.stdin.readline().strip().lower() in ("y", "yes")
-    except (KeyboardInterrupt, UnicodeDecodeError):
+    except KeyboardInterrupt, UnicodeDecodeError:
         print_error("not confirmed: nothing was changed")
         raise typer.Exit(NOT_CONFIRMED) from None
 

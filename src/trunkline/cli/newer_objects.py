@@ -50,7 +50,7 @@ class NewerObjects:
                 sources.setdefault(raw.section, []).append(raw)
                 self.add(raw.section, raw.data)
             problems = self._problems_at_node(self._sections)
-        except (TrunklineError, ValueError):  # a syntax error, no node, or a value that JSON cannot hold
+        except TrunklineError, ValueError:  # a syntax error, no node, or a value that JSON cannot hold
             raise refusal from None
         if not problems:
             return known

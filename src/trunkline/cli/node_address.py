@@ -260,7 +260,7 @@ def running_node_url(state: Path) -> str | None:
             if not is_locked(file):
                 return None
             return file.read().strip() or None
-    except (FileNotFoundError, NotADirectoryError):
+    except FileNotFoundError, NotADirectoryError:
         return None
 
 

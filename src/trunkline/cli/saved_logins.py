@@ -31,7 +31,7 @@ def saved_login(url: str) -> str | None:
 def _read_login(url: str) -> str | None:
     try:
         return login_file(url).read_text("ascii").strip() or None
-    except (OSError, UnicodeDecodeError):
+    except OSError, UnicodeDecodeError:
         return None
 
 

@@ -202,7 +202,7 @@ class OtherServer:
             raise Trouble(error.strerror or "network error") from None
         try:
             return dns.query.tcp(query, ip, timeout, port)
-        except (dns.exception.DNSException, OSError, EOFError):
+        except dns.exception.DNSException, OSError, EOFError:
             raise Trouble("truncated, and no answer over TCP") from None
 
     def _read(self, response: dns.message.Message) -> OtherAnswer:

@@ -148,7 +148,7 @@ def _compared_types(type: str) -> Sequence[str]:
         return ("A",)
     try:
         code = dns.rdatatype.from_text(type)
-    except (dns.rdatatype.UnknownRdatatype, ValueError):
+    except dns.rdatatype.UnknownRdatatype, ValueError:
         return ()
     standard_name = dns.rdatatype.to_text(code)
     if standard_name in NOT_COMPARED or dns.rdatatype.is_metatype(code):

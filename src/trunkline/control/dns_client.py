@@ -122,16 +122,16 @@ class Lookup:
     async def _addresses(self, name: dns.name.Name, type_: RdataType) -> list[str]:
         try:
             return [rdata.address for rdata in await self._resolver.resolve(name, type_)]
-        except (dns.exception.DNSException, OSError):
+        except dns.exception.DNSException, OSError:
             return []
 
     async def is_unknown(self, name: dns.name.Name) -> bool:
         """Whether the resolver says that a name has no IPv4 address. A failed lookup says nothing."""
         try:
             await self._resolver.resolve(name, RdataType.A)
-        except (dns.resolver.NXDOMAIN, dns.resolver.NoAnswer):
+        except dns.resolver.NXDOMAIN, dns.resolver.NoAnswer:
             return True
-        except (dns.exception.DNSException, OSError):
+        except dns.exception.DNSException, OSError:
             pass
         return False
 

@@ -136,5 +136,5 @@ def _read_date(path: Path) -> date:
     """The saved date; the earliest possible one if the file is missing or damaged."""
     try:
         return date.fromisoformat(path.read_text())
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return date.min

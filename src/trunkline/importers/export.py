@@ -93,7 +93,7 @@ def _objects(file: ExportFile) -> Iterator[Json]:
         except json.JSONDecodeError as error:
             source = f"{file.name}:{error.lineno}"
             raise DocumentError([Problem(source, "", text(f"not JSON: {error.msg}", "export it again"))]) from None
-        except (RecursionError, ValueError):
+        except RecursionError, ValueError:
             raise refused(file, "it is nested too deeply, or a number is too long", "export it again") from None
         elements = value if isinstance(value, list) else [value]
         for element in elements:

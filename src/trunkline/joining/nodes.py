@@ -107,7 +107,7 @@ def _authority_at(url: str, expected_hash: str) -> str:
     with _client(url, unverified_context, CONTACT_TIMEOUT) as client:
         try:
             response = client.json("GET", "/v1/authority")
-        except (Unreachable, StoreUnreadable):
+        except Unreachable, StoreUnreadable:
             raise
         except TrunklineError:  # another program
             response = None

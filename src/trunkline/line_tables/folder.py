@@ -95,7 +95,7 @@ class Folder:
         """The waiting table, or None. A damaged `waiting.json` is ignored, because other nodes still have the table."""
         try:
             return read_json_file(self.path / "waiting.json", _WAITING)
-        except (OSError, LineTableUnreadable):
+        except OSError, LineTableUnreadable:
             return None
 
     @waiting.setter

@@ -171,7 +171,7 @@ def _link_if_same(old: Path, new: Path, content: Iterable[bytes]) -> bool:
     """Makes `new` a hard link to `old` if `old` has this content. Returns whether the link was made."""
     try:
         old_content = memoryview(_mapped(old))
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return False
     if old_content != b"".join(content):
         return False

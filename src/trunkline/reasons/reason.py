@@ -392,7 +392,7 @@ def read_reason(body: Any, sentence: str, remedy: str = "") -> Reason:
     is a plain text reason with `sentence` and `remedy`. So the result can be shown in every language, and sent on."""
     try:
         return _from_json(body, MAX_DEPTH)
-    except (AttributeError, KeyError, OverflowError, TypeError, ValueError):
+    except AttributeError, KeyError, OverflowError, TypeError, ValueError:
         return text(sentence, remedy)
 
 

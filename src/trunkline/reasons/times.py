@@ -24,5 +24,5 @@ def date_of(at: float, zone: tzinfo | None) -> datetime:
     in_utc = datetime.fromtimestamp(within_calendar(at), UTC)
     try:
         return in_utc.astimezone(zone)
-    except (OverflowError, ValueError):
+    except OverflowError, ValueError:
         return in_utc

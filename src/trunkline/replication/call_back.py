@@ -37,5 +37,5 @@ async def _greets(url: str, greeting: bytes) -> bool:
             reader, connection = await asyncio.open_connection(parts.hostname or "", parts.port or HTTPS_PORT)
             with closing(connection):
                 return await reader.readexactly(len(greeting)) == greeting
-    except (OSError, ValueError, EOFError):
+    except OSError, ValueError, EOFError:
         return False

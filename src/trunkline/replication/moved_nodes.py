@@ -107,7 +107,7 @@ class MovedNodes:
             async with asyncio.timeout(ROLE_TIMEOUT):
                 connection = await self._connection(url)
                 sender, *_ = await connection.note(self._members.this())
-        except (TrunklineError, TimeoutError):
+        except TrunklineError, TimeoutError:
             return False
         return (sender.name, sender.role) == (other.name, other.role)
 

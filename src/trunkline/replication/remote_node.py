@@ -187,7 +187,7 @@ class RemoteNode:
         try:
             readiness = await _ask(partial(self._role_requests.json, "GET", "/readyz"))
             return REVISION.validate_python(readiness["revision"])
-        except (TrunklineError, LookupError, TypeError, ValidationError):
+        except TrunklineError, LookupError, TypeError, ValidationError:
             return None
 
     async def promotions(self) -> tuple[Write, ...]:

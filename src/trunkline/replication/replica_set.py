@@ -197,7 +197,7 @@ class ReplicaSet:
                 sender, *relayed = await other.note(status)
         except Conflict:
             return url
-        except (TrunklineError, TimeoutError):
+        except TrunklineError, TimeoutError:
             return ""  # `_exchange_promotion` logs the error
         self._members.note_running(sender, relayed)
         return ""

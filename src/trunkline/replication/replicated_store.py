@@ -219,7 +219,7 @@ class ReplicatedStore:
         self._open_requests += 1
         try:
             return await method(*args, **kwargs)
-        except (errors.Conflict, errors.StoreNotWritable):
+        except errors.Conflict, errors.StoreNotWritable:
             raise  # StoreNotWritable from a source is about this node's copy, so the source is not marked as failing
         except errors.TrunklineError as error:
             if isinstance(error, errors.Unreachable):

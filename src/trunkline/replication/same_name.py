@@ -105,7 +105,7 @@ async def refuses_connections(url: str) -> bool:
             _, connection = await asyncio.open_connection(parts.hostname, parts.port or default_port)
     except ConnectionRefusedError:
         return True
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return False
     connection.close()
     return False

@@ -16,7 +16,7 @@ def names_in(path: Path) -> tuple[str, ...] | None:
 
     try:
         return names_of(x509.load_pem_x509_certificate(path.read_bytes()))
-    except (OSError, ValueError, x509.InvalidVersion):
+    except OSError, ValueError, x509.InvalidVersion:
         return None
 
 
@@ -28,7 +28,7 @@ def names_of(certificate: Certificate) -> tuple[str, ...] | None:
         names = certificate.extensions.get_extension_for_class(x509.SubjectAlternativeName).value
     except x509.ExtensionNotFound:
         return ()
-    except (ValueError, x509.DuplicateExtension, x509.UnsupportedGeneralNameType):
+    except ValueError, x509.DuplicateExtension, x509.UnsupportedGeneralNameType:
         return None
     hosts = [*names.get_values_for_type(x509.DNSName), *names.get_values_for_type(x509.IPAddress)]
     return tuple(str(host).lower() for host in hosts)

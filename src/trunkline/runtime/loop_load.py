@@ -27,7 +27,7 @@ def thread_times() -> ThreadTimes:
     try:
         _, nanoseconds, *_ = Path("/proc/thread-self/schedstat").read_text().split()
         waited = int(nanoseconds) / 1e9
-    except (OSError, ValueError):  # not every kernel counts it
+    except OSError, ValueError:  # not every kernel counts it
         waited = 0.0
     return ThreadTimes(time.monotonic(), time.thread_time(), waited)
 

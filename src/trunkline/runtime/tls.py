@@ -148,6 +148,6 @@ def validity(path: Path) -> tuple[float, float]:
 
     try:
         certificate = x509.load_pem_x509_certificate(path.read_bytes())
-    except (OSError, ValueError):  # the file was replaced again, or `cryptography` refuses what OpenSSL accepted
+    except OSError, ValueError:  # the file was replaced again, or `cryptography` refuses what OpenSSL accepted
         return 0.0, float("inf")
     return certificate.not_valid_before_utc.timestamp(), certificate.not_valid_after_utc.timestamp()

@@ -143,7 +143,7 @@ def read_client_classes(encoded: bytes) -> ClientClasses | None:
         v4 = Ranges(32, _read_array(file, "I", v4_count), _read_array(file, "H", v4_count))
         v6 = Ranges(128, _read_array(file, "Q", 2 * v6_count), _read_array(file, "H", v6_count))
         private = _read_array(file, "H", 1)[0] if file.read(1) == _Step.PRIVATE else None
-    except (struct.error, EOFError, ValueError):
+    except struct.error, EOFError, ValueError:
         return None
     return ClientClasses(count, v4, v6, private)
 

@@ -106,7 +106,7 @@ def _parse_changed_chunks(body: JsonObject, earlier: Zone) -> tuple[Mapping[str,
     try:
         short_text = _PLACEHOLDER.join(texts_between_chunks)
         fields = json.loads(short_text, parse_constant=lambda _: next(chunks_to_insert))
-    except (ValueError, StopIteration):  # the text is damaged; `fields_of` raises the proper error
+    except ValueError, StopIteration:  # the text is damaged; `fields_of` raises the proper error
         fields = fields_of(body)
     return fields, unmatched_record_sets
 

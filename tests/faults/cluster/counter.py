@@ -42,7 +42,7 @@ def read_by_dns(node: Node) -> int | None:
     """The number that a node answers with; None if it does not answer."""
     try:
         response = dns.query.udp(dns.message.make_query(NAME, "A"), node.host, DNS_TIMEOUT, node.dns)
-    except (OSError, dns.exception.DNSException):
+    except OSError, dns.exception.DNSException:
         return None
     found = [data.to_text() for rows in response.answer for data in rows]
     return int(IPv4Address(found[0])) - ZERO if found else None

@@ -82,6 +82,6 @@ def _sign_out(client: Client, secret: str) -> None:
 def _user_and_machine() -> str:
     try:
         user = getpass.getuser()
-    except (OSError, KeyError):  # a container may run with a user ID that has no name
+    except OSError, KeyError:  # a container may run with a user ID that has no name
         user = "?"
     return f"{user}@{socket.gethostname()}"[:MAX_CLIENT_LENGTH]

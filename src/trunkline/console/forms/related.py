@@ -216,7 +216,7 @@ def failover_time(kind: str, values: Values, related: RelatedDocuments) -> Reaso
         document = parse_document(kind, {"name": "new", **applicable(kind, values)})  # it may have no name yet
         stored = related.stored(DocumentId.of(document))
         return _time_of(document, Config.of(_referenced(document, related)), stored)
-    except (DocumentError, KeyError):
+    except DocumentError, KeyError:
         return None
 
 

@@ -110,7 +110,7 @@ def local_time(t: Translator, text: str) -> str:
         moment = datetime.fromisoformat(text)
         if moment.tzinfo:
             moment = moment.astimezone(t.zone)
-    except (ValueError, OverflowError):
+    except ValueError, OverflowError:
         return ""
     return f"{moment:%Y-%m-%dT%H:%M:%S}"
 

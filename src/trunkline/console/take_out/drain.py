@@ -276,7 +276,7 @@ def _read_future_time(field: str, typed: str | None, zone: tzinfo | None) -> dat
     """The time in an input. Raises DocumentError for `field` if it is incomplete, or has passed."""
     try:
         moment = datetime.fromisoformat(typed or "").replace(tzinfo=zone).astimezone(zone)
-    except (ValueError, OverflowError):
+    except ValueError, OverflowError:
         raise input_error(field, Reason("date_and_time")) from None
     if moment.timestamp() <= time.time():
         raise input_error(field, Reason("time_has_passed"))

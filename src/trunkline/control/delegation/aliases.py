@@ -144,7 +144,7 @@ class _Tracer:
         if name not in self._servers:
             try:
                 self._servers[name] = await lookup.parent_servers(parse_name(name))
-            except (dns.exception.DNSException, OSError):
+            except dns.exception.DNSException, OSError:
                 self._servers[name] = []
         servers = self._servers[name]
         while servers:

@@ -174,7 +174,7 @@ async def _query_parent(zone: Zone, keys: ZoneKeys | None, lookup: Lookup) -> _A
     for address in parent_addresses:
         try:
             response = await lookup.query(address, origin, RdataType.NS)
-        except (dns.exception.DNSException, OSError):
+        except dns.exception.DNSException, OSError:
             continue
         if delegated := nameservers_in(response, origin):
             glue = _glue_in(response, zone, delegated)

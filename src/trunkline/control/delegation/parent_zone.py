@@ -126,7 +126,7 @@ async def query_ds(name: str, address: str, lookup: Lookup) -> dns.rdataset.Rdat
     origin = dns.name.from_text(name)
     try:
         response = await lookup.query(address, origin, RdataType.DS)
-    except (dns.exception.DNSException, OSError):
+    except dns.exception.DNSException, OSError:
         return None
     if response.rcode() not in (dns.rcode.NOERROR, dns.rcode.NXDOMAIN):
         return None

@@ -130,7 +130,7 @@ class Connections:
                     pass
             finally:
                 writer.close()
-        except (OSError, EOFError):  # the client has closed the connection, or timed out: TimeoutError is an OSError
+        except OSError, EOFError:  # the client has closed the connection, or timed out: TimeoutError is an OSError
             pass
         except Exception as error:
             note_internal_error(f"the connection of a DNS client at {client}", error)

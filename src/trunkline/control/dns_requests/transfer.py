@@ -81,7 +81,7 @@ async def respond(
     name = zone_of(message) or ""
     try:
         zone = node.published.config.zones[name]
-    except (NotReady, KeyError):  # the zone is not published yet
+    except NotReady, KeyError:  # the zone is not published yet
         yield keys.sign(message, error_response(message, Rcode.SERVFAIL))
         return
     try:

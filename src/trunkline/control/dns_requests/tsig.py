@@ -141,7 +141,7 @@ def verify(
     try:
         start = last_record(request)
         tsig = None if start is None else _read(request, start)
-    except (DNSException, IndexError, struct.error, ValueError):
+    except DNSException, IndexError, struct.error, ValueError:
         raise NotAccepted(Rcode.FORMERR, error_response(request, Rcode.FORMERR)) from None
     if start is None or tsig is None:
         return None

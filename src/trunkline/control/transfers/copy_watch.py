@@ -222,7 +222,7 @@ class CopyWatch(Loop):
             try:
                 reply = await exchange(query.to_wire(), target, RESPONSE_TIMEOUT)
                 response = dns.message.from_wire(reply.payload or b"", ignore_trailing=True)
-            except (OSError, CannotProbe, dns.exception.DNSException):
+            except OSError, CannotProbe, dns.exception.DNSException:
                 continue
             if query.is_response(response):
                 return response

@@ -46,7 +46,7 @@ def _normalize_type(value: str) -> str:
 def _normalize_rcode(value: str) -> str:
     try:
         return dns.rcode.to_text(dns.rcode.from_text(value))
-    except (dns.rcode.UnknownRcode, ValueError):
+    except dns.rcode.UnknownRcode, ValueError:
         raise ValueError(Reason("not_a_response_code", given=repr(value))) from None
 
 
@@ -115,7 +115,7 @@ class DnsMonitor(PortMonitor):
         type_ = dns.rdatatype.from_text(self.query_type)
         try:
             return record_data.read_record_data(type_, self.answer, dns.name.root)
-        except (record_data.UnquotedSemicolon, record_data.MultipleLines):  # older versions accepted such an answer
+        except record_data.UnquotedSemicolon, record_data.MultipleLines:  # older versions accepted such an answer
             return dns.rdata.from_text(dns.rdataclass.IN, type_, self.answer, dns.name.root, relativize=False)
 
     @model_validator(mode="after")

@@ -107,7 +107,7 @@ def _client_problems(certificates: str, key: str) -> FieldProblems:
         private_key = load_pem_private_key(key.encode(), password=None, unsafe_skip_rsa_key_validation=True)
     except TypeError:
         yield FieldProblem("client_key", Reason("key_has_password"))
-    except (ValueError, UnsupportedAlgorithm):
+    except ValueError, UnsupportedAlgorithm:
         yield FieldProblem("client_key", Reason("not_pem_key"))
     else:
         if certified_key and private_key.public_key() != certified_key:
@@ -121,7 +121,7 @@ def first_public_key(certificates: str) -> object | None:
 
     try:
         return x509.load_pem_x509_certificates(certificates.encode())[0].public_key()
-    except (ValueError, UnsupportedAlgorithm, x509.InvalidVersion):
+    except ValueError, UnsupportedAlgorithm, x509.InvalidVersion:
         return None
 
 
@@ -144,6 +144,6 @@ def excludes_clients(certificates: str | None) -> bool:
     certificate = x509.load_pem_x509_certificates(certificates.encode())[0]
     try:
         purposes = certificate.extensions.get_extension_for_class(x509.ExtendedKeyUsage).value
-    except (ValueError, x509.ExtensionNotFound, x509.DuplicateExtension, x509.UnsupportedGeneralNameType):
+    except ValueError, x509.ExtensionNotFound, x509.DuplicateExtension, x509.UnsupportedGeneralNameType:
         return False
     return x509.OID_CLIENT_AUTH not in purposes

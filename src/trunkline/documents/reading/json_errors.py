@@ -39,7 +39,7 @@ def json_mistake(text: str, *, is_strict: bool = False) -> tuple[int, Reason] | 
             follows_comma = text[: error.pos + 1].rstrip("]} \t\n").endswith(",")
             if follows_comma:
                 return _line_number(text, error.pos), Reason("json_last_comma")
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         pass
     return None
 

@@ -45,5 +45,5 @@ def read_json(text: str) -> Any:
         return None
     try:
         return DECODER.decode(text)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return None

@@ -71,7 +71,7 @@ class YamlLines:
             line = line_by_step.get(step, line)
             try:
                 value = value[step]
-            except (LookupError, TypeError):
+            except LookupError, TypeError:
                 break
         return f"{self._source}:{line}"
 

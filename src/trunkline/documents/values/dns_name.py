@@ -73,7 +73,7 @@ def unicode_name(text: str) -> str:
     try:
         readable = dns.name.from_text(text).to_unicode(omit_final_dot=True, idna_codec=dns.name.IDNA_2008)
         return readable if readable.isprintable() and normalize_name(readable) == text else text
-    except (dns.exception.DNSException, ValueError):
+    except dns.exception.DNSException, ValueError:
         return text
 
 

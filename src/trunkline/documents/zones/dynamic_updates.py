@@ -30,7 +30,7 @@ ANY_NAME = "*"
 def _normalize_type(text: str) -> str:
     try:
         type_ = type_from_text(text)
-    except (dns.rdatatype.UnknownRdatatype, ValueError):
+    except dns.rdatatype.UnknownRdatatype, ValueError:
         raise ValueError(Reason("unknown_record_type", given=repr(text), remedy=Reason("as_in_zone_file"))) from None
     if type_ in NEVER_UPDATED or type_ == RdataType.NONE or dns.rdatatype.is_metatype(type_):
         raise ValueError(Reason("type_not_updated", type=dns.rdatatype.to_text(type_)))

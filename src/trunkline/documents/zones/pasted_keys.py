@@ -127,7 +127,7 @@ def _read_key(data: str) -> PublicKey:
         raise ValueError(Reason("key_algorithm_unknown", algorithm=fields[3], known=supported))
     try:
         key = b64decode(encoded, validate=True)
-    except (binascii.Error, ValueError):
+    except binascii.Error, ValueError:
         key = b""
     if not _is_complete(key, algorithm):
         raise ValueError(Reason("key_damaged", algorithm=algorithm.value))

@@ -42,7 +42,7 @@ def _check_secret(text: str) -> str:
         return text
     try:
         is_key = bool(base64.b64decode(text, validate=True))
-    except (binascii.Error, ValueError):
+    except binascii.Error, ValueError:
         is_key = False
     if not is_key:
         raise ValueError(Reason("not_base64"))

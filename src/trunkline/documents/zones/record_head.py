@@ -114,7 +114,7 @@ def is_record(words: Sequence[str]) -> bool:
     """Whether these are TTL, class, type and data."""
     try:
         return bool(read_head(words).data)
-    except (UnsupportedRecord, ValueError):
+    except UnsupportedRecord, ValueError:
         return False
 
 
@@ -126,7 +126,7 @@ def _type_of(word: str, data: Sequence[str], *, may_skip: bool) -> RdataType:
         raise ValueError(Reason("other_class", given=word))
     try:
         type_ = type_from_text(name)
-    except (dns.rdatatype.UnknownRdatatype, ValueError):
+    except dns.rdatatype.UnknownRdatatype, ValueError:
         raise _unknown_type(word, data, may_skip=may_skip) from None
     if type_ == RdataType.NONE or dns.rdatatype.is_metatype(type_):
         raise ValueError(Reason("no_type_of_records", given=word))

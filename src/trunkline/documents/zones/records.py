@@ -381,7 +381,7 @@ def _read_name(zone: dns.name.Name, raw_name: str, field: str) -> dns.name.Name:
 def _read_type(text: str, field: str) -> RdataType:
     try:
         type_ = type_from_text(text)
-    except (dns.rdatatype.UnknownRdatatype, ValueError):
+    except dns.rdatatype.UnknownRdatatype, ValueError:
         raise InvalidRecord(
             field, Reason("unknown_record_type", given=repr(text), remedy=Reason("as_in_zone_file"))
         ) from None

@@ -50,7 +50,7 @@ def read_template(template: GtmObject, conversion: Conversion) -> Template:
 def _extend_info(template: GtmObject) -> object:
     try:
         return json.loads(template.text("ExtendInfo", "{}"))
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         raise Unusable("its ExtendInfo is not JSON") from None
 
 

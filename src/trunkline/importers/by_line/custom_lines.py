@@ -39,7 +39,7 @@ def networks_of(ranges: Iterable[str]) -> tuple[str, ...]:
         try:
             prefixes = summarize_address_range(ip_address(first), ip_address(last)) if last else [ip_network(first)]
             networks.extend(map(str, prefixes))
-        except (TypeError, ValueError):
+        except TypeError, ValueError:
             raise Unusable(f"{text!r} is not a range of IP addresses") from None
     if not networks:
         raise Unusable("it has no IP addresses")

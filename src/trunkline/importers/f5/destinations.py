@@ -64,5 +64,5 @@ def port_number(port: str) -> int | None:
         return int(port)
     try:
         return PORTS.get(port) or socket.getservbyname(port)
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return None

@@ -182,7 +182,7 @@ def _end_of(page: Page) -> Position | None:
         token = json.loads(b64decode(page.response.peek("NextToken")))
         start = _record_id(*map(token.get, _START_RECORD_KEYS)) if token["StartRecordName"] else ()
         return Position(start, int(token.get("boto_truncate_amount", 0)))
-    except (ValueError, TypeError, KeyError, AttributeError, OverflowError, RecursionError):
+    except ValueError, TypeError, KeyError, AttributeError, OverflowError, RecursionError:
         return None
 
 

@@ -107,7 +107,7 @@ def _revision_in(store: Path) -> Revision:
     try:
         with closing(connect_read_only(store)) as connection:
             return last_revision(connection)
-    except (sqlite3.Error, OSError):
+    except sqlite3.Error, OSError:
         return 0
 
 

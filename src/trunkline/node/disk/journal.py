@@ -87,7 +87,7 @@ class Journal:
         for line in complete_lines:
             try:
                 row = json.loads(line)
-            except (ValueError, RecursionError):
+            except ValueError, RecursionError:
                 return rows, None
             if isinstance(row, list):
                 group.append(cast(Row, row))

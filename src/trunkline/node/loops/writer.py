@@ -51,7 +51,7 @@ class DerivedWriter:
         except Conflict as conflict:
             log.info(f"not written ({why}): {conflict}")
             return False
-        except (StoreUnreadable, TimeoutError):
+        except StoreUnreadable, TimeoutError:
             if not change.is_urgent:
                 raise
             if _is_outdated(change, self.documents.config):

@@ -73,7 +73,7 @@ def read_origin(path: Path) -> Origin:
         try:
             (text,) = connection.execute("SELECT origin FROM backup_extras").fetchone()
             return Origin(**json.loads(text))
-        except (sqlite3.OperationalError, ValueError, TypeError):
+        except sqlite3.OperationalError, ValueError, TypeError:
             return Origin()
 
 

@@ -109,7 +109,7 @@ async def _query_parent(zone: Zone, move: Move, address: str, lookup: Lookup) ->
     origin = parse_name(zone.name)
     try:
         referral = await lookup.query(address, origin, RdataType.NS)
-    except (dns.exception.DNSException, OSError):
+    except dns.exception.DNSException, OSError:
         return None
     ds_set = await query_ds(zone.name, address, lookup)
     if ds_set is None or referral.rcode() not in (dns.rcode.NOERROR, dns.rcode.NXDOMAIN):
