@@ -111,7 +111,7 @@ class Step:
     hit: Callable = lambda habit: True
     ends_on_ipv6: bool | None = None
     ends_at_home: bool = False
-    for_others: "Step | None" = None
+    for_others: Step | None = None
     is_refused: bool = False
     fails_everywhere: bool = False
     critical_for: str = ""

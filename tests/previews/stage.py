@@ -11,7 +11,6 @@ from ipaddress import ip_network
 from itertools import count
 from pathlib import Path
 from types import SimpleNamespace
-from typing import TypeVar
 
 import httpx
 
@@ -32,8 +31,6 @@ from trunkline.runtime.destinations import Destinations
 from trunkline.serve.assembly import create_parts
 from trunkline.store.document_codec import edit_of
 from trunkline.store.sqlite.store import SqliteStore
-
-S = TypeVar("S")
 
 NOWHERE = Destinations(denied=(ip_network("0.0.0.0/0"), ip_network("::/0")))
 """So the node cannot ask the registrar for DS records either."""
@@ -115,7 +112,7 @@ def weighted_ips(documents: Json) -> set[str]:
 
 
 @asynccontextmanager
-async def running_stage(
+async def running_stage[S](
     folder: Path,
     make_stage: Callable[[NodeHarness, httpx.AsyncClient, Resolver], S] = Stage,
     make_node: Callable[..., Node] = Node,

@@ -32,7 +32,7 @@ class Reply(NamedTuple):
     status: int | None = 200
     seconds: float = 0.05
     is_for_other_name: bool = False
-    redirected: "Reply | None" = None
+    redirected: Reply | None = None
 
 
 class Asked(NamedTuple):

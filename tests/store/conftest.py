@@ -3,7 +3,6 @@
 from collections.abc import AsyncIterator, Callable, Iterator
 from contextlib import AsyncExitStack, asynccontextmanager
 from pathlib import Path
-from typing import TypeVar
 from uuid import uuid4
 
 import pytest
@@ -15,8 +14,6 @@ from trunkline.replication.etcd.client import EtcdClient
 from trunkline.replication.etcd.log import EtcdLog
 from trunkline.store.contract import Store
 from trunkline.store.sqlite.store import SqliteStore
-
-S = TypeVar("S", bound=Store)
 
 OPEN: dict[str, Callable[[Path], Store]] = {
     "memory": lambda directory: MemoryStore(),
@@ -48,7 +45,7 @@ async def store(request: pytest.FixtureRequest, tmp_path: Path) -> AsyncIterator
 
 
 @asynccontextmanager
-async def closing(store: S) -> AsyncIterator[S]:
+async def closing[S: Store](store: S) -> AsyncIterator[S]:
     yield store
     await store.close()
 

@@ -4,15 +4,12 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable
-from typing import TypeVar
 
 from tests.support.waiting import TIMEOUT, eventually
 from trunkline.errors import TrunklineError
 
-T = TypeVar("T")
 
-
-def until_expired(create: Callable[[float], T]) -> T:
+def until_expired[T](create: Callable[[float], T]) -> T:
     """Calls `create` with the earliest end that arrives in time, and returns its result once that end has passed."""
     lifetime = 0.2
     while True:

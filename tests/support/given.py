@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 
 from tests.support.line_table import table
 from trunkline.control.roles import Principal
@@ -45,8 +45,6 @@ from trunkline.snapshot.step import Inputs
 from trunkline.steering.choice import Choice
 from trunkline.steering.choose import choose
 
-D = TypeVar("D", bound=Document)
-
 NEEDED = {
     "any_ok": (1, 1, 1, 1, 1),
     "p30_ok": (1, 1, 1, 2, 2),
@@ -61,7 +59,7 @@ ANN = Principal("ann", Role.ADMIN)
 KNOWN_LINES = catalogue().keys() | ALIASES.keys()
 
 
-def as_stored(model: type[D], fields: Mapping[str, Any]) -> D:
+def as_stored[D: Document](model: type[D], fields: Mapping[str, Any]) -> D:
     """An object whose absent fields have their former defaults. These switch nothing on, so a test states each feature
     that it needs. For an object with today's defaults, call the model itself."""
     return model.model_validate(model.with_former_defaults(fields))

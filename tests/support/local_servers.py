@@ -50,7 +50,7 @@ class Webhook:
         writer.close()
 
     @asynccontextmanager
-    async def serving(self, tls: ssl.SSLContext | None = None) -> AsyncIterator["Webhook"]:
+    async def serving(self, tls: ssl.SSLContext | None = None) -> AsyncIterator[Webhook]:
         server = await asyncio.start_server(self.accept, "127.0.0.1", 0, ssl=tls)
         self.port = server.sockets[0].getsockname()[1]
         try:
@@ -84,7 +84,7 @@ class MailServer:
         return self.response
 
     @asynccontextmanager
-    async def serving(self, tls: ssl.SSLContext | None = None) -> AsyncIterator["MailServer"]:
+    async def serving(self, tls: ssl.SSLContext | None = None) -> AsyncIterator[MailServer]:
         server = await asyncio.get_running_loop().create_server(lambda: SMTP(self), "127.0.0.1", 0, ssl=tls)
         self.port = server.sockets[0].getsockname()[1]
         try:

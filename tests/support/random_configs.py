@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import dataclass
 from random import Random
-from typing import Any, TypeVar
+from typing import Any
 
 from hypothesis import strategies as st
 
@@ -17,8 +17,6 @@ from trunkline.documents.document import Document
 from trunkline.documents.reference import Judgement
 from trunkline.health.availability import Availability
 from trunkline.policies import all_policies
-
-T = TypeVar("T")
 
 ADDRESSES = [f"a{number}" for number in range(4)]
 """Addresses with IPv4 endpoints."""
@@ -97,7 +95,7 @@ class Situation:
         return frozenset(name for name in names if self.config.addresses[name].enabled)
 
 
-def drawn(make: Callable[[Random], T]) -> st.SearchStrategy[T]:
+def drawn[T](make: Callable[[Random], T]) -> st.SearchStrategy[T]:
     """Anything that is built with a random generator from a single seed."""
     return st.integers(0, 2**64 - 1).map(lambda number: make(Random(number)))
 

@@ -9,9 +9,6 @@ import asyncio
 import inspect
 import time
 from collections.abc import Awaitable, Callable
-from typing import TypeVar
-
-T = TypeVar("T")
 
 TIMEOUT = 120.0
 """Seconds after which a waiting test fails. This is far longer than a busy machine needs."""
@@ -26,7 +23,7 @@ TASK_POLL_INTERVAL = 0.005
 """Seconds between two reads of `wait_until`, during which the other tasks run."""
 
 
-def eventually(read: Callable[[], T], is_expected: Callable[[T], object] = bool) -> T:
+def eventually[T](read: Callable[[], T], is_expected: Callable[[T], object] = bool) -> T:
     """Blocks until `read` returns an expected value. After the timeout, the test fails with the last value."""
     deadline = time.monotonic() + TIMEOUT
     interval = PROCESS_POLL_INTERVAL
@@ -39,7 +36,7 @@ def eventually(read: Callable[[], T], is_expected: Callable[[T], object] = bool)
         interval = min(interval * 1.1, MAX_PROCESS_POLL_INTERVAL)
 
 
-async def wait_until(read: Callable[[], T | Awaitable[T]], is_expected: Callable[[T], object] = bool) -> T:
+async def wait_until[T](read: Callable[[], T | Awaitable[T]], is_expected: Callable[[T], object] = bool) -> T:
     """Lets other tasks run until `read`, which may be a coroutine function, returns an expected value.
 
     After the timeout, the test fails with the last value.

@@ -11,7 +11,7 @@ from http import HTTPStatus
 from io import BytesIO
 from itertools import groupby, islice
 from types import GenericAlias
-from typing import Any, TypeVar
+from typing import Any
 
 from fastapi import Request, Response
 from pydantic import TypeAdapter
@@ -27,8 +27,6 @@ from trunkline.errors import BadRequest, Problem
 from trunkline.node.store_session import StoreSession
 from trunkline.reasons.reason import Reason
 from trunkline.results.documents import Plan
-
-T = TypeVar("T")
 
 MAX_BYTES_IN_LOOP = 8192
 """A body of up to this size is parsed in the event loop, because handing it to a thread would take longer."""
@@ -108,7 +106,7 @@ def _parse_object(body: bytes) -> tuple[Any, list[Problem]]:
     return parse_json_text(text), warnings
 
 
-async def read_parsed(request: Request, parse: Callable[[bytes], T], max_in_loop: int = MAX_BYTES_IN_LOOP) -> T:
+async def read_parsed[T](request: Request, parse: Callable[[bytes], T], max_in_loop: int = MAX_BYTES_IN_LOOP) -> T:
     """What `parse` makes of the body. It runs in a thread if the body is large."""
     body = await read_bytes(request)
     return parse(body) if len(body) <= max_in_loop else await asyncio.to_thread(parse, body)

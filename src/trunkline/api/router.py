@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import AsyncIterator, Callable, Collection, Iterable, Iterator, Mapping, Set
 from functools import partial
-from typing import Annotated, Any, Literal, TypeVar
+from typing import Annotated, Any, Literal
 
 from fastapi import APIRouter, Depends, Query, Request
 from fastapi.dependencies.models import Dependant
@@ -22,8 +22,6 @@ from trunkline.documents.reading.read import suggest_similar
 from trunkline.documents.role import Role
 from trunkline.errors import DocumentError, Forbidden, Problem
 from trunkline.reasons.reason import Reason
-
-F = TypeVar("F", bound=Callable[..., Any])
 
 PREFIX = "/v1"
 
@@ -64,7 +62,7 @@ class V1Router(APIRouter):
     def __init__(self, *tags: str) -> None:
         super().__init__(prefix=PREFIX, tags=[*tags], responses=ERROR_RESPONSES, route_class=LateRoute)
 
-    def add(
+    def add[F: Callable[..., Any]](
         self,
         route: str,
         roles: Set[Role],

@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Callable, Collection
 from contextlib import suppress
-from typing import Annotated, Any, TypeVar
+from typing import Annotated, Any
 
 from fastapi import Query, Request, Response
 
@@ -36,8 +36,6 @@ from trunkline.results.servers import ServerGroups, ServerStatus, SiteServers
 from trunkline.results.status import AddressStatus
 
 router = V1Router("addresses")
-
-Body = TypeVar("Body", bound=Part)
 
 
 @router.add("GET /servers/groups", VIEWERS, "The servers by site or carrier, as Home shows them")
@@ -107,7 +105,7 @@ async def read_address_statuses(request: Request, node: ThisNode) -> Response:
     return json_response(b"[%b]" % b",\n".join(rows))
 
 
-def _add_routes(
+def _add_routes[Body: Part](
     verb: str, model: type[Body], make_change: Callable[[Body, Collection[str]], ConfigChange], noun: str = "server"
 ) -> None:
     """Adds the route for a change, and the one for its plan."""

@@ -5,7 +5,7 @@ from __future__ import annotations
 import time
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
-from typing import Annotated, Any, TypeVar
+from typing import Annotated, Any
 from urllib.parse import urlsplit
 
 from fastapi import APIRouter, Request, Response
@@ -31,8 +31,6 @@ from trunkline.documents.token import Token, User
 from trunkline.errors import BadRequest, NotReady, Unauthorized
 from trunkline.reasons.reason import Reason, reason_of
 from trunkline.results.sign_in import SignedIn, SignInOffer, SignInStart, TerminalInvitation, TerminalRequest
-
-P = TypeVar("P", bound=Part)
 
 public_router = APIRouter(prefix="/sign_in", tags=["sign-in"], responses=ERROR_RESPONSES, route_class=LateRoute)
 router = V1Router("sign-in")
@@ -178,7 +176,7 @@ def _signed_in_token(config: Config, caller: Principal) -> tuple[Token, User]:
     return token, token.user
 
 
-async def _read(request: Request, model: type[P]) -> P:
+async def _read[P: Part](request: Request, model: type[P]) -> P:
     """Counts the request against the limit of its client, and reads its body."""
     request.app.state.sign_in_limits.count(client_address(request))
     body = await read_limited(request, MAX_BODY)

@@ -8,7 +8,6 @@ from enum import StrEnum
 from heapq import heappop, heappush
 from itertools import count
 from math import ceil, inf
-from typing import Generic, TypeVar
 from zlib import crc32
 
 from trunkline.documents.failover_time import JITTER
@@ -55,8 +54,6 @@ def phase(task: Task, location: str) -> float:
     return (checksum + 1) / 2**32  # a CRC-32 is less than 2**32
 
 
-T = TypeVar("T")
-
 NEW_TASK_PERIOD = 4
 """While both repeated checks and first checks of new tasks are due, one start in this many goes to a first check."""
 
@@ -76,7 +73,7 @@ class Turn(StrEnum):
     NEW = "first check of a task that was added to others"
 
 
-class CheckQueue(Generic[T]):
+class CheckQueue[T]:
     """Checks that are not due yet or wait for their turn. All times are from one monotonic clock.
 
     A turn is a priority; see `Turn`. Without priorities, an overloaded process would check all other servers before it

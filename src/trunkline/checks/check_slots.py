@@ -14,7 +14,7 @@ from collections import Counter, deque
 from collections.abc import Iterator
 from enum import StrEnum
 from math import inf
-from typing import Generic, NamedTuple, TypeVar
+from typing import NamedTuple
 
 SLOTS_PER_FREE_SLOT = 15
 """A lane may hold this many slots for each slot that is free: 480 of 512 if it is alone."""
@@ -38,8 +38,6 @@ DESCRIPTORS_PER_SLOT = 4
 
 BYTES_PER_SLOT = 128 << 10
 """The memory of a check that hangs in the TLS handshake."""
-
-T = TypeVar("T")
 
 
 class Pace(StrEnum):
@@ -69,7 +67,7 @@ def spare_slots(count: int, descriptors: int) -> int:
     return max(0, min(SPARE_SLOTS_PER_SLOT * count, affordable))
 
 
-class CheckSlots(Generic[T]):
+class CheckSlots[T]:
     """Counts the running checks, and holds those that are due while their lane is full.
 
     Checks with the pace HANGING use the `spare` slots first.

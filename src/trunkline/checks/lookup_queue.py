@@ -6,7 +6,7 @@ import asyncio
 import time
 from collections.abc import Callable, Coroutine
 from itertools import count
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 MAX_LOOKUPS_PER_SECOND = 500
 
@@ -15,8 +15,6 @@ BURST_SECONDS = 0.2
 
 SLOW_JOB = 0.5
 """Seconds after which a job is slow. Hosts whose name servers are dead must not delay the other hosts."""
-
-Job = TypeVar("Job")
 
 
 class RateLimit:
@@ -32,7 +30,7 @@ class RateLimit:
         return max(0.0, start - now)
 
 
-class LookupQueue(Generic[Job]):
+class LookupQueue[Job]:
     """Runs the jobs that are due. `size_of` gives the number of lookups in a job; a job with none is skipped.
 
     At most `max_running` jobs wait for responses at the same time. Slow jobs do not count.

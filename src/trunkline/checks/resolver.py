@@ -21,7 +21,6 @@ from functools import lru_cache
 from itertools import zip_longest
 from pathlib import Path
 from time import monotonic
-from typing import TypeVar
 from weakref import WeakKeyDictionary
 
 from trunkline.checks.errors import NAME_UNKNOWN, BadReply
@@ -48,7 +47,6 @@ getaddrinfo() repeats a lost query only after 5 seconds.
 MAX_NAMES = 65_536
 """Maximum number of names whose last lookup is remembered. HTTP redirects can lead to any number of names."""
 
-T = TypeVar("T")
 
 Key = tuple[str, socket.AddressFamily]
 Addresses = tuple[str, ...]
@@ -354,7 +352,7 @@ def _is_name_unknown(result: object) -> bool:
     return getattr(result, "errno", None) in NAME_UNKNOWN
 
 
-def _remember(entries: dict[Key, T], key: Key, value: T) -> None:
+def _remember[T](entries: dict[Key, T], key: Key, value: T) -> None:
     """Adds an entry, and removes the oldest one if there are too many."""
     entries[key] = value
     if len(entries) > MAX_NAMES:

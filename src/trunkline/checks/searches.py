@@ -7,14 +7,11 @@ from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from functools import cache
 from time import monotonic
-from typing import TypeVar
 from weakref import WeakValueDictionary
 
 MAX_COST_IN_LOOP = 100_000
 """Searches up to this cost run in the event loop, because they take at most about a millisecond."""
 
-Reply = TypeVar("Reply")
-Result = TypeVar("Result")
 
 _turns: WeakValueDictionary[tuple[asyncio.AbstractEventLoop, str], asyncio.Lock] = WeakValueDictionary()
 """A lock for each monitor that has costly searches. Only its holder may use the thread."""
@@ -23,7 +20,9 @@ _unfinished: dict[object, float] = {}
 """When each unfinished costly search was requested, the oldest first."""
 
 
-async def run_search(search: Callable[[Reply], Result], reply: Reply, cost: int, monitor: str = "") -> Result:
+async def run_search[Reply, Result](
+    search: Callable[[Reply], Result], reply: Reply, cost: int, monitor: str = ""
+) -> Result:
     """The result of `search(reply)`. `cost` is the size of the patterns times the bytes of the reply.
 
     RE2 lets other threads run while it searches. All costly searches share one thread, so they use at most one core.

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from functools import lru_cache
 from math import inf
 from time import monotonic
-from typing import Any, TypeVar
+from typing import Any
 
 from trunkline.checks.resolver import resolver
 from trunkline.documents.values.ip_text import is_address
@@ -75,10 +75,7 @@ def family_of(address: str) -> socket.AddressFamily:
     return socket.AF_INET6 if ":" in address else socket.AF_INET
 
 
-Result = TypeVar("Result")
-
-
-async def try_in_turn(
+async def try_in_turn[Result](
     addresses: Sequence[str],
     attempt: Callable[[str, float], Coroutine[Any, Any, Result]],
     works: Callable[[Result], bool],

@@ -7,7 +7,7 @@ from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
-from typing import TYPE_CHECKING, Annotated, TypeVar
+from typing import TYPE_CHECKING, Annotated
 
 import typer
 
@@ -34,7 +34,6 @@ if TYPE_CHECKING:
     from trunkline.results.servers import ServerStatus, SiteServers
     from trunkline.results.status import AddressStatus
 
-T = TypeVar("T")
 
 MAX_NAMED = 3
 """The most addresses that a notice names."""
@@ -196,7 +195,7 @@ class Selection:
         is_one = title in self._names_by_text or title in self._texts_of or title in self._address_titles
         return "is" if is_one else "are"
 
-    def grouped(self, facts: Iterable[tuple[str, T]]) -> Iterator[tuple[str, T]]:
+    def grouped[T](self, facts: Iterable[tuple[str, T]]) -> Iterator[tuple[str, T]]:
         """Turns facts about addresses into facts about `titles`, so that each is said once for a server."""
         names_by_fact: dict[T, list[str]] = {}
         for name, fact in facts:

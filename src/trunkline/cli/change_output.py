@@ -18,13 +18,15 @@ from trunkline.cli.output import MAX_ROWS, STYLES, Output, count, document_title
 from trunkline.cli.session import Session
 from trunkline.cli.titles import name_of, sentence
 from trunkline.cli.traffic import render_loads
-from trunkline.client.answer_groups import AnswerGroup, R, answer_text, group_answers
+from trunkline.client.answer_groups import AnswerGroup, answer_text, group_answers
 from trunkline.errors import Problem, TrunklineError
 
 if TYPE_CHECKING:
     from trunkline.results.answers import AnswerChange
+    from trunkline.results.diagnostics import Fallback, LostLine
     from trunkline.results.documents import ApplyResult, DocumentChange, HistoryEntry, Plan, RecordedChange
     from trunkline.results.harm import Harm
+    from trunkline.results.logs import LoggedSwitch
     from trunkline.results.nodes import Member
 
 SIGNS = {"created": "+", "changed": "~", "deleted": "-"}
@@ -218,7 +220,9 @@ def _answer_cell(answer: str) -> Text:
     return Text(answer) if answer else Text("no record", "dim")
 
 
-def groups_of(answers: Iterable[R], *, list_all: bool) -> Sequence[AnswerGroup[R]]:
+def groups_of[R: (AnswerChange, Fallback, LostLine, LoggedSwitch)](
+    answers: Iterable[R], *, list_all: bool
+) -> Sequence[AnswerGroup[R]]:
     """Groups the access domains whose answers are alike. With `list_all`, each answer is a group of its own."""
     if list_all:
         return [group for answer in answers for group in group_answers([answer]).groups]

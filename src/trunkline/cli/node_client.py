@@ -8,7 +8,7 @@ import time
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import asdict, fields, replace
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any
 
 import httpx
 
@@ -25,7 +25,6 @@ from trunkline.runtime.trusted_authority import CERTIFICATE_REFUSALS
 if TYPE_CHECKING:
     from _typeshed import DataclassInstance
 
-R = TypeVar("R", bound="DataclassInstance")
 
 NOTICE_AFTER = 5.0
 """Seconds without a response after which the command says what it waits for."""
@@ -62,7 +61,7 @@ class NodeClient(Client):
             return result.as_json()
         return {field.name: getattr(result, field.name) for field in fields(result)}
 
-    def replace(self, result: R, **changes: Any) -> R:
+    def replace[R: DataclassInstance](self, result: R, **changes: Any) -> R:
         """Like `dataclasses.replace`, but the result's JSON gets the new values too."""
         changed = replace(result, **changes)
         if not self._keeps_json:

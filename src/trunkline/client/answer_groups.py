@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Iterable, Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Generic, TypeVar
+from typing import TYPE_CHECKING
 
 from trunkline import results
 from trunkline.reasons.causes import causes_in
@@ -15,14 +15,13 @@ if TYPE_CHECKING:
     from trunkline.results.diagnostics import Fallback, LostLine
     from trunkline.results.logs import LoggedSwitch
 
-R = TypeVar("R", "AnswerChange", "Fallback", "LostLine", "LoggedSwitch")
 
 MAX_TIME_APART = 1.0
 """A change joins a group only if it happened within this many seconds of the group's first change."""
 
 
 @dataclass(frozen=True, slots=True)
-class AnswerGroup(Generic[R]):
+class AnswerGroup[R: (AnswerChange, Fallback, LostLine, LoggedSwitch)]:
     """Simultaneous changes with the same cause, line, old answer and new answer.
 
     `row` is the first of the changes, and `access_domains` has the keys of all of them. Lines with a common
@@ -34,7 +33,7 @@ class AnswerGroup(Generic[R]):
 
 
 @dataclass(frozen=True, slots=True)
-class GroupedAnswers(Generic[R]):
+class GroupedAnswers[R: (AnswerChange, Fallback, LostLine, LoggedSwitch)]:
     """Groups of changes.
 
     If the number of groups was limited, `following` is the first row that was left out. Otherwise it is None.
@@ -44,7 +43,9 @@ class GroupedAnswers(Generic[R]):
     following: R | None = None
 
 
-def group_answers(rows: Iterable[R], most: int | None = None) -> GroupedAnswers[R]:
+def group_answers[R: (AnswerChange, Fallback, LostLine, LoggedSwitch)](
+    rows: Iterable[R], most: int | None = None
+) -> GroupedAnswers[R]:
     """Groups rows that changed in the same way, in the order of each group's first row.
 
     `most` limits the number of groups. Only as many rows are read as these groups need.
@@ -86,7 +87,9 @@ def answer_text(
     return ", ".join(records) + note
 
 
-def _frozen(groups: Iterable[tuple[R, list[str]]]) -> tuple[AnswerGroup[R], ...]:
+def _frozen[R: (AnswerChange, Fallback, LostLine, LoggedSwitch)](
+    groups: Iterable[tuple[R, list[str]]],
+) -> tuple[AnswerGroup[R], ...]:
     return tuple(AnswerGroup(row, tuple(dict.fromkeys(access_domains))) for row, access_domains in groups)
 
 

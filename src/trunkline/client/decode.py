@@ -12,15 +12,13 @@ from dataclasses import MISSING, Field, fields, is_dataclass
 from enum import StrEnum
 from functools import cache, lru_cache
 from types import NoneType, UnionType
-from typing import Any, TypeVar, cast, get_args, get_origin, get_type_hints
+from typing import Any, cast, get_args, get_origin, get_type_hints
 
 from pydantic_core import SchemaValidator, core_schema, from_json, to_json
 from pydantic_core.core_schema import CoreSchema, ValidationInfo
 
 from trunkline.errors import Problem
 from trunkline.reasons.reason import Reason, read_reason
-
-T = TypeVar("T")
 
 SENTENCE_FIELDS = ("because", "detail", "body")
 """The fields that can hold the English sentence for the field `reason`, in order of preference.
@@ -29,13 +27,13 @@ For a field `NAME_reason`, the sentence is in the field `NAME`.
 """
 
 
-def decode(body: bytes, shape: type[T]) -> T:
+def decode[T](body: bytes, shape: type[T]) -> T:
     """Decodes JSON into this type; raises ValueError if it has another structure."""
     result: T = _validator(cast(Hashable, shape)).validate_json(body)
     return result
 
 
-def rows_of(shape: type[T]) -> type[tuple[T, ...]]:
+def rows_of[T](shape: type[T]) -> type[tuple[T, ...]]:
     """The type `tuple[shape, ...]`, into which a JSON list of such rows is decoded."""
     return tuple[shape, ...]  # type: ignore[valid-type]  # mypy allows no variables in types
 

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cache
 from operator import methodcaller
-from typing import TYPE_CHECKING, Any, Generic, TypeVar
+from typing import TYPE_CHECKING, Any
 from urllib.parse import quote
 
 import httpx
@@ -23,7 +23,6 @@ from trunkline.reasons.reason import Reason
 if TYPE_CHECKING:
     from trunkline.documents.document import Document
 
-T = TypeVar("T")
 
 Documents = Iterable["Document"] | Mapping[str, Sequence[Json]]
 """Documents as objects, or as JSON by section. The client does not validate the JSON form; the node does."""
@@ -34,7 +33,7 @@ _ETAG = re.compile(r'(?:W/)?"(\d+)"')
 
 
 @dataclass(frozen=True, slots=True)
-class Fetched(Generic[T]):
+class Fetched[T]:
     """A response body and its revision, for a later conditional write.
 
     Documents are not decoded, so that a client of another release can change them and write them back without losing

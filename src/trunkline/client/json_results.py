@@ -9,12 +9,10 @@ from __future__ import annotations
 from collections.abc import Callable, Hashable, Mapping
 from dataclasses import fields
 from functools import cache, partial
-from typing import Any, SupportsIndex, TypeVar, cast
-
-T = TypeVar("T")
+from typing import Any, SupportsIndex, cast
 
 
-def with_json(result: T, body: Any) -> T:
+def with_json[T](result: T, body: Any) -> T:
     """Makes a result, and every result in it, also usable as the JSON `body` that it was decoded from."""
     if isinstance(result, tuple):
         return cast(T, ResultList(map(with_json, result, body)))
@@ -25,7 +23,7 @@ def with_json(result: T, body: Any) -> T:
     return cast(T, join(shape, attributes, body))
 
 
-def join(shape: type[T], attributes: Mapping[str, Any], body: Mapping[str, Any]) -> T:
+def join[T](shape: type[T], attributes: Mapping[str, Any], body: Mapping[str, Any]) -> T:
     """Creates a result of the type `shape` with these attributes. It is also a dictionary with the items of `body`."""
     result: Any = dict.__new__(_dict_type(cast(Hashable, shape)))
     dict.update(result, body)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from functools import cached_property
-from typing import NamedTuple, TypeVar, cast
+from typing import NamedTuple, cast
 
 from trunkline.client import Json
 from trunkline.documents.document import Document
@@ -15,8 +15,6 @@ from trunkline.documents.team import NameOwners, Team
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import LocationStatus
 from trunkline.results.status import AddressStatus, DomainStatus, MonitorStatus, NodeStatus, PoolStatus, ZoneStatus
-
-D = TypeVar("D", bound=Document)
 
 CACHED_STATES = 8
 """The size of caches that are keyed by a ConsoleState. Each token in use has its own state."""
@@ -98,7 +96,7 @@ class ConsoleState:
         """Which team owns which DNS names."""
         return NameOwners(self.of_kind(Team).values())
 
-    def of_kind(self, model: type[D]) -> dict[str, D]:
+    def of_kind[D: Document](self, model: type[D]) -> dict[str, D]:
         """The documents of that class, by key."""
         return {document.key: document for document in self.documents.values() if isinstance(document, model)}
 
@@ -108,7 +106,7 @@ def row_key(row: ObjectStatus | ZoneStatus) -> str:
     return f"{row.name}/{row.type}" if isinstance(row, DomainStatus) else row.name
 
 
-def stored_document(model: type[D], body: Json) -> D:
+def stored_document[D: Document](model: type[D], body: Json) -> D:
     """Parses a document that the API returned. Fields that only a newer node knows are ignored."""
     return cast(D, model.model_for(body).model_validate(body, extra="ignore"))
 

@@ -14,7 +14,7 @@ import time
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 from dataclasses import replace
-from typing import Any, TypeVar
+from typing import Any
 
 import structlog
 
@@ -30,8 +30,6 @@ from trunkline.reasons.titles import TitleTable
 from trunkline.results.checks import LocationStatus
 from trunkline.results.line_table import CatalogueLine
 from trunkline.results.status import Changes
-
-T = TypeVar("T")
 
 log: Any = structlog.get_logger("trunkline.console")
 
@@ -284,7 +282,7 @@ class ResponseTimer:
         """Sets the deadline for a long poll that the node may hold for `seconds`."""
         self._deadline = time.monotonic() + seconds + POLL_MARGIN
 
-    def received(self, response: T) -> T:
+    def received[T](self, response: T) -> T:
         """Records a response, and sets the deadline for a request that may follow. Returns `response` unchanged."""
         self.last_response = time.time()
         self._deadline = time.monotonic() + READ_TIMEOUT

@@ -10,7 +10,6 @@ from collections.abc import Awaitable, Callable, Mapping, Sequence
 from functools import partial
 from pathlib import Path
 from tempfile import TemporaryDirectory
-from typing import TypeVar
 
 from nicegui import events, ui
 
@@ -44,7 +43,6 @@ MAX_FILE_SIZE = 1 << 30
 FORMATS = ("cidr", "csv", "iptoasn", "mmdb", "xdb")
 """The file formats that the import form offers."""
 
-T = TypeVar("T")
 
 PROGRESS_INTERVAL = 0.2
 """Seconds between two updates of the progress."""
@@ -277,7 +275,7 @@ class _ProgressDisplay:
         self._refused = widgets.Text("p", "", "refused").props("role=alert")
         self._timer = ui.timer(PROGRESS_INTERVAL, self._show, active=False)
 
-    async def run(self, ctx: PageContext, action: Callable[[Progress], T]) -> T | None:
+    async def run[T](self, ctx: PageContext, action: Callable[[Progress], T]) -> T | None:
         """Runs `action` in a thread and returns its result. If it fails, shows the error and returns None."""
         self._timer.activate()
         try:

@@ -8,7 +8,7 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from enum import StrEnum
 from functools import cache
-from typing import Any, ParamSpec, Protocol, TypeVar
+from typing import Any, Protocol
 from urllib.parse import unquote
 
 from fastapi import Request
@@ -17,7 +17,7 @@ from nicegui import context as page_context
 from nicegui.storage import request_contextvar
 
 from trunkline.client import Client, Fetched, Json, StatusPage
-from trunkline.console.console_state import ConsoleState, D, DocumentId, stored_document
+from trunkline.console.console_state import ConsoleState, DocumentId, stored_document
 from trunkline.console.feed import Feed, Listener
 from trunkline.console.i18n import Translator, preferred_language, zone_of
 from trunkline.console.trial_notice import trial_notice
@@ -26,9 +26,6 @@ from trunkline.documents.team import team_of
 from trunkline.errors import TrunklineError
 from trunkline.results.documents import ApplyResult
 from trunkline.results.security import Holder
-
-P = ParamSpec("P")
-T = TypeVar("T")
 
 TIME_ZONE_COOKIE = "zone"
 """Name of the cookie with the browser's time zone."""
@@ -77,9 +74,6 @@ class Written(Protocol):
     @property
     def revision(self) -> int:
         """The revision of the documents after the write."""
-
-
-W = TypeVar("W", bound=Written)
 
 
 @dataclass(frozen=True, slots=True)
@@ -145,12 +139,12 @@ class PageContext:
         permissions = self.user.permissions
         return permissions is None or route in permissions.routes
 
-    async def call(self, work: Callable[P, T], *args: P.args, **kwargs: P.kwargs) -> T:
+    async def call[**P, T](self, work: Callable[P, T], *args: P.args, **kwargs: P.kwargs) -> T:
         """Runs a method of the client in a thread and returns its result. Raises TrunklineError."""
         with trial_notice(self.t):
             return await asyncio.to_thread(work, *args, **kwargs)
 
-    async def statuses(self, row_type: type[T], limit: int, **filters: Json) -> StatusPage[T]:
+    async def statuses[T](self, row_type: type[T], limit: int, **filters: Json) -> StatusPage[T]:
         """Up to `limit` status rows of `row_type`. Pages that ask for the same rows share one request to the node.
         Raises TrunklineError.
 
@@ -159,7 +153,7 @@ class PageContext:
         read_at = self.state.read_at
         return await self.call(lambda: self.feed.reader.statuses(read_at, row_type, limit=limit, **filters))
 
-    async def get(self, model: type[D], key: str) -> Fetched[D]:
+    async def get[D: Document](self, model: type[D], key: str) -> Fetched[D]:
         """A document as it is now, and its revision. Raises NotFound and other TrunklineErrors."""
         fetched = await self.call(self.client.get, model.kind, key)
         document = await self.call(stored_document, model, fetched.body)
@@ -169,7 +163,7 @@ class PageContext:
         """The state with these documents as they are now, and everything that they use. Raises TrunklineError."""
         return await self.call(self.feed.reader.read_documents, self.state, ids)
 
-    async def write(self, work: Callable[P, W], *args: P.args, **kwargs: P.kwargs) -> W:
+    async def write[**P, W: Written](self, work: Callable[P, W], *args: P.args, **kwargs: P.kwargs) -> W:
         """Runs a method of the client that changes documents. Returns its result once this page shows the change."""
         result = await self.call(work, *args, **kwargs)
         await self.wait_for_revision(result.revision)
@@ -187,7 +181,7 @@ class PageContext:
         for update in self.after_write:
             await update()
 
-    async def try_call(self, work: Callable[P, Any], *args: P.args, **kwargs: P.kwargs) -> bool:
+    async def try_call[**P](self, work: Callable[P, Any], *args: P.args, **kwargs: P.kwargs) -> bool:
         """Runs a method of the client, and shows its error to the user. Returns whether it succeeded."""
         try:
             result = await self.call(work, *args, **kwargs)

@@ -10,7 +10,7 @@ from dataclasses import dataclass, replace
 from functools import partial
 from itertools import chain, islice
 from threading import Lock
-from typing import Any, TypeVar
+from typing import Any
 
 from trunkline.client import Client, Json, StatusPage
 from trunkline.client.user_writes import is_by_user, recent_writes
@@ -32,8 +32,6 @@ from trunkline.results.logs import LoggedStatus, LoggedTable
 from trunkline.results.problems import ProblemList
 from trunkline.results.servers import ServerGroups
 from trunkline.results.status import StatusRows
-
-T = TypeVar("T")
 
 MAX_KEYS_PER_REQUEST = 100
 """The maximum number of documents that one request asks for."""
@@ -78,7 +76,7 @@ class NodeReader:
             self._duration = 0.0
         return duration
 
-    def result(self, read_at: float, method: Callable[[Client], T], version: object = None) -> T:
+    def result[T](self, read_at: float, method: Callable[[Client], T], version: object = None) -> T:
         """The cached result of a method of the client that takes no arguments. Each `version` is read anew."""
         return self._read_once(read_at, (method, version), partial(method, self._client))
 
@@ -87,7 +85,7 @@ class NodeReader:
         with self._lock:
             self._cache.pop((method, version), None)
 
-    def statuses(
+    def statuses[T](
         self, read_at: float, row_type: type[T], *, limit: int, order: str = "severity", **filters: Json
     ) -> StatusPage[T]:
         """Up to `limit` status rows of `row_type` that match the API's `filters`. By default, problems come first.
@@ -141,7 +139,7 @@ class NodeReader:
                 documents[id] = stored_document(KINDS[id.kind], self._client.get(*id).body)
         return replace(state, revision=revision, documents=documents, rows=rows)
 
-    def _read_once(self, read_at: float, cache_key: object, read: Callable[[], T]) -> T:
+    def _read_once[T](self, read_at: float, cache_key: object, read: Callable[[], T]) -> T:
         """The result of `read`, which is called once for all pages that ask with the same key."""
         with self._lock:
             if read_at != self._read_at:

@@ -12,7 +12,7 @@ import asyncio
 import re
 from collections.abc import Callable
 from html import escape
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 from urllib.parse import parse_qsl, quote, urlencode
 
 from fastapi import APIRouter, Request
@@ -25,8 +25,6 @@ from trunkline.console.login import MAX_LENGTH, START_PATH, local_path
 from trunkline.console.page import browser_storage, client_host
 from trunkline.errors import TrunklineError
 from trunkline.reasons.reason import Reason, reason_of
-
-T = TypeVar("T")
 
 FOLDER = "/sign-in"
 FINISH_PATH = f"{FOLDER}/finish"
@@ -69,7 +67,7 @@ def sign_in_routes(url: str) -> APIRouter:
     """The routes /sign-in/start and /sign-in/finish. `url` is the URL of the node's API."""
     router = APIRouter()
 
-    async def call_node(request: Request, work: Callable[[Client], T]) -> T:
+    async def call_node[T](request: Request, work: Callable[[Client], T]) -> T:
         with Client(url, timeout=REQUEST_TIMEOUT) as client:
             client.act_for(client_host(request))
             return await asyncio.to_thread(work, client)

@@ -13,7 +13,7 @@ from functools import partial
 from heapq import merge
 from html import unescape
 from itertools import groupby, takewhile
-from typing import Any, TypeVar
+from typing import Any
 
 from trunkline.client import Client
 from trunkline.console import event_markup
@@ -21,8 +21,6 @@ from trunkline.console.i18n import LANGUAGES, Translator
 from trunkline.console.parts.markup import Markup
 from trunkline.results.documents import HistoryEntry, RecordedChange
 from trunkline.results.logs import LoggedAlert, LoggedDelivery, LoggedMoment, LoggedStatus
-
-T = TypeVar("T", HistoryEntry, LoggedAlert, LoggedMoment, LoggedStatus)
 
 FIRST_BATCH_SIZE = 30
 """How many entries of a log the first request asks for. The number doubles with each further request."""
@@ -153,7 +151,9 @@ def _folded(text: str) -> str:
     return "".join(text.casefold().split())
 
 
-def _batches(read: Callable[..., Sequence[T]], query: Query) -> Iterator[Sequence[T]]:
+def _batches[T: (HistoryEntry, LoggedAlert, LoggedMoment, LoggedStatus)](
+    read: Callable[..., Sequence[T]], query: Query
+) -> Iterator[Sequence[T]]:
     """Reads a log in growing batches, from the newest entry to the oldest."""
     before = None
     limit = FIRST_BATCH_SIZE

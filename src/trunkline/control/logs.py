@@ -7,7 +7,7 @@ import math
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from datetime import UTC
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 
 from pydantic import TypeAdapter
 
@@ -59,8 +59,6 @@ from trunkline.store.contract import (
 )
 from trunkline.store.json_object import fields_of
 
-T = TypeVar("T", bound=Logged)
-
 MAX_NAMES_PER_MOMENT = 500
 """The maximum number of access domains that are listed for one moment. A moment is a time at which answers changed. The
 number is divided equally among the moment's changes."""
@@ -93,7 +91,7 @@ _LOGS: Mapping[type[Logged], _Log] = {
 }
 
 
-async def read_log(store: Store, servers: Servers, entry_type: type[T], **filters: Any) -> tuple[T, ...]:
+async def read_log[T: Logged](store: Store, servers: Servers, entry_type: type[T], **filters: Any) -> tuple[T, ...]:
     """The entries of this type, newest first. The `filters` are those of `Store.read_log`. Stored texts have the names
     of addresses, so a search for a server also looks for its first addresses."""
     log = _LOGS[entry_type]

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections import deque
 from collections.abc import Callable, Collection, Iterable, Iterator
 from contextlib import suppress
-from typing import TypeVar
 
 from trunkline.documents.access_domain import ANSWERS_WITH, AccessDomain
 from trunkline.documents.config import Config, Key
@@ -22,10 +21,8 @@ from trunkline.reasons.reason import Reason, reason_of
 from trunkline.reasons.shell import shell_word
 from trunkline.results.documents import References, Referrer
 
-T = TypeVar("T")
 
-
-def read_parameter(name: str, read: Callable[[str], T], text: str) -> T:
+def read_parameter[T](name: str, read: Callable[[str], T], text: str) -> T:
     """The value of a query parameter; raises DocumentError if `read` raises ValueError."""
     try:
         return read(text)

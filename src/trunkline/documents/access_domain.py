@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
 from functools import cached_property
-from typing import Annotated, Any, ClassVar, Literal, Self, TypeVar
+from typing import Annotated, Any, ClassVar, Literal, Self
 from weakref import WeakValueDictionary
 
 from pydantic import Field, model_validator
@@ -25,8 +25,6 @@ from trunkline.documents.reference import (
 from trunkline.documents.values.dns_name import DomainName
 from trunkline.documents.values.endpoint import Endpoint, EndpointType, endpoint_type
 from trunkline.reasons.reason import Reason
-
-F = TypeVar("F")
 
 RecordType = Literal["A", "AAAA", "CNAME"]
 
@@ -127,7 +125,7 @@ class OncePerSettings:
     def __init__(self) -> None:
         self._results: dict[tuple[object, SharedSettings], Any] = {}
 
-    def __call__(self, rule: Callable[..., Iterable[F]], domain: AccessDomain, *arguments: Any) -> Sequence[F]:
+    def __call__[F](self, rule: Callable[..., Iterable[F]], domain: AccessDomain, *arguments: Any) -> Sequence[F]:
         """The results of `rule(domain.settings, *arguments)`."""
         settings = domain.settings
         results: Sequence[F] | None = self._results.get((rule, settings))

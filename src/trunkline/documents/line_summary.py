@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, Mapping, Sequence
 from functools import cache, lru_cache
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from trunkline.documents.line_names import is_state, name_of_line
 from trunkline.documents.regions import (
@@ -24,8 +24,6 @@ from trunkline.documents.regions import (
 )
 from trunkline.documents.sites import CHINA, WESTERN_US
 from trunkline.reasons.reason import Reason
-
-T = TypeVar("T")
 
 NEGLIGIBLE = 0.001
 """Parts with less than this share of the people of the largest part are only counted."""
@@ -94,7 +92,7 @@ def summarise_clients(clients: Iterable[ClientLines], among: Iterable[ClientLine
     return _summarise_clients(frozenset(clients), frozenset(among))
 
 
-def merge_regions(
+def merge_regions[T](
     rows: Sequence[T], line_of: Callable[[T], str], content_of: Callable[[T], Hashable]
 ) -> list[tuple[T, Reason | None]]:
     """Merges the rows of regions with the same content, if a name has many. `rows` are those of all its lines.

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from enum import StrEnum
-from typing import Annotated, Any, ClassVar, Literal, TypeVar
+from typing import Annotated, Any, ClassVar, Literal
 
 from pydantic import AfterValidator, Field, ValidationInfo, WrapValidator, model_validator
 
@@ -78,10 +78,7 @@ class MonitorReference(Reference):
     )
 
 
-S = TypeVar("S", bound=Share)
-
-
-def number_shares(members: Any, validate: Callable[[Any], tuple[S, ...]]) -> tuple[S, ...]:
+def number_shares[S: Share](members: Any, validate: Callable[[Any], tuple[S, ...]]) -> tuple[S, ...]:
     """Validates the members of a list, and sets missing serials to their position, counted from 1.
 
     Members that were just created from data are changed in place: copying them would take half of the time of reading

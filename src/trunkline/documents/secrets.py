@@ -12,7 +12,7 @@ A document that is written with a placeholder keeps the stored secret.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from typing import Any, TypeVar, cast
+from typing import Any, cast
 
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import Channel, ContactGroup
@@ -33,8 +33,6 @@ from trunkline.documents.zones.primaries import TsigKey
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import DocumentError, Problem
 from trunkline.reasons.reason import Reason
-
-D = TypeVar("D", bound=Document)
 
 _RECORD_FIELDS = ("records", "dynamic_records")
 """Fields of zones that are not searched for secrets: they have none, and can be very long."""
@@ -59,7 +57,7 @@ def redact_field(name: str, value: Any) -> Any:
     return tuple(members) if isinstance(value, tuple) else members
 
 
-def without_secrets(document: D) -> D:
+def without_secrets[D: Document](document: D) -> D:
     """The document with a placeholder for each secret."""
     if isinstance(document, Monitor):
         redacted_fields = {name: redact_field(name, getattr(document, name)) for name in document.guarded_fields}
@@ -80,7 +78,7 @@ def _with_client_secret(settings: Settings, secret: str) -> Settings:
     return settings.model_copy(update={"sign_in": settings.sign_in.model_copy(update={"client_secret": secret})})
 
 
-def without_private_key(document: D) -> D:
+def without_private_key[D: Document](document: D) -> D:
     """The document with a placeholder for the key of its client certificate. No role may read that key."""
     if isinstance(document, TlsMonitor) and document.client_key:
         return document.model_copy(update={"client_key": HIDDEN})

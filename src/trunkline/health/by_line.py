@@ -4,15 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from itertools import groupby
-from typing import TypeVar
 
 from trunkline.documents.config import Config
 from trunkline.documents.line_names import combine, lines_in
 from trunkline.lines.catalogue import DEFAULT, Category, ancestors, chain, find_line
 
-T = TypeVar("T")
-
-ByLine = tuple[tuple[str, T], ...]
+type ByLine[T] = tuple[tuple[str, T], ...]
 """Pairs of a line and its value. The value of a combination, such as `telecom+cn_region_xinan`, applies to the clients
 that are on both lines."""
 
@@ -68,7 +65,7 @@ def main_lines(lines: Sequence[str]) -> tuple[str, ...]:
     return tuple(line for line in lines if category_of(line) <= last_named_category)
 
 
-def for_client(values: ByLine[T], lines: Sequence[str], otherwise: T) -> T:
+def for_client[T](values: ByLine[T], lines: Sequence[str], otherwise: T) -> T:
     """The value for a client on `lines`: the value of the first of these lines that is in `values`.
 
     A combination of that line with another line of the client takes precedence. Every client is also on `default`. If
@@ -85,7 +82,7 @@ def for_client(values: ByLine[T], lines: Sequence[str], otherwise: T) -> T:
     return by_code[code]
 
 
-def for_all_clients(
+def for_all_clients[T](
     parts: Sequence[ByLine[object]],
     value_on: Callable[[Sequence[str]], T],
     key: Callable[[T], object],
@@ -133,7 +130,7 @@ def _is_decided(part: ByLine[object], lines: Collection[str]) -> bool:
     return bool(codes) and all(code in lines for code in codes)
 
 
-def without_repeats(values: Mapping[str, T], key: Callable[[T], object]) -> ByLine[T]:
+def without_repeats[T](values: Mapping[str, T], key: Callable[[T], object]) -> ByLine[T]:
     """Leaves out each line whose value has the same `key` as the value of the next wider line. The remaining lines are
     in order of precedence, `default` last.
 

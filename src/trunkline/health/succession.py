@@ -12,7 +12,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Mapping
-from typing import Generic, NamedTuple, TypeVar
+from typing import NamedTuple
 
 from trunkline.documents.line_names import lines_in
 from trunkline.health.observation import Task
@@ -21,7 +21,6 @@ from trunkline.lines.catalogue import chain
 MEMORY = 600.0
 """Seconds for which a failure is remembered after its IP address has left the host's answers."""
 
-State = TypeVar("State")
 
 _Host = tuple[Task, bool]
 """A task without its IP address, and whether that is an IPv6 address: the two versions fail separately."""
@@ -42,7 +41,7 @@ class Trouble(NamedTuple):
 NO_TROUBLE = Trouble()
 
 
-class Known(NamedTuple, Generic[State]):
+class Known[State](NamedTuple):
     """A task of an IP address, the lines that get this IP address, and the task's state."""
 
     task: Task
@@ -50,10 +49,10 @@ class Known(NamedTuple, Generic[State]):
     state: State
 
 
-_ByLine = Mapping[tuple[_Host, str], Known[State]]
+type _ByLine[State] = Mapping[tuple[_Host, str], Known[State]]
 
 
-class Succession(Generic[State]):
+class Succession[State]:
     """Finds the predecessors of new IP addresses. The times of all calls must be from one clock, in seconds."""
 
     def __init__(self, trouble_of: Callable[[State], Trouble]) -> None:
@@ -187,7 +186,7 @@ def _host_of(task: Task) -> _Host:
     return task._replace(ip=""), ":" in task.ip
 
 
-def _if_recent(entry: tuple[float, Known[State]] | None, now: float) -> Known[State] | None:
+def _if_recent[State](entry: tuple[float, Known[State]] | None, now: float) -> Known[State] | None:
     if entry is None:
         return None
     left_at, known = entry

@@ -3,13 +3,11 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, field
-from typing import TypeVar, dataclass_transform
-
-T = TypeVar("T")
+from typing import dataclass_transform
 
 
 @dataclass_transform(frozen_default=True, field_specifiers=(field,))
-def value_class(cls: type[T]) -> type[T]:
+def value_class[T](cls: type[T]) -> type[T]:
     """A dataclass with slots that is frozen only for the type checker.
 
     A frozen dataclass sets each field through a function call, which would take a tenth of a large failover.

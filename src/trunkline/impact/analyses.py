@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from functools import wraps
-from typing import TypeVar
 from weakref import WeakKeyDictionary
 
 from trunkline.health.availability import DomainStatuses
@@ -14,10 +13,8 @@ from trunkline.impact.problems.object_problems import ObjectProblem, find_object
 from trunkline.impact.problems.outages import Outage, find_outages
 from trunkline.snapshot.state import EngineState
 
-T = TypeVar("T")
 
-
-def once_per_state(analyse: Callable[[EngineState], T]) -> Callable[[EngineState], T]:
+def once_per_state[T](analyse: Callable[[EngineState], T]) -> Callable[[EngineState], T]:
     """Caches the results of a function. A result must not refer to the state itself, or neither is ever freed."""
     results: WeakKeyDictionary[EngineState, T] = WeakKeyDictionary()
 

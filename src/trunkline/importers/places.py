@@ -9,7 +9,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping
 from functools import cache, lru_cache
-from typing import TypeVar
 
 from trunkline.documents.values.ip_text import IPNetwork
 from trunkline.lines.catalogue import (
@@ -23,8 +22,6 @@ from trunkline.lines.catalogue import (
     states,
 )
 from trunkline.lines.states import state_code
-
-T = TypeVar("T", bound=Hashable)
 
 Client = tuple[str, ...]
 """The lines of a class of clients, in trunkline's order."""
@@ -63,7 +60,9 @@ def with_supernets(network: IPNetwork) -> list[IPNetwork]:
     return [network.supernet(new_prefix=length) for length in range(network.prefixlen, -1, -1)]
 
 
-def assign_lines(used_lines: Iterable[str], choose: Callable[[frozenset[str]], T]) -> tuple[dict[str, T], list[str]]:
+def assign_lines[T: Hashable](
+    used_lines: Iterable[str], choose: Callable[[frozenset[str]], T]
+) -> tuple[dict[str, T], list[str]]:
     """Returns the choice for each line, and the titles of the clients for whom no line can keep the provider's choice.
 
     `used_lines` are the built-in lines that the provider's rules mention. `choose` returns the provider's choice for a

@@ -10,12 +10,10 @@ import re
 import reprlib
 from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass, field
-from typing import Any, Final, TypeVar, overload
+from typing import Any, Final, overload
 
 from trunkline.documents.reading.secrecy import CREDENTIAL_WORDS, HIDDEN
 from trunkline.documents.reading.secret_values import is_secret, without_credentials
-
-T = TypeVar("T")
 
 ANY_VALUE: Final = None
 
@@ -133,7 +131,7 @@ class Settings:
     @overload
     def text(self, key: str) -> str: ...
     @overload
-    def text(self, key: str, default: T) -> str | T: ...
+    def text[T](self, key: str, default: T) -> str | T: ...
     def text(self, key: str, default: Any = _REQUIRED) -> Any:
         """A text. A whole number is converted to text."""
         value = self.value(key, default)
@@ -142,7 +140,7 @@ class Settings:
     @overload
     def number(self, key: str) -> int: ...
     @overload
-    def number(self, key: str, default: T) -> int | T: ...
+    def number[T](self, key: str, default: T) -> int | T: ...
     def number(self, key: str, default: Any = _REQUIRED) -> Any:
         """A whole number, which may be written as text."""
         value = self.value(key, default)
@@ -157,7 +155,7 @@ class Settings:
     @overload
     def flag(self, key: str) -> bool: ...
     @overload
-    def flag(self, key: str, default: T) -> bool | T: ...
+    def flag[T](self, key: str, default: T) -> bool | T: ...
     def flag(self, key: str, default: Any = _REQUIRED) -> Any:
         """True or false, which may be written as text."""
         value = self.value(key, default)
@@ -170,7 +168,7 @@ class Settings:
     @overload
     def choice(self, key: str, options: Collection[str]) -> str: ...
     @overload
-    def choice(self, key: str, options: Collection[str], default: T) -> str | T: ...
+    def choice[T](self, key: str, options: Collection[str], default: T) -> str | T: ...
     def choice(self, key: str, options: Collection[str], default: Any = _REQUIRED) -> Any:
         """One of the options."""
         value = self.text(key, default)

@@ -15,7 +15,6 @@ from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
-from typing import TypeVar
 
 from pydantic import TypeAdapter, ValidationError
 
@@ -33,8 +32,6 @@ from trunkline.reasons.reason import Reason, reason_of
 from trunkline.results.line_table import FETCHED_PROVINCES, TableInfo
 from trunkline.runtime.disk import PUBLIC_MODE, sync_folder, write_new
 
-Parsed = TypeVar("Parsed")
-
 _INFO = TypeAdapter(TableInfo)
 
 
@@ -46,7 +43,7 @@ def read_info(folder: Path) -> TableInfo:
         raise LineTableUnreadable(reason_of(error)) from error
 
 
-def read_json_file(path: Path, adapter: TypeAdapter[Parsed]) -> Parsed:
+def read_json_file[Parsed](path: Path, adapter: TypeAdapter[Parsed]) -> Parsed:
     """Parses a JSON file. Raises LineTableUnreadable if it is damaged, and OSError if it cannot be read."""
     try:
         return adapter.validate_json(path.read_bytes())
@@ -179,7 +176,7 @@ def _link_if_same(old: Path, new: Path, content: Iterable[bytes]) -> bool:
     return True
 
 
-def _read(path: Path, parse: Callable[[memoryview], Parsed]) -> Parsed:
+def _read[Parsed](path: Path, parse: Callable[[memoryview], Parsed]) -> Parsed:
     try:
         content = _mapped(path)
         parsed = parse(memoryview(content))

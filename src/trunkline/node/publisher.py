@@ -9,7 +9,7 @@ import asyncio
 import time
 from collections.abc import Awaitable, Callable, Collection
 from dataclasses import replace
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from trunkline.documents.config import Config
 from trunkline.documents.pool import Address
@@ -48,7 +48,6 @@ MAX_FAILOVER_IN_LOOP = 1000
 """A failover of up to this many objects is computed in the event loop. The result of a thread would wait for its turn
 among the checks, which takes longest when a data centre is lost."""
 
-T = TypeVar("T")
 
 NO_CHANGES = FirstChanges((), 0)
 
@@ -278,6 +277,6 @@ def _work_for_pool(pool: str, config: Config) -> int:
     return max(len(keys), len(example.pools))
 
 
-async def _promptly(work: Callable[[], T], count: int) -> T:
+async def _promptly[T](work: Callable[[], T], count: int) -> T:
     """Runs work on `count` objects."""
     return await asyncio.to_thread(work) if count > MAX_FAILOVER_IN_LOOP else work()

@@ -11,7 +11,7 @@ import time
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Mapping, Sequence
 from contextlib import asynccontextmanager, suppress
 from functools import partial
-from typing import Protocol, TypeVar
+from typing import Protocol
 
 from trunkline.checks.time_limit import TimeLimit
 from trunkline.documents.config import Config, Key
@@ -33,8 +33,6 @@ from trunkline.runtime.threads import MAX_OBJECTS_IN_LOOP, off_loop
 from trunkline.store.contract import Contents, Edit, IdempotencyKey, Recheck, Revision, Store, Write
 from trunkline.store.document_codec import Parsed, config_after, config_of
 from trunkline.store.watch import Notifier
-
-T = TypeVar("T", bound=Exception)
 
 StoreTask = Callable[[Store], Awaitable[None]]
 
@@ -505,7 +503,7 @@ def config_reusing(contents: Contents, known: Config) -> Config:
     return Config(config.revision, documents, config.revisions).indexed()
 
 
-def _first(failures: BaseExceptionGroup[T]) -> T:
+def _first[T: Exception](failures: BaseExceptionGroup[T]) -> T:
     """The first exception of a group, which can be in a nested group."""
     failure = failures.exceptions[0]
     return _first(failure) if isinstance(failure, BaseExceptionGroup) else failure

@@ -7,7 +7,7 @@ from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from functools import partial
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any
 from uuid import uuid4
 
 from pydantic import TypeAdapter, ValidationError
@@ -43,7 +43,6 @@ from trunkline.store.sqlite.store import SqliteStore
 if TYPE_CHECKING:
     from trunkline.client.http import HttpConnection
 
-T = TypeVar("T")
 
 LONG_POLL_SECONDS = 2.0
 """How long the other node waits for new writes or reports before it returns an empty response. The time is short,
@@ -275,7 +274,9 @@ class RemoteNode:
         content = await asyncio.to_thread(DEMAND_NEWS.dump_json, news)
         return await self._request(self._http, KNOWN_DEMAND, "POST", "/demand", content=content, headers=JSON_CONTENT)
 
-    async def _request(self, http: HttpConnection, shape: TypeAdapter[T], method: str, path: str, **options: Any) -> T:
+    async def _request[T](
+        self, http: HttpConnection, shape: TypeAdapter[T], method: str, path: str, **options: Any
+    ) -> T:
         response = await _ask(partial(http.request, method, f"/v1/replication{path}", **options))
         try:
             return shape.validate_json(response.content)
@@ -283,6 +284,6 @@ class RemoteNode:
             raise NotTrunkline(Reason("not_a_node_to_follow", url=shown_url(self.url), error=str(error))) from None
 
 
-async def _ask(request: Callable[[], T]) -> T:
+async def _ask[T](request: Callable[[], T]) -> T:
     """Makes a blocking request in a thread, within the limits for the responses of nodes."""
     return await in_daemon_thread(FROM_NODE.call, request)

@@ -13,7 +13,7 @@ import asyncio
 import time
 from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
 from contextlib import AbstractAsyncContextManager, asynccontextmanager
-from typing import ParamSpec, Protocol, TypeVar
+from typing import Protocol
 
 from trunkline import errors
 from trunkline.control.documents.new_problems import work_for
@@ -28,9 +28,6 @@ from trunkline.store.contract import Edit, IdempotencyKey, Recheck, Revision, Wr
 from trunkline.store.edits import require_distinct
 from trunkline.store.json_object import encode
 from trunkline.store.sqlite.store import SqliteStore
-
-P = ParamSpec("P")
-T = TypeVar("T")
 
 RETRY_DELAY = 1.0
 """Seconds between attempts while the source cannot be followed."""
@@ -213,7 +210,7 @@ class ReplicatedStore:
 
         return deadline(seconds, timed_out)
 
-    async def _call_source(self, method: Callable[P, Awaitable[T]], *args: P.args, **kwargs: P.kwargs) -> T:
+    async def _call_source[**P, T](self, method: Callable[P, Awaitable[T]], *args: P.args, **kwargs: P.kwargs) -> T:
         """Calls a method of the source. Passes on a Conflict, and turns the other errors into StoreNotWritable."""
         self.refuse_if_failing()
         self._open_requests += 1

@@ -7,9 +7,6 @@ import gc
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from operator import is_
-from typing import Generic, TypeVar
-
-T = TypeVar("T")
 
 GC_THRESHOLDS = (10_000, 4, 250)
 """The thresholds of gc.set_threshold(). A collection stops all threads, also health checks. With these values almost
@@ -85,7 +82,7 @@ def return_large_blocks() -> None:
         ctypes.CDLL(None).mallopt(M_MMAP_THRESHOLD, LARGE_BLOCK_BYTES)
 
 
-class Latest(Generic[T]):
+class Latest[T]:
     """Caches the last result for as long as its inputs are the same objects.
 
     Inputs are compared by identity, because comparing their contents would take longer. The class is thread-safe.

@@ -11,7 +11,6 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from functools import wraps
 from threading import Lock
-from typing import ParamSpec
 
 from trunkline.documents.field_problem import internal_error
 from trunkline.errors import StoreUnreadable
@@ -21,8 +20,6 @@ from trunkline.runtime.supervise import RESTART_DELAY, note_internal_error
 CALM_TIME = 2 * RESTART_DELAY
 """Seconds after its last error for which an observer counts as failing. One that fails for only some objects, or after
 each restart, is then one problem and one entry in the log."""
-
-P = ParamSpec("P")
 
 
 @dataclass(slots=True)
@@ -49,7 +46,7 @@ class Observers:
         else:
             self.note_success(name)
 
-    def watched(self, name: str, task: Callable[P, Awaitable[None]]) -> Callable[P, Awaitable[None]]:
+    def watched[**P](self, name: str, task: Callable[P, Awaitable[None]]) -> Callable[P, Awaitable[None]]:
         """An observer that runs as a task. Its errors are noted, and passed on to `restart_on_error`."""
 
         @wraps(task)

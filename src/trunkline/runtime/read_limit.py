@@ -15,10 +15,7 @@ from collections.abc import Callable
 from contextvars import ContextVar
 from dataclasses import dataclass
 from functools import cache
-from typing import Any, ParamSpec, TypeVar
-
-P = ParamSpec("P")
-T = TypeVar("T")
+from typing import Any
 
 
 class ResponseTooLarge(OSError):
@@ -36,7 +33,7 @@ class ReadLimit:
     slowest_rate: float = math.inf
     """Each time that so many bytes have arrived, the connection gets another second."""
 
-    def call(self, work: Callable[P, T], *args: P.args, **kwargs: P.kwargs) -> T:
+    def call[**P, T](self, work: Callable[P, T], *args: P.args, **kwargs: P.kwargs) -> T:
         """Runs blocking work. A read beyond the limit raises ResponseTooLarge or TimeoutError in it."""
         _wrap_sockets()
         token = _METER.set(_Meter(self))

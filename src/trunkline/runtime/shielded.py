@@ -4,12 +4,9 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Awaitable
-from typing import TypeVar
-
-T = TypeVar("T")
 
 
-async def shielded(work: Awaitable[T]) -> T:
+async def shielded[T](work: Awaitable[T]) -> T:
     """The result of the work. After a cancellation, asyncio logs an error of the work only if nobody else takes it.
 
     Since Python 3.14, `asyncio.shield` logs that error with a traceback even if another caller handles it.

@@ -5,15 +5,13 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Awaitable, Callable, Coroutine, Iterator
 from contextlib import contextmanager
-from typing import Any, TypeVar
+from typing import Any
 
 from trunkline.documents.field_problem import internal_error
 from trunkline.errors import EntryUnreadable, StoreNotWritable, StoreUnreadable
 from trunkline.reasons.reason import Reason
 from trunkline.runtime.logs import log
 from trunkline.runtime.shielded import shielded
-
-T = TypeVar("T")
 
 RESTART_DELAY = 30.0
 """Seconds until a loop is restarted after an internal error."""
@@ -60,7 +58,7 @@ def skipped_on_error(work: str) -> Iterator[None]:
         note_internal_error(work, error)
 
 
-async def uninterrupted(work: Coroutine[Any, Any, T]) -> T:
+async def uninterrupted[T](work: Coroutine[Any, Any, T]) -> T:
     """Awaits work that must not be interrupted: if the caller is cancelled, the work is finished first."""
     task = asyncio.ensure_future(work)
     try:

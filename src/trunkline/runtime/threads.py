@@ -14,7 +14,6 @@ import threading
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from functools import partial
-from typing import ParamSpec, TypeVar
 from weakref import WeakKeyDictionary
 
 SWITCH_INTERVAL = 0.0001
@@ -32,11 +31,8 @@ MAX_WAIT_FOR_OPERATIONS = 20.0
 MAX_WAIT_FOR_TURN = 5.0
 """The most seconds that background work waits for other background work, which may be stuck on a hanging disk."""
 
-P = ParamSpec("P")
-T = TypeVar("T")
 
-
-async def off_loop(work: Callable[[], T], count: int) -> T:
+async def off_loop[T](work: Callable[[], T], count: int) -> T:
     """Runs `work`, which processes `count` documents.
 
     With more than MAX_OBJECTS_IN_LOOP documents, the work runs in a thread, so that it does not delay health checks.
@@ -44,7 +40,7 @@ async def off_loop(work: Callable[[], T], count: int) -> T:
     return await asyncio.to_thread(work) if count > MAX_OBJECTS_IN_LOOP else work()
 
 
-def in_daemon_thread(call: Callable[P, T], *args: P.args, **kwargs: P.kwargs) -> asyncio.Future[T]:
+def in_daemon_thread[**P, T](call: Callable[P, T], *args: P.args, **kwargs: P.kwargs) -> asyncio.Future[T]:
     """Runs a call in a new thread. Returns a future with its result or exception.
 
     The exception is RuntimeError if no thread can be started. Unlike the threads of asyncio.to_thread, such a thread
@@ -129,7 +125,7 @@ async def wait_for_operations(seconds: float) -> None:
     await is_set_within(_turns().idle, seconds)
 
 
-async def in_background(work: Callable[P, T], *args: P.args, **kwargs: P.kwargs) -> T:
+async def in_background[**P, T](work: Callable[P, T], *args: P.args, **kwargs: P.kwargs) -> T:
     """Runs work in a thread, once all operations and other background work have ended or the wait has timed out.
 
     Use it for work that no client waits for, such as saving files.

@@ -5,13 +5,10 @@ from __future__ import annotations
 from collections.abc import Hashable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from itertools import count
-from typing import TypeVar
 
 from trunkline.lines.table import LineTable
 from trunkline.snapshot.snapshot import Plan
 from trunkline.steering.client_groups import LineUse
-
-T = TypeVar("T")
 
 View = tuple[str, ...]
 """The configured lines of a client, best first. A choice depends on nothing else."""
@@ -22,7 +19,7 @@ def view_of(lines: Iterable[str], configured: frozenset[str]) -> View:
     return tuple(filter(configured.__contains__, lines))
 
 
-def values_for(views: tuple[View, ...], by_view: Mapping[View, T]) -> Sequence[T | None]:
+def values_for[T](views: tuple[View, ...], by_view: Mapping[View, T]) -> Sequence[T | None]:
     """The value for each of these views, which may have further lines than those of `by_view`."""
     if not by_view:
         return [None] * len(views)

@@ -12,7 +12,6 @@ from __future__ import annotations
 import struct
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
-from typing import TypeVar
 
 from dns.rdatatype import RdataType
 
@@ -54,9 +53,6 @@ MADE_BY_SIGNING = frozenset({RdataType.DNSKEY, RdataType.CDS, RdataType.CDNSKEY}
 
 _NOT_COPIED = (Override.kind, Silence.kind, Ranking.kind, LastGood.kind, LeftAddresses.kind)
 """Documents that describe the current state."""
-
-
-Weighted = TypeVar("Weighted", ChosenPool, ChosenAddress)
 
 
 @dataclass(frozen=True, slots=True)
@@ -182,5 +178,5 @@ def _record_set(domain: AccessDomain, choice: Choice) -> RecordSet | None:
     return RecordSet(int(RdataType[domain.type]), ttl, tuple(map(endpoint_to_wire, endpoints[:MAX_COPIED_ADDRESSES])))
 
 
-def _heaviest(members: Iterable[Weighted]) -> Weighted:
+def _heaviest[Weighted: (ChosenPool, ChosenAddress)](members: Iterable[Weighted]) -> Weighted:
     return max(members, key=lambda member: member.weight)

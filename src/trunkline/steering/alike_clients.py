@@ -8,13 +8,10 @@ from __future__ import annotations
 from collections.abc import Hashable, Iterator, KeysView, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property, lru_cache
-from typing import TypeVar
 
 from trunkline.lines.catalogue import DEFAULT
 from trunkline.steering.candidates import best_line
 from trunkline.steering.site_orders import Sites, orders_by_line
-
-T = TypeVar("T")
 
 View = tuple[str, ...]
 
@@ -32,7 +29,7 @@ class AlikeClients:
 
 
 @dataclass(frozen=True, eq=False, slots=True)
-class ByExample(Mapping[View, T]):
+class ByExample[T](Mapping[View, T]):
     """Gives all clients the value of their example. A dict would take 5 kB for each name and state."""
 
     alike: AlikeClients

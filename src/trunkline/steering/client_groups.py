@@ -14,7 +14,6 @@ from collections.abc import Hashable, Sequence
 from dataclasses import dataclass
 from functools import cached_property
 from itertools import groupby
-from typing import TypeVar
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
@@ -24,8 +23,6 @@ from trunkline.lines.catalogue import DEFAULT, ancestors, canonical
 from trunkline.policies import find_policy
 from trunkline.steering.candidates import best_line
 from trunkline.steering.site_orders import Sites, orders_by_line, pools_at_sites, sites_of
-
-T = TypeVar("T")
 
 MAX_COUNTED_LINES = 3
 """The most lines that are combined in the code of one counter. A code has at most 255 bytes."""
@@ -156,7 +153,7 @@ def _positions_by_line(members: MemberLines) -> dict[str, frozenset[int]]:
     return {line: frozenset(on_line) for line, on_line in positions.items()}
 
 
-def _without_earlier_elements(sets: Sequence[frozenset[T]]) -> tuple[frozenset[T], ...]:
+def _without_earlier_elements[T](sets: Sequence[frozenset[T]]) -> tuple[frozenset[T], ...]:
     """Removes from each set the elements that an earlier set already has. Sets that become empty are left out."""
     seen: frozenset[T] = frozenset()
     remaining = []

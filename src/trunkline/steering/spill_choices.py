@@ -7,7 +7,7 @@ from collections.abc import Iterable, Mapping, Sequence, Set
 from dataclasses import replace
 from itertools import chain
 from math import fsum
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.capacity import states_utilisation, wants_spill_over
@@ -25,7 +25,6 @@ View = tuple[str, ...]
 
 Choices = Mapping[View, Choice]
 
-K = TypeVar("K")
 
 WHOLE = 1000
 """Shares are whole numbers that add up to about this."""
@@ -260,7 +259,7 @@ def _weighted(tier: Sequence[Target]) -> Tier:
     return tuple([(target.address, target.weight if len(tier) > 1 else 1.0) for target in tier])
 
 
-def _summed(rates: Iterable[tuple[K, float]]) -> dict[K, float]:
+def _summed[K](rates: Iterable[tuple[K, float]]) -> dict[K, float]:
     """Adds up the rates with the same key. The result does not depend on their order, so all nodes round alike."""
     by_key: defaultdict[K, list[float]] = defaultdict(list)
     for key, rate in rates:

@@ -11,7 +11,7 @@ from collections.abc import Iterable, Sequence
 from functools import cache, lru_cache
 from hashlib import blake2b
 from ipaddress import IPv4Network, IPv6Network, ip_address, ip_network
-from typing import Literal, TypeVar
+from typing import Literal
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
@@ -19,7 +19,6 @@ from trunkline.steering.choice import ChosenAddress, ChosenPool
 
 Network = IPv4Network | IPv6Network
 Kind = Literal["pool", "address"]
-Weighted = TypeVar("Weighted", ChosenPool, ChosenAddress)
 
 PREFIX_LENGTHS = {4: 24, 6: 48}
 """The length of a client network, by IP version."""
@@ -62,7 +61,9 @@ def client_network(client: str) -> Network:
     return ip_network((address.packed, PREFIX_LENGTHS[address.version]), strict=False)
 
 
-def winner(network: Network, kind: Kind, members: Sequence[Weighted]) -> Weighted:
+def winner[Weighted: (ChosenPool, ChosenAddress)](
+    network: Network, kind: Kind, members: Sequence[Weighted]
+) -> Weighted:
     """The member that a network gets."""
     keys = [member_key(kind, member.name, member.salt) for member in members]
     weights = [member.weight for member in members]

@@ -42,7 +42,7 @@ class SilentServer:
         writer.close()
 
     @asynccontextmanager
-    async def running(self) -> AsyncIterator["SilentServer"]:
+    async def running(self) -> AsyncIterator[SilentServer]:
         async with await asyncio.start_server(self._hold, HERE, 0) as server:
             self.port = server.sockets[0].getsockname()[1]
             yield self

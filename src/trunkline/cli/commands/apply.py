@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, Any, TypeVar
+from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
@@ -26,10 +26,9 @@ if TYPE_CHECKING:
     from trunkline.results.documents import ApplyResult, Plan
     from trunkline.results.harm import Harm
 
-R = TypeVar("R", bound="ApplyResult | Plan")
 
 Sections = dict[str, list[Any]]
-Send = Callable[[Sections], R]
+type Send[R] = Callable[[Sections], R]
 """Sends documents to the node, to apply or plan them, and returns its result."""
 Parsed = tuple["ParsedDocument", ...]
 
@@ -138,7 +137,7 @@ def _count(sections: Sections) -> int:
     return sum(map(len, sections.values()))
 
 
-def _send_files(
+def _send_files[R: ApplyResult | Plan](
     session: Session,
     paths: Sequence[Path],
     origin: str | None,

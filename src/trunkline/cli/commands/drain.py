@@ -7,7 +7,7 @@ import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from functools import partial
-from typing import TYPE_CHECKING, Annotated, TypeVar
+from typing import TYPE_CHECKING, Annotated
 
 import typer
 from rich.text import Text
@@ -49,7 +49,6 @@ if TYPE_CHECKING:
     from trunkline.results.harm import Harm
     from trunkline.results.status import OtherDrain, OverrideStatus
 
-R = TypeVar("R")
 
 COUNTDOWN_INTERVAL = 10.0
 """Seconds between two updates of the countdown."""
@@ -147,7 +146,7 @@ def drain(
             _plan_maintenance(session, selection, schedule, shown_warnings, consent)
         return
 
-    def write(apply: Callable[..., R]) -> tuple[Mapping[str, OverrideStatus], R]:
+    def write[R](apply: Callable[..., R]) -> tuple[Mapping[str, OverrideStatus], R]:
         """Also returns the overrides before the write."""
         earlier = _overrides(session.client, _with_override(session.client, names))
         override = override_document(names[0], "drain", reason, duration, session.client.node_time(), tag)

@@ -6,7 +6,6 @@ from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from operator import attrgetter
-from typing import TypeVar
 
 from trunkline.client import Json
 from trunkline.console.console_state import ConsoleState, DocumentId, stored_document
@@ -17,8 +16,6 @@ from trunkline.documents.field_change import FieldChange
 from trunkline.documents.kinds import KINDS
 from trunkline.documents.pool import Address, Pool
 from trunkline.documents.reading.read import read_document
-
-T = TypeVar("T")
 
 REFERENCES = {"access_domain": ("pools", "pool"), "pool": ("addresses", "address"), "address": ("monitors", "monitor")}
 """Kind → (the field that lists its references, the kind of its members).
@@ -207,7 +204,7 @@ def with_members(document: Document, new_members: Sequence[DocumentId]) -> Docum
     return parse_document(document.kind, values)
 
 
-def move_onto(order: Sequence[T], name: T, onto: T) -> list[T]:
+def move_onto[T](order: Sequence[T], name: T, onto: T) -> list[T]:
     """Moves `name` to the position of `onto`."""
     if name not in order or onto not in order:
         return list(order)
@@ -216,7 +213,7 @@ def move_onto(order: Sequence[T], name: T, onto: T) -> list[T]:
     return new_order
 
 
-def move_by(order: Sequence[T], name: T, steps: int) -> list[T]:
+def move_by[T](order: Sequence[T], name: T, steps: int) -> list[T]:
     """Moves `name` by `steps` positions, but not beyond the ends."""
     index = min(max(order.index(name) + steps, 0), len(order) - 1)
     return move_onto(order, name, order[index])

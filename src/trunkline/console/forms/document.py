@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from typing import cast
 
 from trunkline.client import Json
-from trunkline.console.console_state import ConsoleState, D
+from trunkline.console.console_state import ConsoleState
 from trunkline.console.drafts.draft import DocumentEdit, Draft
 from trunkline.console.drafts.writing import DraftConflict, review_draft
 from trunkline.console.page import PageContext
@@ -19,12 +19,12 @@ from trunkline.documents.kinds import KINDS
 from trunkline.documents.reading.read import read_document
 from trunkline.results.documents import ApplyResult
 
-Inputs = Callable[[Fields, D], Callable[[], Json]]
+type Inputs[D] = Callable[[Fields, D], Callable[[], Json]]
 """A function that draws the inputs for a document, and returns a function that reads them. For a new document, it gets
 a document with only default values."""
 
 
-async def edit_document(
+async def edit_document[D: Document](
     ctx: PageContext,
     model: type[D],
     name: str,

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from collections.abc import Callable, Hashable, Mapping, Sequence
 from functools import partial
-from typing import Generic, NamedTuple, TypeVar
+from typing import NamedTuple
 
 from nicegui import ui
 
@@ -16,16 +16,11 @@ from trunkline.console.parts.markup import MarkupElement
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.widgets import Text, icon_button, named
 
-K = TypeVar("K", bound=Hashable)
-R = TypeVar("R")
-
-T = TypeVar("T")
-
 ROWS_PER_PAGE = 25
 """How many rows a page of a list has by default."""
 
 
-class Rows(Generic[K, R]):
+class Rows[K: Hashable, R]:
     """Keeps the rows in the element `parent` up to date. `empty_text` is shown if there are no rows.
 
     `draw` creates the row for a key. If the row can change, `draw` returns a function that fills it. As long as its key
@@ -129,7 +124,7 @@ def _draw_cell(cell: str | Cell) -> MarkupElement:
     return element
 
 
-class TableRows(Rows[K, R]):
+class TableRows[K: Hashable, R](Rows[K, R]):
     """The rows of a table. `cells` returns the texts and markup of a row. Each cell is an element of its own, so that a
     link keeps the keyboard focus while other cells change.
 
@@ -162,7 +157,7 @@ class TableRows(Rows[K, R]):
         return fill
 
 
-class DataTable(TableRows[str, R]):
+class DataTable[R](TableRows[str, R]):
     """A table with these column titles, which is hidden while it has no rows."""
 
     def __init__(
@@ -205,7 +200,7 @@ class Pager:
         """Returns to the first page, for example after a new search."""
         self.first = 0
 
-    def current_rows(self, rows: Sequence[T]) -> Sequence[T]:
+    def current_rows[T](self, rows: Sequence[T]) -> Sequence[T]:
         """The rows of the current page."""
         self.show(len(rows))
         return rows[self.first : self.first + self._rows_per_page]
@@ -225,7 +220,7 @@ class Pager:
         self._on_change()
 
 
-class ListPager(Generic[T]):
+class ListPager[T]:
     """Paginates a list that is completely in memory. `draw` is called with the rows of the current page."""
 
     def __init__(self, t: Translator, draw: Callable[[Sequence[T]], None], rows: int = ROWS_PER_PAGE) -> None:
@@ -241,7 +236,7 @@ class ListPager(Generic[T]):
         self._draw(self._pager.current_rows(rows))
 
 
-class StatusPager(RefreshTask, Generic[T]):
+class StatusPager[T](RefreshTask):
     """Reads the current page of a status list from the node, and calls `show` with it.
 
     `row_type` selects the list, and `filters` returns the filters for the API. With `is_shared`, the list is read once

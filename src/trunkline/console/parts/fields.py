@@ -6,7 +6,7 @@ import asyncio
 import json
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 from contextlib import suppress
-from typing import Protocol, TypeVar
+from typing import Protocol
 
 from nicegui import events, ui
 from pydantic import BaseModel
@@ -32,10 +32,6 @@ class ShowsError(Protocol):
     error: str | None
 
 
-T = TypeVar("T")
-V = TypeVar("V", bound=ShowsError)
-
-
 class Fields:
     """The inputs of a form, by the paths of their fields in the document ("networks", "dns.nsid").
 
@@ -58,14 +54,14 @@ class Fields:
         """An input for several lines of text."""
         return self.add(field, ui.textarea(label, value=value).props("autogrow").classes("wide mono"), hint)
 
-    def add(self, field: str, control: V, hint: str = "") -> V:
+    def add[V: ShowsError](self, field: str, control: V, hint: str = "") -> V:
         """Adds any input that can show an error, with a hint below it."""
         self._fields[field] = control
         if hint and isinstance(control, ui.element):
             control.props["hint"] = hint
         return control
 
-    async def attempt(self, work: Awaitable[T]) -> T | None:
+    async def attempt[T](self, work: Awaitable[T]) -> T | None:
         """The result of `work`. If it fails, shows the error and returns None."""
         try:
             result = await work
@@ -177,7 +173,7 @@ def _resolved(schema: Json, definitions: Mapping[str, Json]) -> Json:
     return schema
 
 
-async def fill_in(
+async def fill_in[T](
     ctx: PageContext,
     title: str,
     action: str,

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Awaitable, Callable, Iterator, Mapping
 from contextlib import contextmanager
 from functools import wraps
-from typing import Any, ParamSpec, TypeVar
+from typing import Any
 
 from nicegui import events, ui
 from nicegui.elements.mixins.text_element import TextElement
@@ -13,9 +13,6 @@ from nicegui.elements.mixins.text_element import TextElement
 from trunkline.console.i18n import Translator
 from trunkline.documents.reading.text_length import MAX_BODY
 from trunkline.reasons.direction import without_direction_marks
-
-E = TypeVar("E", bound=ui.element)
-P = ParamSpec("P")
 
 _COPY_SCRIPT = """() => {{
   const field = getHtmlElement({id});
@@ -36,7 +33,7 @@ class Text(TextElement):
         super()._text_to_model_text(without_direction_marks(text))
 
 
-def named(element: E, name: str) -> E:
+def named[E: ui.element](element: E, name: str) -> E:
     """Gives the element a name for screen readers, and returns the element."""
     # Not through `props()`, which would parse the quotes in a name.
     element.props["aria-label"] = name
@@ -48,7 +45,7 @@ def focus(element: ui.element) -> None:
     element.client.run_javascript(f"getHtmlElement({element.id})?.focus()")
 
 
-def on_page(action: Callable[P, Awaitable[object]]) -> Callable[P, Awaitable[None]]:
+def on_page[**P](action: Callable[P, Awaitable[object]]) -> Callable[P, Awaitable[None]]:
     """Wraps a handler so that it runs in the context of the page instead of the element that triggered it. That element
     may be redrawn while the handler runs."""
     content = ui.context.client.content

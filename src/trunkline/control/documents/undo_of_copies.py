@@ -6,7 +6,6 @@ from __future__ import annotations
 import time
 from collections import defaultdict
 from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
-from typing import TypeVar
 
 from trunkline.control.documents.prepare import key_of
 from trunkline.control.documents.servers import domains_using, moved, pools_using, without_addresses
@@ -21,8 +20,6 @@ from trunkline.documents.pool import Address, Override, Pool
 from trunkline.errors import DocumentError, Problem
 from trunkline.policies import find_policy
 from trunkline.reasons.reason import Reason
-
-T = TypeVar("T", bound=Hashable)
 
 Restored = dict[Key, Document | None]
 """The objects after the undo, by key. None stands for an object that the undo deletes."""
@@ -229,7 +226,7 @@ def _in_use(names: Sequence[str], config: Config) -> list[str]:
     return [name for name in names if not config.servers.is_leftover(name) and name in config.pools_of_address]
 
 
-def _certain(changes: Iterable[tuple[T, T]]) -> dict[T, T]:
+def _certain[T: Hashable](changes: Iterable[tuple[T, T]]) -> dict[T, T]:
     """The new value for each old one that always becomes the same."""
     outcomes = defaultdict(set)
     for old, new in changes:

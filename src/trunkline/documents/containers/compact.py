@@ -8,11 +8,9 @@ from __future__ import annotations
 
 from collections.abc import Collection, Mapping
 from functools import cache, lru_cache
-from typing import Any, TypeVar
+from typing import Any
 
 from pydantic import BaseModel
-
-M = TypeVar("M", bound=BaseModel)
 
 # The objects refuse assignments, so these functions write to Pydantic's slots directly.
 _set_fields = vars(BaseModel)["__dict__"].__set__
@@ -29,7 +27,7 @@ def make_compact(part: BaseModel) -> None:
     _set_explicit_names(part, _shared_set(frozenset(part.__pydantic_fields_set__)))
 
 
-def compact_copy(part: M, changes: Mapping[str, Any]) -> M:
+def compact_copy[M: BaseModel](part: M, changes: Mapping[str, Any]) -> M:
     """A compact copy with these changes, which are not validated. It lacks the values of cached properties."""
     explicit_names = _shared_set(frozenset({*part.model_fields_set, *changes}))
     fields = fields_from(type(part), part)
@@ -37,7 +35,7 @@ def compact_copy(part: M, changes: Mapping[str, Any]) -> M:
     return construct(type(part), fields, explicit_names)
 
 
-def construct(model: type[M], fields: dict[str, Any], explicit_names: Collection[str]) -> M:
+def construct[M: BaseModel](model: type[M], fields: dict[str, Any], explicit_names: Collection[str]) -> M:
     """An object with these values, without validation. `explicit_names` are the fields that were set explicitly."""
     part = object.__new__(model)
     _set_fields(part, fields)

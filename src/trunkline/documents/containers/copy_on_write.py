@@ -7,11 +7,7 @@ from enum import Enum
 from functools import partial
 from itertools import chain, compress, filterfalse, repeat
 from operator import is_not
-from typing import TypeVar, cast, overload
-
-K = TypeVar("K")
-V = TypeVar("V")
-T = TypeVar("T")
+from typing import cast, overload
 
 MAX_COPIED_SIZE = 1000
 """A dictionary of up to this size is simply copied, which takes about 10 microseconds."""
@@ -25,7 +21,7 @@ class _Mark(Enum):
     REMOVED = 1
 
 
-def with_changes(before: Mapping[K, V], put: Mapping[K, V], removed: Iterable[K] = ()) -> Mapping[K, V]:
+def with_changes[K, V](before: Mapping[K, V], put: Mapping[K, V], removed: Iterable[K] = ()) -> Mapping[K, V]:
     """A copy with the entries of `put` added or replaced, and the keys in `removed` deleted if they exist. No key may
     be in both.
 
@@ -55,7 +51,7 @@ def with_changes(before: Mapping[K, V], put: Mapping[K, V], removed: Iterable[K]
     return _ChangedMapping(base, all_changes, len(before) + added_count - len(deleted))
 
 
-def changed_keys(before: Mapping[K, V], after: Mapping[K, V]) -> set[K]:
+def changed_keys[K, V](before: Mapping[K, V], after: Mapping[K, V]) -> set[K]:
     """The keys whose values are not the same object in both mappings. If the mappings share their unchanged entries,
     only the changed entries are compared."""
     if is_copy(before, after):
@@ -65,23 +61,23 @@ def changed_keys(before: Mapping[K, V], after: Mapping[K, V]) -> set[K]:
     return set(_with_other_values(_unshared(before), _unshared(after)))
 
 
-def _with_other_values(before: Mapping[K, object], after: Mapping[K, object]) -> Iterator[K]:
+def _with_other_values[K](before: Mapping[K, object], after: Mapping[K, object]) -> Iterator[K]:
     """The keys that are in only one mapping, or have another object. No Python code runs for the other keys."""
     is_new = map(is_not, after.values(), map(before.get, after, repeat(_Mark.UNCHANGED)))
     return chain(compress(after, is_new), filterfalse(after.__contains__, before))
 
 
-def _unshared(mapping: Mapping[K, V]) -> Mapping[K, V]:
+def _unshared[K, V](mapping: Mapping[K, V]) -> Mapping[K, V]:
     return _merged(mapping._base, mapping._changes) if isinstance(mapping, _ChangedMapping) else mapping
 
 
-def is_copy(before: Mapping[K, V], after: Mapping[K, V]) -> bool:
+def is_copy[K, V](before: Mapping[K, V], after: Mapping[K, V]) -> bool:
     """Whether `after` shares its unchanged entries with `before`."""
     base = before._base if isinstance(before, _ChangedMapping) else before
     return isinstance(after, _ChangedMapping) and after._base is base
 
 
-def _merged(base: Mapping[K, V], changes: Mapping[K, V | _Mark]) -> dict[K, V]:
+def _merged[K, V](base: Mapping[K, V], changes: Mapping[K, V | _Mark]) -> dict[K, V]:
     merged = {**base, **changes}
     removed = _Mark.REMOVED  # a local variable is faster in the loop
     for key in [key for key, value in changes.items() if value is removed]:
@@ -89,7 +85,7 @@ def _merged(base: Mapping[K, V], changes: Mapping[K, V | _Mark]) -> dict[K, V]:
     return cast(dict[K, V], merged)
 
 
-class _ChangedMapping(Mapping[K, V]):
+class _ChangedMapping[K, V](Mapping[K, V]):
     """A base dictionary that is shared with other mappings, together with this mapping's changes to it."""
 
     __slots__ = ("_base", "_changes", "_length")
@@ -117,9 +113,9 @@ class _ChangedMapping(Mapping[K, V]):
     def get(self, key: K, /) -> V | None: ...
 
     @overload
-    def get(self, key: K, /, default: V | T) -> V | T: ...
+    def get[T](self, key: K, /, default: V | T) -> V | T: ...
 
-    def get(self, key: K, /, default: T | None = None) -> V | T | None:
+    def get[T](self, key: K, /, default: T | None = None) -> V | T | None:
         """Faster than Mapping.get, which raises and catches an exception for a missing key."""
         change = self._changes.get(key, _Mark.UNCHANGED)
         if change is _Mark.UNCHANGED:
@@ -151,14 +147,14 @@ class _ChangedMapping(Mapping[K, V]):
         return cast(Iterator[V], chain(remaining, added))
 
 
-class _Items(ItemsView[K, V]):
+class _Items[K, V](ItemsView[K, V]):
     _mapping: _ChangedMapping[K, V]
 
     def __iter__(self) -> Iterator[tuple[K, V]]:
         return zip(self._mapping, self._mapping.each_value(), strict=True)
 
 
-class _Values(ValuesView[V]):
+class _Values[V](ValuesView[V]):
     _mapping: _ChangedMapping[object, V]
 
     def __iter__(self) -> Iterator[V]:

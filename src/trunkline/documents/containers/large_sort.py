@@ -6,15 +6,13 @@ sorted() lets no other thread run, and needs 0.1 seconds for 100,000 strings. Th
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import Any, TypeVar
-
-T = TypeVar("T", bound=Any)
+from typing import Any
 
 STEP_SIZE = 4096
 """How many values are sorted in one step, which takes about two milliseconds."""
 
 
-def sorted_in_steps(values: Iterable[T]) -> list[T]:
+def sorted_in_steps[T: Any](values: Iterable[T]) -> list[T]:
     """Gives the same result as sorted(). It sorts parts of the list first, which the final sort then merges quickly."""
     ordered = list(values)
     for start in range(0, len(ordered), STEP_SIZE):

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Container, Iterator, Sequence
-from typing import TypeVar
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.active_members import active_member, active_position
@@ -15,8 +14,6 @@ from trunkline.documents.node_documents import list_name
 from trunkline.documents.pool import Address, Override, Pool
 from trunkline.documents.reference import Share
 from trunkline.reasons.reason import Reason
-
-S = TypeVar("S", bound=Share)
 
 
 class CopyComparison:
@@ -97,7 +94,7 @@ class CopyComparison:
                 yield _differs(copy, original, field)
 
 
-def _ordered(shares: Sequence[S]) -> list[S]:
+def _ordered[S: Share](shares: Sequence[S]) -> list[S]:
     return sorted(shares, key=lambda share: (share.serial, getattr(share, share.name_field)))
 
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
-from typing import Any, TypeVar, cast
+from typing import Any, cast
 
 from trunkline.documents.document import Document, Part
 from trunkline.documents.editing.differences import (
@@ -26,8 +26,6 @@ from trunkline.documents.reading.read import read_document
 from trunkline.documents.reference import Share
 from trunkline.documents.zones.zone import RecordSet, Zone
 from trunkline.errors import DocumentError
-
-T = TypeVar("T")
 
 
 @dataclass(frozen=True, slots=True)
@@ -79,7 +77,7 @@ class _Merger:
     prefers_mine: bool
     zone: str
 
-    def preferred(self, mine: T, theirs: T) -> T:
+    def preferred[T](self, mine: T, theirs: T) -> T:
         return mine if self.prefers_mine else theirs
 
     def value(self, base: Any, mine: Any, theirs: Any) -> Any:
@@ -102,7 +100,7 @@ class _Merger:
             values["client_key"] = cast(TlsMonitor, theirs).client_key  # a placeholder, which hides its change
         return theirs.model_copy(update=values)
 
-    def _entries(
+    def _entries[T](
         self,
         base: Mapping[str, T],
         mine: Mapping[str, T],
@@ -129,7 +127,7 @@ class _Merger:
             return tuple(member.model_copy(update={"serial": serial}) for serial, member in enumerate(ordered, start=1))
         return tuple(ordered)
 
-    def _plain_list(self, base: tuple[T, ...], mine: tuple[T, ...], theirs: tuple[T, ...]) -> tuple[T, ...]:
+    def _plain_list[T](self, base: tuple[T, ...], mine: tuple[T, ...], theirs: tuple[T, ...]) -> tuple[T, ...]:
         """Keeps the additions and removals of both sides. It is a conflict if both have removed the same value, and
         have added different ones. So it is if a list becomes empty, because an empty list often means "all"."""
         old, my, their = map(set, (base, mine, theirs))
@@ -169,7 +167,7 @@ def _name_of(member: object) -> str | None:
     return member_name(member) if isinstance(member, Part) else None
 
 
-def _merged_order(base: Sequence[T], mine: Sequence[T], theirs: Sequence[T], *, prefers_mine: bool) -> list[T]:
+def _merged_order[T](base: Sequence[T], mine: Sequence[T], theirs: Sequence[T], *, prefers_mine: bool) -> list[T]:
     """All names of both sides, in the order of the side that has moved some. A name that only the other side has stays
     before its successor there."""
     common = set(base) & set(mine) & set(theirs)

@@ -6,7 +6,7 @@ from collections.abc import Container, Mapping, Sequence
 
 from trunkline.documents.config import Config
 from trunkline.documents.pool import Pool
-from trunkline.documents.reference import S, Share
+from trunkline.documents.reference import Share
 from trunkline.errors import DocumentError, Problem
 from trunkline.policies import find_policy
 from trunkline.reasons.reason import Reason
@@ -27,7 +27,7 @@ def pool_with_share(pool: Pool, addresses: Container[str], per_cent: int, config
     return pool.model_copy(update={"policy": "weight", "sticky": sticky, "addresses": weighted})
 
 
-def with_share(
+def with_share[S: Share](
     members: Sequence[S], chosen: Container[str], enabled: Container[str], per_cent: int
 ) -> tuple[S, ...] | None:
     """The list in which the chosen members have that share, and the other enabled ones keep their proportions.

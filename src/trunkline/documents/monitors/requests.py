@@ -7,11 +7,9 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
-from typing import Generic, NamedTuple, TypeVar
+from typing import NamedTuple
 
 from trunkline.reasons.reason import Reason
-
-Reply = TypeVar("Reply")
 
 
 @dataclass(frozen=True, slots=True)
@@ -27,7 +25,7 @@ class CheckResult:
 
 
 @dataclass(frozen=True, slots=True)
-class Request(Generic[Reply]):
+class Request[Reply]:
     """The base class of requests. Each has one type of reply, with a `latency` in seconds if one was measured."""
 
     judge: Callable[[Reply], CheckResult]

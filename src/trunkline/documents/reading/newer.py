@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Any, TypeVar, cast
+from typing import Any, cast
 
 from pydantic import ValidationError
 
@@ -13,10 +13,8 @@ from trunkline.documents.reading.known_domains import domain_in_data
 from trunkline.errors import DocumentError, Problem
 from trunkline.reasons.reason import Reason
 
-D = TypeVar("D", bound=Document)
 
-
-def read_if_known(model: type[D], body: Mapping[str, Any]) -> D | None:
+def read_if_known[D: Document](model: type[D], body: Mapping[str, Any]) -> D | None:
     """The object; None if this release does not understand all of it."""
     body = model.with_former_defaults(body)
     if model is AccessDomain and (domain := domain_in_data(body)):
@@ -27,7 +25,7 @@ def read_if_known(model: type[D], body: Mapping[str, Any]) -> D | None:
         return None
 
 
-def read_known_fields(model: type[D], body: Mapping[str, Any]) -> D:
+def read_known_fields[D: Document](model: type[D], body: Mapping[str, Any]) -> D:
     """The object without its unknown fields, so it must not be written back.
 
     Raises DocumentError for an unknown value, because any other value in its place would be a guess.

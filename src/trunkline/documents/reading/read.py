@@ -7,7 +7,7 @@ from difflib import get_close_matches
 from functools import partial
 from itertools import filterfalse
 from types import MappingProxyType
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 
 from pydantic import ValidationError
 
@@ -26,8 +26,6 @@ from trunkline.documents.reading.value_errors import coerced_booleans, short_rep
 from trunkline.documents.settings import Settings
 from trunkline.errors import DocumentError, Problem
 from trunkline.reasons.reason import Reason
-
-P = TypeVar("P", bound=Part)
 
 MAX_PROBLEMS = 100
 """Reading stops after this many problems. Describing a problem takes far longer than reading a valid document."""
@@ -222,7 +220,7 @@ def duplicate(document: Document, location: str, first: ParsedDocument) -> Probl
     return Problem(location, "name", reason.with_remedy(Reason("combine_both")) if is_singleton else reason)
 
 
-def read_document(
+def read_document[P: Part](
     model: type[P],
     data: Any,
     locate: Callable[[Path], str],
@@ -248,7 +246,7 @@ def read_document(
         raise DocumentError(first_problems(problems, max_problems)) from None
 
 
-def _validated(model: type[P], data: Mapping[str, Any], max_problems: int = MAX_PROBLEMS) -> P:
+def _validated[P: Part](model: type[P], data: Mapping[str, Any], max_problems: int = MAX_PROBLEMS) -> P:
     """Raises ValidationError. Pydantic cannot stop after some errors, and needs a kilobyte for each. So long lists are
     first tried with their first entries, which show a mistake that all entries repeat."""
     starts = {

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from typing import TypeVar
 
 from trunkline.documents.access_domain import SteeringSettings
 from trunkline.documents.config import Config
@@ -13,8 +12,6 @@ from trunkline.documents.reference import Share
 from trunkline.documents.values.ip_text import is_internal, is_internal_network
 from trunkline.policies import find_policy
 from trunkline.reasons.reason import Reason
-
-S = TypeVar("S", bound=Share)
 
 _PRIVATE_BEGINNINGS = ("10.", "100.", "172.", "192.168.", "fc", "fd")
 """Saves parsing most addresses. Loopback is not among them: it is used for trials, and not by mistake."""
@@ -37,7 +34,7 @@ def private_address_warnings(domain: SteeringSettings, config: Config) -> FieldP
             yield FieldProblem("pools", Reason("private_address", name=address.name, endpoint=address.endpoint))
 
 
-def _open_members(policy: str, members: Sequence[S], config: Config) -> Iterator[tuple[S, bool]]:
+def _open_members[S: Share](policy: str, members: Sequence[S], config: Config) -> Iterator[tuple[S, bool]]:
     """The members that are not only for private networks, and whether each names a public line."""
     if not find_policy(policy).by_line:
         yield from ((member, False) for member in members)

@@ -7,7 +7,7 @@ from collections.abc import Callable, Collection, Hashable, Iterable, Mapping, S
 from contextlib import nullcontext
 from dataclasses import dataclass
 from functools import cached_property
-from typing import Any, Protocol, TypeVar
+from typing import Any, Protocol
 
 import dns.exception
 import dns.name
@@ -23,10 +23,8 @@ from trunkline.documents.zones.alias import ALIAS, alias_problems, type_from_tex
 from trunkline.documents.zones.lexer import without_apex_label
 from trunkline.reasons.reason import Reason, reason_of, text
 
-T = TypeVar("T")
 
-
-def cached_per_object(method: Callable[[Any], T]) -> cached_property[T]:
+def cached_per_object[T](method: Callable[[Any], T]) -> cached_property[T]:
     """A cached property without a lock. In Python 3.11, a `cached_property` has one lock for all objects of the class,
     so all other zones would wait while a large zone is parsed."""
     descriptor = cached_property(method)

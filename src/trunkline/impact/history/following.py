@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Collection, Container, Iterable, Mapping, Sequence, Set
 from dataclasses import dataclass
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, Key, affected_domains, differences
@@ -25,8 +25,6 @@ from trunkline.impact.name_counts import names_of
 from trunkline.impact.problems.lost_pages import NO_LOST_PAGES, LostPages
 from trunkline.impact.problems.proof import proofs_of, proves_more
 from trunkline.snapshot.state import EngineState
-
-V = TypeVar("V")
 
 
 class Difference(NamedTuple):
@@ -157,5 +155,5 @@ def _addresses_of(written: Collection[Key], config: Config) -> set[str]:
     return members.union(document.name for document in documents if isinstance(document, Address))
 
 
-def _changed(before: Mapping[str, V], after: Mapping[str, V]) -> set[str]:
+def _changed[V](before: Mapping[str, V], after: Mapping[str, V]) -> set[str]:
     return set() if before is after else changed_keys(before, after)

@@ -10,7 +10,7 @@ from functools import cached_property, lru_cache, partial
 from heapq import nsmallest
 from itertools import chain, islice
 from operator import attrgetter
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from trunkline.documents.config import Config, Key
 from trunkline.documents.servers import Title
@@ -29,8 +29,6 @@ from trunkline.reasons.reason import Reason, several
 from trunkline.results import problem_kinds as kinds
 from trunkline.results.problem_kinds import Kind
 from trunkline.results.problems import ListedProblem
-
-T = TypeVar("T")
 
 Guard = Callable[[], AbstractContextManager[None]]
 """Makes a block whose internal error is reported, and ends only that block."""
@@ -493,7 +491,7 @@ def _is_avoided(problem: ObjectProblem) -> bool:
     return problem.state == "degraded" and spares_users(problem.reason)
 
 
-def _grouped(members: Iterable[T], key: Callable[[T], Hashable]) -> Iterable[list[T]]:
+def _grouped[T](members: Iterable[T], key: Callable[[T], Hashable]) -> Iterable[list[T]]:
     groups: dict[Hashable, list[T]] = {}
     for member in members:
         groups.setdefault(key(member), []).append(member)

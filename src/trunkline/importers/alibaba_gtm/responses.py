@@ -5,14 +5,12 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable
 from dataclasses import dataclass, field
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from trunkline.importers.conversion import Conversion
 from trunkline.importers.export import ExportFile, refused, require_all
 from trunkline.importers.naming import usable_name
 from trunkline.importers.settings import ANY_VALUE, Settings
-
-T = TypeVar("T")
 
 NO_EFFECT = dict.fromkeys(
     (
@@ -85,7 +83,7 @@ class GtmObject:
             copy.choice(key, (*options, ""), "")
         return self.text(key, options[0])
 
-    def longest(self, read: Callable[[Settings], list[T]]) -> list[T]:
+    def longest[T](self, read: Callable[[Settings], list[T]]) -> list[T]:
         """The longest of the lists that `read` returns for the copies."""
         return max(map(read, self.copies), key=len)
 

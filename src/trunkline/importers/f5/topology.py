@@ -7,7 +7,7 @@ from collections.abc import Callable, Collection, Hashable, Iterable, Sequence
 from dataclasses import dataclass
 from functools import cache, lru_cache
 from ipaddress import ip_network
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from trunkline.documents.values.ip_text import IPNetwork
 from trunkline.importers.f5.global_settings import GlobalSettings
@@ -17,8 +17,6 @@ from trunkline.importers.listing import Caveat
 from trunkline.importers.places import assign_lines, with_supernets
 from trunkline.importers.settings import Settings, Unusable
 from trunkline.lines.catalogue import DEFAULT
-
-T = TypeVar("T", bound=Hashable)
 
 LONGEST_MATCH_ORDER = ("subnet", "datacenter", "pool", "region", "isp", "geoip-isp", "state", "country", "continent")
 
@@ -153,7 +151,7 @@ class Scores:
         if any(score + WILDCARD_DISCOUNT in scores for score in discounted):
             self.caveats.append(TIE)
 
-    def by_line(self, choose: Callable[[Traits], T]) -> dict[str, T]:
+    def by_line[T: Hashable](self, choose: Callable[[Traits], T]) -> dict[str, T]:
         """What `choose` gives the clients on each line, with as few lines as possible.
 
         Adds the custom lines that are needed to the conversion.
@@ -173,7 +171,7 @@ class Scores:
             self.caveats.append(Caveat(f"no line has exactly these clients: {conflict}", "add a custom line for them"))
         return self._by_custom_line(choose, places) | chosen
 
-    def _by_custom_line(self, choose: Callable[[Traits], T], places: set[Traits]) -> dict[str, T]:
+    def _by_custom_line[T: Hashable](self, choose: Callable[[Traits], T], places: set[Traits]) -> dict[str, T]:
         """What the clients on each custom line get.
 
         A custom line precedes all other lines, so the answer cannot depend on the location of its clients.

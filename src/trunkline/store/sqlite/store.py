@@ -9,7 +9,7 @@ from collections.abc import AsyncIterator, Callable, Sequence
 from functools import partial
 from io import TextIOWrapper
 from pathlib import Path
-from typing import Self, TypeVar
+from typing import Self
 from weakref import WeakValueDictionary
 
 from trunkline.errors import StoreReplaced
@@ -39,8 +39,6 @@ from trunkline.store.sqlite.idempotency import UsedKeys
 from trunkline.store.sqlite.log import LogSize
 from trunkline.store.sqlite.thread import StoreThread
 from trunkline.store.watch import Notifier, follow
-
-T = TypeVar("T")
 
 MAX_PRUNED_ROWS = 2000
 """The most rows that one pruning step deletes or measures, so that other operations need not wait for long."""
@@ -414,5 +412,5 @@ class SqliteStore:
             self._notifier.close()
             await self._thread.close()
 
-    async def _run(self, operation: Callable[[], T]) -> T:
+    async def _run[T](self, operation: Callable[[], T]) -> T:
         return await self._thread.run(operation)

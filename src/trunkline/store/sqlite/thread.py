@@ -11,7 +11,6 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from io import TextIOWrapper
 from pathlib import Path
-from typing import TypeVar
 
 from trunkline.errors import EntryUnreadable, StoreNotWritable, StoreUnreadable
 from trunkline.reasons.reason import Reason
@@ -21,8 +20,6 @@ from trunkline.store.sqlite.errors import transaction, translate_errors
 from trunkline.store.sqlite.file import FileIdentity
 from trunkline.store.sqlite.history import last_revision
 from trunkline.store.sqlite.tables import FORMAT
-
-T = TypeVar("T")
 
 STALLED_AFTER = 0.3
 """An operation that takes longer than this many seconds is assumed to wait for the disk or for another program."""
@@ -54,7 +51,7 @@ class StoreThread:
         """Whether the current operation has been running for longer than STALLED_AFTER."""
         return time.monotonic() - self._busy_since > STALLED_AFTER
 
-    async def run(self, operation: Callable[[], T]) -> T:
+    async def run[T](self, operation: Callable[[], T]) -> T:
         """Runs an operation in the thread, after all operations that were requested earlier. Raises StoreUnreadable."""
         if self._is_closed:
             raise StoreUnreadable(Reason("store_file_closed", path=str(self._path)))
@@ -66,7 +63,7 @@ class StoreThread:
             self._failure = failure
             raise
 
-    async def run_transaction(self, operation: Callable[[], T]) -> T:
+    async def run_transaction[T](self, operation: Callable[[], T]) -> T:
         """Runs an operation as a transaction, which is durable when this returns."""
 
         def in_transaction() -> T:
@@ -112,7 +109,7 @@ class StoreThread:
         self._executor.shutdown(wait=False)
         await shielded(asyncio.wrap_future(closed))
 
-    def _execute(self, operation: Callable[[], T]) -> T:
+    def _execute[T](self, operation: Callable[[], T]) -> T:
         self._busy_since = time.monotonic()
         try:
             with translate_errors(self._path):
