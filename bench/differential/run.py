@@ -104,7 +104,7 @@ class Comparison:
             selected = [query for query in queries if query.tcp == tcp]
             messages = [query.message for query in selected]
             send = QueryClient.over_tcp if tcp else QueryClient.over_udp
-            exchanges += map(Exchange, selected, send(self.engine, messages), send(self.knot, messages))
+            exchanges += map(Exchange, selected, send(self.engine, messages), send(self.knot, messages), strict=False)
         return exchanges
 
     def _judge(self, query: Query, ours: bytes | None, theirs: bytes | None) -> None:

@@ -110,7 +110,7 @@ def _least_costs(story: Story, small: Installation, large: Installation) -> list
             installation.client.patch("zone", ZONE, {"remark": str(time.time())})
             samples.append([cost_of(operation, installation) for operation in story])
         least = ([min(costs, key=sum) for costs in zip(*samples, strict=True)] for samples in rounds)
-        rows = list(map(Costs, *least))
+        rows = list(map(Costs, *least, strict=False))
         if all(costs.ratio <= MAX_RATIO for costs in rows):
             break
     return rows

@@ -71,7 +71,7 @@ class Draw:
             sizes = _parts([chance.uniform(1, 3) for _ in range(chance.choice((2, 3)))])
             utilisation = chance.uniform(0.55, 0.85)
             room = {f"site-{number}": size / utilisation for number, size in enumerate(sizes, start=1)}
-        return cls([*map(LargeResolver, networks, users, queries)], room, states_load)
+        return cls([*map(LargeResolver, networks, users, queries, strict=False)], room, states_load)
 
     @cached_property
     def config(self) -> Config:

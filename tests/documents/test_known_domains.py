@@ -109,7 +109,7 @@ def test_random_texts_are_read_as_if_each_document_was_parsed(seed, quick_and_sl
     valid = 0
     for _ in range(400):
         names = [chance.choice(ODD_NAMES) if chance.random() < 0.1 else f"{letter}.example" for letter in "abcdefghi"]
-        items = map(str.format, chance.choices(ITEMS, k=chance.randint(1, 9)), names)
+        items = map(str.format, chance.choices(ITEMS, k=chance.randint(1, 9)), names, strict=False)
         text = f"{chance.choice(BEFORE)}access_domains:\n{''.join(items)}{chance.choice(AFTER)}"
         valid += quick_and_slow(lambda text=text: read_texts([("file", text)]))
     assert 30 < valid < 350

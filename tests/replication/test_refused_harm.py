@@ -57,7 +57,7 @@ async def test_of_two_drains_of_the_last_servers_exactly_one_succeeds(writers: W
     pairs = [(writers.near, writers.far), (writers.far, writers.near), (writers.far, writers.far)]
     for number in range(rounds):
         await writers.agree()
-        outcomes = await asyncio.gather(*map(is_written, pairs[number % len(pairs)], DRAINS))
+        outcomes = await asyncio.gather(*map(is_written, pairs[number % len(pairs)], DRAINS, strict=False))
         await writers.agree()
         assert (sorted(outcomes), len(writers.near.stored.overrides)) == ([False, True], 1)
         await request(writers.near, undrain(Undrain(addresses=("left", "right"))))

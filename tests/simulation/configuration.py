@@ -96,7 +96,7 @@ def _servers(installation, addresses):
 def _steering(installation):
     """As in the tutorial."""
     pools = [{"pool": carrier, "lines": [carrier]} for carrier in installation.carriers]
-    yield from map(given.pool, installation.carriers, ([server] for server in installation.servers))
+    yield from map(given.pool, installation.carriers, ([server] for server in installation.servers), strict=False)
     yield given.pool("all", installation.servers, policy="sequence")
     ttl = TIMINGS[installation.within].ttl
     yield given.domain(NAME, [*pools, {"pool": "all", "lines": ["default"]}], policy="source_nearest", ttl=ttl)

@@ -83,7 +83,7 @@ def _large(ranges: Ranges, size: int) -> Ranges:
     """Without ranges below this size: IPv4 addresses, or IPv6 /64 networks. The range before each one grows."""
     typecode, width = ("I", 1) if ranges.bits == 32 else ("Q", 2)
     firsts = ranges.starts[::width]
-    inner_sizes = map(sub, firsts[2:], firsts[1:])
+    inner_sizes = map(sub, firsts[2:], firsts[1:], strict=False)
     is_kept = [True, *(inner_size >= size for inner_size in inner_sizes), True]
     columns = [array(typecode, compress(ranges.starts[column::width], is_kept)) for column in range(width)]
     starts = array(typecode, bytes(len(columns[0]) * width * ranges.starts.itemsize))

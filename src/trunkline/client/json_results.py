@@ -15,7 +15,7 @@ from typing import Any, SupportsIndex, cast
 def with_json[T](result: T, body: Any) -> T:
     """Makes a result, and every result in it, also usable as the JSON `body` that it was decoded from."""
     if isinstance(result, tuple):
-        return cast(T, ResultList(map(with_json, result, body)))
+        return cast(T, ResultList(map(with_json, result, body, strict=False)))
     if not _is_result(result):
         return result
     shape: Any = type(result)
@@ -43,7 +43,7 @@ def _nested(value: Any, body: Any) -> Any:
     if not value or body is None:
         return value
     if isinstance(value, tuple):
-        return tuple(map(with_json, value, body)) if _is_result(value[0]) else value
+        return tuple(map(with_json, value, body, strict=False)) if _is_result(value[0]) else value
     if isinstance(value, dict):
         return {key: with_json(item, body[key]) if _is_result(item) else item for key, item in value.items()}
     return with_json(value, body)

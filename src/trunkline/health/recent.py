@@ -42,7 +42,7 @@ class CheckCounts(NamedTuple):
 
     def plus(self, other: tuple[int, int, int, float]) -> CheckCounts:
         """The sum of these counts and `other`, field by field."""
-        return CheckCounts(*map(add, self, other))
+        return CheckCounts(*map(add, self, other, strict=False))
 
 
 def is_taken_out(name: str, config: Config) -> bool:

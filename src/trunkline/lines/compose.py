@@ -71,7 +71,7 @@ class BaseTable:
 
     def is_below(self, layers: Sequence[Layer]) -> bool:
         """Whether these layers begin with the layers of this base."""
-        return len(layers) >= len(self.layers) and all(map(is_, self.layers, layers))
+        return len(layers) >= len(self.layers) and all(map(is_, self.layers, layers, strict=False))
 
 
 EMPTY = BaseTable(layers=(), halves=(([0], array("I", (0,))), ([0], array("I", (0,)))), facts=(NO_FACTS,))

@@ -112,7 +112,7 @@ class Ranges:
         """The number of addresses in each range."""
         firsts = self.numbers()
         ends = chain(firsts[1:], [1 << self.bits])
-        return map(sub, ends, firsts)
+        return map(sub, ends, firsts, strict=False)
 
     def sizes(self, classes: int) -> list[int]:
         """The number of addresses in each class; `classes` is the number of classes."""
@@ -164,7 +164,7 @@ def ranges_of(bits: int, firsts: Iterable[int], classes: array[int]) -> Ranges:
 
 def join_equal_neighbours(bits: int, starts: Sequence[int], classes: array[int]) -> Ranges:
     """Ranges from their first addresses and classes. Adjacent ranges with the same class become one range."""
-    differs_from_previous = [True, *map(ne, classes[1:], classes)]
+    differs_from_previous = [True, *map(ne, classes[1:], classes, strict=False)]
     joined_starts = compress(starts, differs_from_previous)
     joined_classes = array(classes.typecode, compress(classes, differs_from_previous))
     return ranges_of(bits, joined_starts, joined_classes)

@@ -97,7 +97,7 @@ class Latest[T]:
         cached = self._cached
         if cached is not None:
             cached_basis, result = cached
-            if all(map(is_, cached_basis, basis)):
+            if all(map(is_, cached_basis, basis, strict=False)):
                 return result
         result = find()
         self._cached = basis, result

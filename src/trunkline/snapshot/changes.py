@@ -317,8 +317,10 @@ def _first_with_same_examples(old: AlikeClients, new: AlikeClients) -> tuple[int
 
 @lru_cache(256)
 def _clients(old_views: tuple[View, ...], new_views: tuple[View, ...], other_lines: str) -> _Clients:
-    lines = [line or other_lines for line in map(_narrowest_line, old_views, new_views)]
-    return _Clients(list(map(add, old_views, new_views)), lines, frozenset(filter(_is_mainland_region, lines)))
+    lines = [line or other_lines for line in map(_narrowest_line, old_views, new_views, strict=False)]
+    return _Clients(
+        list(map(add, old_views, new_views, strict=False)), lines, frozenset(filter(_is_mainland_region, lines))
+    )
 
 
 @lru_cache(256)

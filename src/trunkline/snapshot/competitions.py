@@ -120,7 +120,7 @@ class Competitions:
             *(config.access_domains, config.pools, config.addresses, config.monitors, config.settings),
             *(config.active_members, config.rankings, config.last_good, config.left_addresses),
         )
-        if self._sources and all(map(is_, sources, self._sources)):
+        if self._sources and all(map(is_, sources, self._sources, strict=False)):
             return self
         competitions = tuple(_find_competitions(config))
         by_key: dict[str, tuple[Competition, int]] = {}

@@ -334,7 +334,9 @@ def _between(start: Demand, end: Demand, length: float) -> Demand:
     rates = {}
     for key, lines in start.rates.keys() | end.rates.keys():
         zeros = (0.0,) * len(lines)
-        mixed_rates = tuple(map(mixed, start.rates.get((key, lines), zeros), end.rates.get((key, lines), zeros)))
+        mixed_rates = tuple(
+            map(mixed, start.rates.get((key, lines), zeros), end.rates.get((key, lines), zeros), strict=False)
+        )
         if (key, lines) in end.rates or round(max(mixed_rates), RATE_DIGITS):
             rates[key, lines] = mixed_rates
     # Inverse capacities are mixed, because an unknown capacity is infinite.

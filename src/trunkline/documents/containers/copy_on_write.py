@@ -63,7 +63,7 @@ def changed_keys[K, V](before: Mapping[K, V], after: Mapping[K, V]) -> set[K]:
 
 def _with_other_values[K](before: Mapping[K, object], after: Mapping[K, object]) -> Iterator[K]:
     """The keys that are in only one mapping, or have another object. No Python code runs for the other keys."""
-    is_new = map(is_not, after.values(), map(before.get, after, repeat(_Mark.UNCHANGED)))
+    is_new = map(is_not, after.values(), map(before.get, after, repeat(_Mark.UNCHANGED)), strict=False)
     return chain(compress(after, is_new), filterfalse(after.__contains__, before))
 
 
@@ -141,7 +141,7 @@ class _ChangedMapping[K, V](Mapping[K, V]):
     def each_value(self) -> Iterator[V]:
         """Iterates over the values without a call of `__getitem__` for each, which is much faster."""
         # For each key of the base, this calls `self._changes.get(key, value_in_base)`.
-        current_values = map(self._changes.get, self._base, self._base.values())
+        current_values = map(self._changes.get, self._base, self._base.values(), strict=False)
         remaining = filter(partial(is_not, _Mark.REMOVED), current_values)
         added = [value for key, value in self._changes.items() if key not in self._base]
         return cast(Iterator[V], chain(remaining, added))

@@ -98,7 +98,7 @@ def value_texts(before: Any, after: Any) -> tuple[str, str]:
     old, new = (json.dumps(value, default=str) for value in (before, after))
     if max(len(old), len(new)) <= MAX_LENGTH:
         return old, new
-    common_length = sum(1 for _ in takewhile(bool, map(str.__eq__, old, new)))
+    common_length = sum(1 for _ in takewhile(bool, map(str.__eq__, old, new, strict=False)))
     start = max(common_length - CONTEXT_LENGTH, 0)
     ellipsis = "…" if start else ""
     return value_text(ellipsis + old[start:]), value_text(ellipsis + new[start:])

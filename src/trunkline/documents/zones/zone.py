@@ -236,7 +236,7 @@ def changed_names(before: Zone, after: Zone) -> Collection[dns.name.Name]:
 
 def _common_prefix_length(first: Records, second: Records) -> int:
     """How many objects at the beginning of both tuples are identical. Iterators keep this fast for a million sets."""
-    differs = map(is_not, first, second)
+    differs = map(is_not, first, second, strict=False)
     differing_indexes = compress(count(), differs)
     return next(differing_indexes, min(len(first), len(second)))
 

@@ -276,7 +276,7 @@ class Group:
         """Adds the queries of an access domain."""
         counts = self.local_counts if is_local else self.counts
         earlier = counts.get(lines)
-        counts[lines] = tuple(map(add, earlier, queries)) if earlier else queries
+        counts[lines] = tuple(map(add, earlier, queries, strict=False)) if earlier else queries
 
 
 class Groups:

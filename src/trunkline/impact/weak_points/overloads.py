@@ -43,7 +43,7 @@ class Gains:
         for group in groups:
             for is_local, lines, queries in group.all_counts:
                 for positions, parts in trial.moves(lines).items():
-                    if gain := sum(map(mul, queries, parts)):
+                    if gain := sum(map(mul, queries, parts, strict=False)):
                         self.by_address[group.reach(positions), is_local] += gain
                         self.groups[group] = None
 
@@ -124,7 +124,7 @@ class Overloads:
                 clients = self._counted_clients(trial, lines)
                 for positions, parts in trial.moves(lines).items():
                     target = group.reach(positions), is_local
-                    for index, gain in enumerate(map(mul, queries, parts)):
+                    for index, gain in enumerate(map(mul, queries, parts, strict=False)):
                         if gain:
                             of_clients = gains.by_clients[clients[index]]
                             of_clients.by_address[target] += gain

@@ -75,7 +75,7 @@ def _table_in_snapshot(snapshot: bytes, new: LineTable) -> LineTable | None:
                 classes.append(number)
         return ranges_of(saved_ranges.bits, firsts, classes)
 
-    v4, v6 = map(without_custom_lines, saved.halves, new.client_classes.halves)
+    v4, v6 = map(without_custom_lines, saved.halves, new.client_classes.halves, strict=False)
     return LineTable(ClientClasses(len(numbers), v4, v6), tuple(numbers), former["version"])
 
 

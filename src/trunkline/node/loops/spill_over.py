@@ -127,7 +127,7 @@ def _at_least(measured: Rates, agreed: Rates) -> Rates:
         new = {(key, lines): measured[key, lines] for lines in measured_lines.get(key, ())}
         old = {(key, lines): agreed[key, lines] for lines in agreed_lines.get(key, ())}
         if new.keys() == old.keys():
-            higher |= {name: tuple(map(max, rates, old[name])) for name, rates in new.items()}
+            higher |= {name: tuple(map(max, rates, old[name], strict=False)) for name, rates in new.items()}
         else:
             higher |= max(old, new, key=_total_rate)
     return higher

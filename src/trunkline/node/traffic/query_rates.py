@@ -156,7 +156,7 @@ def _queries_by_lines(by_key: Mapping[str, Sequence[NameCounts]]) -> Counts:
             if any(version.queries):
                 name = key, _shared(version.lines)
                 known = queries.get(name)
-                queries[name] = tuple(map(add, known, version.queries) if known else version.queries)
+                queries[name] = tuple(map(add, known, version.queries, strict=False) if known else version.queries)
     return queries
 
 
@@ -168,7 +168,7 @@ def _add_up(steps: Iterable[Counted]) -> Counted:
         seconds += step.seconds
         left_out += step.left_out
         for key, queries in step.counts.items():
-            counts[key] = tuple(map(add, counts[key], queries)) if key in counts else queries
+            counts[key] = tuple(map(add, counts[key], queries, strict=False)) if key in counts else queries
     return Counted(seconds, counts, left_out)
 
 

@@ -233,7 +233,7 @@ def _increases(
     """The increase for each checked address, unless its counts fell because a monitor was removed."""
     for name in sorted(after)[:MAX_SERIES]:
         counts_before = before.get(name, CheckCounts())
-        increase = CheckCounts(*map(sub, after[name], counts_before))
+        increase = CheckCounts(*map(sub, after[name], counts_before, strict=False))
         if increase.checked and min(increase) >= 0:
             yield name, increase
 

@@ -130,7 +130,7 @@ class TtlScale:
             entry = compiled.snapshot.steered[steered_key(key)]
             if raw is None:
                 continue
-            counts[key, lines] = tuple(map(mul, raw, scale.factors))
+            counts[key, lines] = tuple(map(mul, raw, scale.factors, strict=False))
             if key not in answers or lines != (entry.plan.lines or (DEFAULT,)):
                 continue
             answers[key] = _by_address(answers[key], compiled, clients, key, lines, raw, scale.factors)
@@ -176,7 +176,7 @@ def _by_address(
     converted: defaultdict[str, float] = defaultdict(float)
     choices = compiled.choices.get(key)
     if choices and len(set(factors)) > 1:
-        for sums, queries in ((raw, counts), (converted, [*map(mul, counts, factors)])):
+        for sums, queries in ((raw, counts), (converted, [*map(mul, counts, factors, strict=False)])):
             for (_, address), count in clients.divide(choices, lines, queries).items():
                 sums[address] += count
     rates = {
