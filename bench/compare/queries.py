@@ -21,8 +21,6 @@ LOCALHOST = "127.0.0.1"
 WINDOW_SIZE = 32
 MAX_ATTEMPTS = 3
 TIMEOUT = 0.5
-IP_PKTINFO = getattr(socket, "IP_PKTINFO", 8)
-"""Sets the source address of a datagram, see ip(7); Python has the constant since 3.14."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -124,4 +122,4 @@ def _send(client: socket.socket, server: tuple[str, int], question: Question, me
         client.sendto(message, server)
         return
     packet_info = struct.pack("=I4s4s", 0, question.source.packed, bytes(4))
-    client.sendmsg([message], [(socket.IPPROTO_IP, IP_PKTINFO, packet_info)], 0, server)
+    client.sendmsg([message], [(socket.IPPROTO_IP, socket.IP_PKTINFO, packet_info)], 0, server)

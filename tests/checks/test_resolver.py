@@ -223,7 +223,7 @@ async def test_slow_names_leave_threads_for_fast_ones(names: FakeResolver) -> No
     with pytest.raises(TimeoutError) as raised:
         async with asyncio.timeout(0.05):
             await small.resolve("well-new.example.org", V4)
-    cancellation = raised.value.__context__  # Python 3.11.2 does not make it the cause
+    cancellation = raised.value.__cause__
     assert "too many slow names" in str(cancellation.__cause__)
     names.over.set()
     assert {type(one) for one in await asyncio.gather(*slow, return_exceptions=True)} == {socket.gaierror}

@@ -42,10 +42,6 @@ SECURE_CIPHERS = "DEFAULT:@SECLEVEL=2"
 """OpenSSL's default ciphers, but only keys and signatures with at least 112 bits of security. Used when certificates
 are verified."""
 
-_LEGACY_SERVER_CONNECT = 0x4
-"""SSL_OP_LEGACY_SERVER_CONNECT, which permits servers without secure renegotiation (RFC 5746). The module `ssl` has a
-constant for it only since Python 3.12."""
-
 
 class Connection(asyncio.Protocol):
     """A connection with only the functions that checks need. asyncio's streams take twice as much CPU time."""
@@ -200,7 +196,7 @@ def tls_context(
             context.check_hostname = not any_name
         else:
             context = _unverified_context()
-        context.options |= _LEGACY_SERVER_CONNECT
+        context.options |= ssl.OP_LEGACY_SERVER_CONNECT  # permits servers without secure renegotiation (RFC 5746)
         context.set_ciphers(SECURE_CIPHERS if verify else PERMISSIVE_CIPHERS)
         if alpn:
             context.set_alpn_protocols([alpn])

@@ -9,7 +9,7 @@ from contextlib import suppress
 from datetime import UTC, datetime
 from functools import cache, lru_cache
 from ipaddress import ip_address
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
 from trunkline.documents.monitors.requests import SeenCertificate
 from trunkline.reasons.durations import DAY
@@ -35,16 +35,16 @@ class _Examined(NamedTuple):
     """The bytes of all certificates that the server has sent."""
 
 
-def server_certificate(tls: Any, name: str, own_roots: str | None = None) -> SeenCertificate | None:
-    """The certificate of an `ssl.SSLObject`; None if it cannot be read. It is judged only if `name` is a host name.
+def server_certificate(tls: ssl.SSLObject | None, name: str, own_roots: str | None = None) -> SeenCertificate | None:
+    """The certificate of a connection; None if it cannot be read. It is judged only if `name` is a host name.
 
     `own_roots` has the certificates of further trusted CAs, in PEM.
     """
-    chain = tls._sslobj.get_unverified_chain() if tls else None  # Python has a public method only since 3.13
+    chain = tls.get_unverified_chain() if tls else None
     if not chain:
         return None
     now = time.time()
-    examined = _examine(tuple(member.public_bytes() for member in chain), name, own_roots, int(now // DAY))
+    examined = _examine(tuple(chain), name, own_roots, int(now // DAY))
     if examined is None:
         return None
     expires, lifetime, refusal, chain_size = examined
@@ -53,7 +53,7 @@ def server_certificate(tls: Any, name: str, own_roots: str | None = None) -> See
 
 
 @lru_cache(MAX_CACHED)
-def _examine(chain: tuple[str, ...], name: str, own_roots: str | None, day: int) -> _Examined | None:
+def _examine(chain: tuple[bytes, ...], name: str, own_roots: str | None, day: int) -> _Examined | None:
     """Each `day` has its own result, because an intermediate certificate may expire."""
     leaf = _read(chain[0])
     if leaf is None:
@@ -61,7 +61,7 @@ def _examine(chain: tuple[str, ...], name: str, own_roots: str | None, day: int)
     expires = leaf.not_valid_after_utc
     intermediates = list(filter(None, map(_read, chain[1:])))
     refusal = _refusal(leaf, intermediates, name.lower().rstrip("."), own_roots) if _is_host_name(name) else None
-    chain_size = sum(len(ssl.PEM_cert_to_DER_cert(member)) for member in chain)
+    chain_size = sum(map(len, chain))
     return _Examined(expires, (expires - leaf.not_valid_before_utc).total_seconds(), refusal, chain_size)
 
 
@@ -115,18 +115,18 @@ def _authorities() -> list[x509.Certificate]:
     with suppress(OSError):  # an unreadable SSL_CERT_FILE must not fail a check that does not verify
         listed = web_context().get_ca_certs(binary_form=True)
     listed = listed or trusting_context(file=certifi.where()).get_ca_certs(binary_form=True)
-    return list(filter(None, (_read(ssl.DER_cert_to_PEM_cert(authority)) for authority in listed)))
+    return list(filter(None, map(_read, listed)))
 
 
 CACHES_OF_ROOTS = _authorities, _examine
 
 
-def _read(certificate: str) -> x509.Certificate | None:
+def _read(certificate: bytes) -> x509.Certificate | None:
     """None if cryptography refuses it: that library is stricter than OpenSSL, and warns of some old authorities."""
     from cryptography import x509
 
     with warnings.catch_warnings(action="ignore"), suppress(ValueError, x509.InvalidVersion):
-        return x509.load_pem_x509_certificate(certificate.encode())
+        return x509.load_der_x509_certificate(certificate)
     return None
 
 

@@ -74,11 +74,7 @@ def favor_event_loop() -> None:
 
 
 async def is_set_within(event: asyncio.Event, seconds: float | None) -> bool:
-    """Waits for the event, and returns whether it was set in time. If `seconds` is None, there is no time limit.
-
-    asyncio.wait_for() is not used, because in Python 3.11 it loses a cancellation that comes at the same moment as the
-    event. A loop that waits with it would then never end.
-    """
+    """Waits for the event, and returns whether it was set in time. If `seconds` is None, there is no time limit."""
     try:
         async with asyncio.timeout(seconds):
             return await event.wait()

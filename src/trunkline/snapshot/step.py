@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection
 from dataclasses import dataclass, field
+from functools import cached_property
 
 from trunkline.documents.config import Config, Key
 from trunkline.health.address_status import Verdicts
@@ -45,15 +46,11 @@ class Step:
     """The addresses and pools whose status was determined again or removed. All others have kept theirs."""
     is_whole: bool = False
     """Whether everything was compiled anew, so that the snapshot replaces the whole content of the engine."""
-    _changes: FirstChanges | None = field(default=None, repr=False)
 
-    @property
+    @cached_property
     def changes(self) -> FirstChanges:
         """The changed answers. They are determined at the first use, so that a failover need not wait for them."""
-        # Not a cached_property: in Python 3.11 all instances share its lock, so a preview could delay the publisher.
-        if self._changes is None:
-            old = self.before.compiled.choices
-            new = self.state.compiled.choices
-            keys = [key for key in self.keys if old.get(key) is not new.get(key)]
-            self._changes = first_answer_changes(self.before.compilation, self.state.compilation, keys, MAX_CHANGES)
-        return self._changes
+        old = self.before.compiled.choices
+        new = self.state.compiled.choices
+        keys = [key for key in self.keys if old.get(key) is not new.get(key)]
+        return first_answer_changes(self.before.compilation, self.state.compilation, keys, MAX_CHANGES)

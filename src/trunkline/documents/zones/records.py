@@ -3,11 +3,10 @@
 from __future__ import annotations
 
 import dataclasses
-from collections.abc import Callable, Collection, Hashable, Iterable, Mapping, Sequence
-from contextlib import nullcontext
+from collections.abc import Collection, Hashable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property
-from typing import Any, Protocol
+from typing import Protocol
 
 import dns.exception
 import dns.name
@@ -22,14 +21,6 @@ from trunkline.documents.zones import plain, record_data
 from trunkline.documents.zones.alias import ALIAS, alias_problems, type_from_text
 from trunkline.documents.zones.lexer import without_apex_label
 from trunkline.reasons.reason import Reason, reason_of, text
-
-
-def cached_per_object[T](method: Callable[[Any], T]) -> cached_property[T]:
-    """A cached property without a lock. In Python 3.11, a `cached_property` has one lock for all objects of the class,
-    so all other zones would wait while a large zone is parsed."""
-    descriptor = cached_property(method)
-    vars(descriptor)["lock"] = nullcontext()
-    return descriptor
 
 
 class RecordSetText(Protocol):
@@ -82,14 +73,14 @@ class Contents:
         """Whether there is a record set of exactly that name and type."""
         return type_ in self.sets.get(name, {})
 
-    @cached_per_object
+    @cached_property
     def types(self) -> frozenset[RdataType]:
         """All record types in the zone, and possibly some that it no longer has."""
         if self.parts:
             return frozenset().union(*(part.types for part in self.parts))
         return frozenset().union(*self.sets.values())
 
-    @cached_per_object
+    @cached_property
     def existing(self) -> Mapping[dns.name.Name, dns.name.Name]:
         """The names that exist: those with records, and their ancestors (RFC 4592 section 2.2.2). Each is mapped to a
         name with records that makes it exist, which is the name itself or a name below it."""
@@ -111,16 +102,16 @@ class Contents:
         with_records = self.existing.get(parse_name(name))
         return to_text(with_records) if with_records else None
 
-    @cached_per_object
+    @cached_property
     def _existing_texts(self) -> Mapping[str, str]:
         return {to_text(name): to_text(with_records) for name, with_records in self.existing.items()}
 
-    @cached_per_object
+    @cached_property
     def dnames(self) -> frozenset[dns.name.Name]:
         """The names with DNAME records."""
         return self._owners_of(RdataType.DNAME)
 
-    @cached_per_object
+    @cached_property
     def alias_owners(self) -> frozenset[dns.name.Name]:
         """The names with ALIAS records."""
         return self._owners_of(ALIAS)
@@ -134,17 +125,17 @@ class Contents:
             self._owners[type_] = frozenset(name for name, types in self.sets.items() if type_ in types)
         return self._owners[type_]
 
-    @cached_per_object
+    @cached_property
     def _owners(self) -> dict[RdataType, frozenset[dns.name.Name]]:
         """The results of `_owners_of`, so that the static records are not searched again after a dynamic update."""
         return {}
 
-    @cached_per_object
+    @cached_property
     def _texts(self) -> tuple[str, frozenset[str]]:
         """The origin and all names in normalized form."""
         return to_text(self.origin), frozenset(to_text(name) for name in self.sets)
 
-    @cached_per_object
+    @cached_property
     def has_wildcards(self) -> bool:
         """Whether a name with records begins with the label *."""
         if self.parts:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Mapping, Sequence
+from functools import cached_property
 from itertools import compress, count
 from operator import is_not
 from typing import Annotated, Any, ClassVar, Self
@@ -23,7 +24,6 @@ from trunkline.documents.zones.move import Move, require_keys_of
 from trunkline.documents.zones.primaries import ServerAddress, TsigKey
 from trunkline.documents.zones.records import (
     Contents,
-    cached_per_object,
     owner_name,
     read_dynamic_records,
     read_records,
@@ -124,24 +124,24 @@ class Zone(Document):
         """Whether reading its records takes long enough to delay other work."""
         return len(self.records) + len(self.dynamic_records) > MANY_RECORDS
 
-    @cached_per_object
+    @cached_property
     def contents(self) -> Contents:
         """All parsed records, with their problems."""
         static = self.own_contents
         return with_dynamic_records(static, self.dynamic_contents) if self.dynamic_records else static
 
-    @cached_per_object
+    @cached_property
     def dynamic_contents(self) -> Contents:
         """The parsed `dynamic_records` alone."""
         return _parsed(read_dynamic_records, self.name, self.ttl, self.dynamic_records)
 
-    @cached_per_object
+    @cached_property
     def soa_serial(self) -> int | None:
         """The serial in its SOA record, if it has one."""
         soa = self.contents.sets.get(self.contents.origin, {}).get(RdataType.SOA)
         return int(soa.rdatas[0].serial) if soa else None  # type: ignore[attr-defined]
 
-    @cached_per_object
+    @cached_property
     def aliases(self) -> Mapping[str, Alias]:
         """The ALIAS records by name and type, such as example.com/A. A name's own A or AAAA records take precedence."""
         aliases = {}
@@ -154,23 +154,23 @@ class Zone(Document):
                     aliases[f"{to_text(name)}/{host.type}"] = Alias(host, record_set.ttl, self.name, record_set.field)
         return aliases
 
-    @cached_per_object
+    @cached_property
     def targets(self) -> Mapping[str, Sequence[str]]:
         """See `aliases_by_target`."""
         return aliases_by_target(self.contents)
 
-    @cached_per_object
+    @cached_property
     def hosts_without_alias(self) -> hosts.HostRecords:
         """The zone's MX, NS and SRV records, by host."""
         return hosts.hosts_without_alias(self.contents.sets)
 
-    @cached_per_object
+    @cached_property
     def hosts_with_hints(self) -> hosts.HostRecords:
         """The zone's SVCB and HTTPS records with address hints, by host."""
         has_services = not hosts.SERVICE_TYPES.isdisjoint(self.contents.types)
         return hosts.hosts_with_hints(self.contents.sets) if has_services else {}
 
-    @cached_per_object
+    @cached_property
     def own_contents(self) -> Contents:
         """The parsed `records`, without those from dynamic updates."""
         return _parsed(read_records, self.name, self.ttl, self.records)
