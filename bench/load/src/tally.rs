@@ -84,7 +84,7 @@ impl Tally {
     /// The results of a measurement of this duration; `under_way` is the number of queries that are neither answered nor
     /// lost at its end.
     pub fn report(&self, time: Duration, under_way: usize) -> Value {
-        let codes = self.rcodes.iter().enumerate().filter(|(_, &count)| count > 0);
+        let codes = self.rcodes.iter().enumerate().filter(|&(_, &count)| count > 0);
         let rcodes: BTreeMap<String, u64> = codes.map(|(code, &count)| (code.to_string(), count)).collect();
         let latency = |quantile| self.latencies.value_at_quantile(quantile) as f64 / 1000.0;
         json!({

@@ -83,7 +83,7 @@ pub fn self_and_ancestors(name: &[u8]) -> impl Iterator<Item = &[u8]> {
 /// The names from `ancestor` down to `name`, which must be equal to it or below it.
 ///
 /// If a name does not exist, no name below it does. So a search in this order can stop at the first missing name.
-pub fn down_from<'n>(ancestor: &[u8], name: &'n [u8]) -> impl Iterator<Item = &'n [u8]> {
+pub fn down_from<'n>(ancestor: &[u8], name: &'n [u8]) -> impl Iterator<Item = &'n [u8]> + use<'n> {
     let mut starts = [0u8; MAX_LABELS];
     let mut count = 0;
     let suffixes = self_and_ancestors(name).take_while(|suffix| suffix.len() >= ancestor.len());

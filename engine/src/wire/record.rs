@@ -123,7 +123,7 @@ impl<'a> PrecomputedRecords<'a> {
 
     /// The data of each record to write.
     #[inline(always)]
-    fn rdatas(&self) -> impl Iterator<Item = &'a [u8]> {
+    fn rdatas(&self) -> impl Iterator<Item = &'a [u8]> + use<'a> {
         let Self {
             data, total, first, ..
         } = *self;

@@ -74,7 +74,7 @@ impl Epoll {
         &self,
         events: &'e mut [Event],
         milliseconds: c_int,
-    ) -> io::Result<impl Iterator<Item = u64> + 'e> {
+    ) -> io::Result<impl Iterator<Item = u64> + use<'e>> {
         let events_pointer = events.as_mut_ptr();
         let max_events = events.len() as c_int;
         // SAFETY: `events_pointer` points to `max_events` events that live through the call.
