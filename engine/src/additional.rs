@@ -1,13 +1,13 @@
 //! The additional section of a response. It has the addresses of hosts that NS, MX and SRV records point to (RFC 1034
 //! section 4.3.2, step 6), and the records of the targets of SVCB and HTTPS records (RFC 9460 section 4.1).
 
+use crate::snapshot::Snapshot;
 use crate::snapshot::records::Records;
 use crate::snapshot::zone::Zone;
-use crate::snapshot::Snapshot;
-use crate::wire::name::{is_within, Name};
+use crate::wire::name::{Name, is_within};
 use crate::wire::response::{Owner, Response, Section};
 use crate::wire::u16_at;
-use crate::wire::{kind, RECORD_HEAD_LENGTH};
+use crate::wire::{RECORD_HEAD_LENGTH, kind};
 
 /// The longest chain of service aliases that is followed.
 const MAX_ALIASES: usize = 4;

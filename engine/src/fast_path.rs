@@ -21,9 +21,9 @@ use crate::range_index::Candidates;
 use crate::snapshot::name_hash::NameHash;
 use crate::snapshot::steered::Steered;
 use crate::snapshot::{ProbableEntry, Snapshot};
-use crate::wire::edns::{Subnet, MAX_UDP_PAYLOAD, MIN_UDP_PAYLOAD};
+use crate::wire::edns::{MAX_UDP_PAYLOAD, MIN_UDP_PAYLOAD, Subnet};
 use crate::wire::response::QUESTION_POINTER;
-use crate::wire::{kind, option, rcode, CLASS_IN, QUESTION_AT};
+use crate::wire::{CLASS_IN, QUESTION_AT, kind, option, rcode};
 use crate::worker::Worker;
 
 /// How many bytes are searched for the end of the name: the longest name, plus one byte.

@@ -4,8 +4,8 @@
 //!
 //! A steered name is one whose answer depends on the client's address. A line is a set of client networks.
 
-use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::OnceLock;
+use std::sync::atomic::{AtomicU64, Ordering};
 
 use prefetch_index::prefetch_index;
 

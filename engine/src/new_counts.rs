@@ -9,8 +9,8 @@ use std::sync::Arc;
 
 use crate::counters::CounterReader;
 use crate::plan::Plan;
-use crate::snapshot::steered::Steered;
 use crate::snapshot::Snapshot;
+use crate::snapshot::steered::Steered;
 
 /// The new counts of one version of a steered name. Responses that were dropped or truncated are in none of them.
 #[derive(Debug)]

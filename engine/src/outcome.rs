@@ -1,6 +1,6 @@
 //! The result of a query, without the response itself.
 
-use crate::wire::{rcode, QUESTION_AT};
+use crate::wire::{QUESTION_AT, rcode};
 
 /// What counters, rate limits and the query log need to know about an answered query.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -11,11 +11,11 @@ use arc_swap::{ArcSwap, Guard};
 
 use crate::counters::Counters;
 use crate::error::Unreadable;
-use crate::new_counts::{ranking, NewCounts};
+use crate::new_counts::{NewCounts, ranking};
 use crate::query_log::QueryLog;
 use crate::requests::Requests;
-use crate::snapshot::format::{apply, apply_whole, SnapshotBuilder};
 use crate::snapshot::Snapshot;
+use crate::snapshot::format::{SnapshotBuilder, apply, apply_whole};
 
 const MAX_RELEASE_ATTEMPTS: u32 = 100;
 const RELEASE_RETRY_DELAY: Duration = Duration::from_micros(100);

@@ -20,10 +20,10 @@ use crate::publish::Published;
 use crate::query_log::LogEntry;
 use crate::requests::DatagramRequest;
 use crate::respond::respond;
+use crate::serve::Service;
 use crate::serve::bind::{CannotBind, Descriptors};
 use crate::serve::interface::{Interface, InterfaceDescriptors};
 use crate::serve::proxy::{DropCause, Proxies};
-use crate::serve::Service;
 use crate::worker::Worker;
 
 pyo3::import_exception!(trunkline.errors, AddressInUse);

@@ -1,9 +1,9 @@
 //! Reads a whole query: header, question and EDNS options.
 
+use crate::wire::QUESTION_AT;
 use crate::wire::edns::{Edns, Subnet};
 use crate::wire::name::Name;
-use crate::wire::query::{read_additional, Additional, Header, Question};
-use crate::wire::QUESTION_AT;
+use crate::wire::query::{Additional, Header, Question, read_additional};
 
 /// A query, as far as it can be parsed.
 pub struct Query<'m> {

@@ -2,7 +2,7 @@
 
 use crate::wire::opt::ExtendedError;
 use crate::wire::query::Question;
-use crate::wire::{kind, rcode, CLASS_CH, CLASS_IN};
+use crate::wire::{CLASS_CH, CLASS_IN, kind, rcode};
 
 /// No zone contains the name.
 pub const NOT_AUTHORITATIVE: ExtendedError = ExtendedError { code: 20, text: "" };

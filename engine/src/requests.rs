@@ -7,14 +7,14 @@
 use std::io;
 use std::os::fd::{AsRawFd, OwnedFd, RawFd};
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::mpsc::{sync_channel, Receiver, SyncSender};
+use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
 use std::sync::{Mutex, OnceLock, PoisonError};
 
 use crate::client::{Client, Transport};
 use crate::serve::syscalls::{ReturnPath, Waker};
 use crate::wire::name::skip;
 use crate::wire::query::{Header, Question};
-use crate::wire::{kind, CLASS_IN, QUESTION_AT};
+use crate::wire::{CLASS_IN, QUESTION_AT, kind};
 
 /// The maximum length of each queue of requests.
 pub const MAX_WAITING_REQUESTS: usize = 64;

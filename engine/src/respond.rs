@@ -7,17 +7,17 @@
 
 use crate::client::{Client, ClientAddress, Transport};
 use crate::cookie::Validity;
-use crate::dnssec::complete::{asks_for_proof, complete, Request};
+use crate::dnssec::complete::{Request, asks_for_proof, complete};
 use crate::outcome::Outcome;
 use crate::query::Query;
-use crate::refusal::{Refusal, NOTHING_AVAILABLE, NOT_AUTHORITATIVE, NOT_SUPPORTED};
+use crate::refusal::{NOT_AUTHORITATIVE, NOT_SUPPORTED, NOTHING_AVAILABLE, Refusal};
 use crate::resolve::resolve;
 use crate::response_options::ResponseOptions;
 use crate::snapshot::Snapshot;
 use crate::wire::edns::MIN_UDP_PAYLOAD;
 use crate::wire::query::Question;
 use crate::wire::response::{Owner, Response, Section};
-use crate::wire::{kind, rcode, CLASS_CH, QUESTION_AT};
+use crate::wire::{CLASS_CH, QUESTION_AT, kind, rcode};
 use crate::worker::Worker;
 
 const OPCODE_QUERY: u8 = 0;

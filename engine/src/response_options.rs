@@ -6,7 +6,7 @@ use crate::error::Malformed;
 use crate::outcome::Outcome;
 use crate::server_options::ServerOptions;
 use crate::wire::edns::Edns;
-use crate::wire::opt::{reserved_size, ExtendedError, Opt, OptionValues};
+use crate::wire::opt::{ExtendedError, Opt, OptionValues, reserved_size};
 
 /// The options for one response.
 pub struct ResponseOptions<'a> {

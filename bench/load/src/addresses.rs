@@ -2,7 +2,7 @@
 
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket};
 
-use anyhow::{bail, Context};
+use anyhow::{Context, bail};
 
 use crate::syscalls::set_receive_buffer;
 
@@ -21,7 +21,9 @@ impl AllowedAddresses {
     /// Returns an error for an address that is not loopback, unless all are allowed.
     pub fn check(self, address: IpAddr) -> anyhow::Result<()> {
         if !self.any_address && !address.is_loopback() {
-            bail!("{address} is not a loopback address: load must not be sent to other machines (see --any-address)");
+            bail!(
+                "{address} is not a loopback address: load must not be sent to other machines (see --any-address)"
+            );
         }
         Ok(())
     }

@@ -4,19 +4,19 @@ use std::hint::spin_loop;
 use std::net::{Ipv4Addr, SocketAddr, UdpSocket};
 use std::time::{Duration, Instant};
 
-use anyhow::{bail, Context};
+use anyhow::{Context, bail};
 use serde_json::Value;
 
-use crate::addresses::{connected, unconnected, AllowedAddresses};
+use crate::addresses::{AllowedAddresses, connected, unconnected};
 use crate::channel::Channel;
 use crate::cpu::CpuTime;
 use crate::outgoing::Outgoing;
 use crate::pace::{self, Pace};
 use crate::questions::{Files, Questions};
 use crate::response::head;
-use crate::syscalls::{pin, BATCH};
+use crate::syscalls::{BATCH, pin};
 use crate::tally::Tally;
-use crate::window::{SentQuery, Window, MAX_OUTSTANDING};
+use crate::window::{MAX_OUTSTANDING, SentQuery, Window};
 use crate::xdp::XdpOptions;
 
 /// A query without a response for this time is lost.

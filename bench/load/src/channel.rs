@@ -5,7 +5,7 @@ use std::net::{Ipv4Addr, SocketAddr, UdpSocket};
 use anyhow::ensure;
 
 use crate::outgoing::Outgoing;
-use crate::syscalls::{Incoming, BATCH};
+use crate::syscalls::{BATCH, Incoming};
 use crate::xdp::{Port, XdpOptions};
 
 /// Sends queries in batches, and receives responses.

@@ -4,12 +4,12 @@ use std::net::{SocketAddr, UdpSocket};
 use std::time::{Duration, Instant};
 
 use anyhow::Context;
-use serde_json::{json, Value};
+use serde_json::{Value, json};
 
 use crate::addresses::{AllowedAddresses, RECEIVE_BUFFER};
 use crate::pace;
 use crate::response::set_response_flag;
-use crate::syscalls::{pin, set_receive_buffer, Incoming};
+use crate::syscalls::{Incoming, pin, set_receive_buffer};
 use crate::xdp::XdpOptions;
 
 /// The same batch size as trunkline's, so that the costs can be compared.

@@ -3,7 +3,7 @@
 use std::net::{Ipv4Addr, SocketAddrV4, UdpSocket};
 use std::ops::Range;
 
-use crate::syscalls::{SendBuffers, BATCH};
+use crate::syscalls::{BATCH, SendBuffers};
 
 /// The maximum size of a datagram that the kernel splits into segments: less than 64 KiB with its headers.
 const MAX_GSO_BYTES: usize = 60_000;

@@ -5,10 +5,10 @@ use std::net::Ipv4Addr;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 
-use anyhow::{bail, ensure, Context};
+use anyhow::{Context, bail, ensure};
 
 use crate::addresses::AllowedAddresses;
-use crate::response::{content, Content};
+use crate::response::{Content, content};
 
 const HEADER_LENGTH: usize = 12;
 const ANY_SCOPE: u8 = 255;

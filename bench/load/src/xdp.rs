@@ -3,8 +3,8 @@
 use std::net::SocketAddr;
 use std::time::Duration;
 
-use anyhow::{bail, ensure, Context};
-use trunkline_xdp::{Destination, Envelope, Filter, Frame, Rings, FRAME_COUNT, MAX_WAITING_FRAMES};
+use anyhow::{Context, bail, ensure};
+use trunkline_xdp::{Destination, Envelope, FRAME_COUNT, Filter, Frame, MAX_WAITING_FRAMES, Rings};
 
 use crate::response::set_response_flag;
 use crate::syscalls::interface_index;

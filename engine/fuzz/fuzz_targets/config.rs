@@ -10,10 +10,10 @@ use _engine::publish::Published;
 use _engine::snapshot::Snapshot;
 use arbitrary::Arbitrary;
 use libfuzzer_sys::fuzz_target;
-use model::client_classes::{network_around, Network};
-use model::config::{query_name, Config, Steering, Step};
+use model::client_classes::{Network, network_around};
+use model::config::{Config, Steering, Step, query_name};
 use model::name::Labels;
-use model::query::{send, CLIENT};
+use model::query::{CLIENT, send};
 use model::reference_resolver::ReferenceResolver;
 use model::steps::message;
 

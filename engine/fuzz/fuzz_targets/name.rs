@@ -2,9 +2,9 @@
 
 #![no_main]
 
-use _engine::wire::name::{down_from, is_within, self_and_ancestors, skip, Name};
+use _engine::wire::name::{Name, down_from, is_within, self_and_ancestors, skip};
 use libfuzzer_sys::fuzz_target;
-use model::name::{skip_name, uncompressed, wire, Labels};
+use model::name::{Labels, skip_name, uncompressed, wire};
 
 fuzz_target!(|bytes: &[u8]| {
     let Some((&start, bytes)) = bytes.split_first() else {

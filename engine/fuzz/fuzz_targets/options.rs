@@ -11,7 +11,7 @@ use _engine::snapshot::Snapshot;
 use libfuzzer_sys::fuzz_target;
 use model::example::EXAMPLES;
 use model::invariants::Parsed;
-use model::query::{send, CLIENT};
+use model::query::{CLIENT, send};
 
 const QUESTION: &[u8] =
     b"\x00\x07\x01\x00\x00\x01\x00\x00\x00\x00\x00\x01\x03wWw\x07example\x03com\x00\x00\x01\x00\x01";

@@ -5,7 +5,7 @@
 use _engine::client::Transport;
 use libfuzzer_sys::fuzz_target;
 use model::example::EXAMPLES;
-use model::query::{send, CLIENT};
+use model::query::{CLIENT, send};
 
 /// Names from the example, which random data would hardly contain.
 const LABELS: [&[u8]; 8] = [

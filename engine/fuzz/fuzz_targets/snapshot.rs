@@ -11,7 +11,7 @@ use _engine::publish::Published;
 use _engine::snapshot::Snapshot;
 use libfuzzer_sys::fuzz_target;
 use model::example::published;
-use model::query::{send_any, CLIENT};
+use model::query::{CLIENT, send_any};
 use model::steps::message;
 
 /// A query without its type.

@@ -9,8 +9,8 @@ use std::rc::Rc;
 
 use _engine::client::{Client, Transport};
 use _engine::respond::respond;
-use _engine::serve::connection::{Connection, MAX_QUERY_LENGTH};
 use _engine::serve::ServeContext;
+use _engine::serve::connection::{Connection, MAX_QUERY_LENGTH};
 use _engine::worker::Worker;
 use arbitrary::Arbitrary;
 use libfuzzer_sys::fuzz_target;

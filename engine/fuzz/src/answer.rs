@@ -2,7 +2,7 @@
 //! engine's format.
 
 use crate::config::{number_of, target};
-use crate::name::{wire, Labels};
+use crate::name::{Labels, wire};
 use crate::steps::rdata;
 use crate::sticky;
 

@@ -31,11 +31,7 @@ struct Net {
 }
 
 fn width(v6: bool) -> u32 {
-    if v6 {
-        128
-    } else {
-        32
-    }
+    if v6 { 128 } else { 32 }
 }
 
 /// The network with this prefix length that contains an address.

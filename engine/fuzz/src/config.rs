@@ -7,7 +7,7 @@ use arbitrary::Arbitrary;
 
 use crate::answer::Answer;
 use crate::client_classes::{ClientClasses, Network};
-use crate::name::{wire, Labels};
+use crate::name::{Labels, wire};
 use crate::steps::{name, rdata};
 
 /// All but the last are in the zone `z`: siblings, wildcards, names below others, and empty non-terminals.

@@ -1,7 +1,7 @@
 //! Determines which kind of response a message must get, apart from the records.
 
 use crate::edns::Opt;
-use crate::message::{number, question, sections, Question, Record, OPT, TSIG};
+use crate::message::{OPT, Question, Record, TSIG, number, question, sections};
 use crate::name::wire;
 use crate::steps::{HOSTNAME, VERSION_TEXT};
 

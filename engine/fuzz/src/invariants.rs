@@ -3,9 +3,9 @@
 use _engine::client::Transport;
 
 use crate::edns::Opt;
-use crate::expected::{expected, Expected, Kind};
+use crate::expected::{Expected, Kind, expected};
 use crate::expected_options;
-use crate::message::{question, sections, Record, OPT};
+use crate::message::{OPT, Record, question, sections};
 use crate::name::uncompressed;
 
 /// A parsed response.

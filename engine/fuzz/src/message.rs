@@ -1,6 +1,6 @@
 //! A second parser for DNS messages (RFC 1035 section 4).
 
-use crate::name::{decompress, skip_name, uncompressed, Labels};
+use crate::name::{Labels, decompress, skip_name, uncompressed};
 
 /// The type of an OPT record.
 pub const OPT: u16 = 41;

@@ -13,7 +13,7 @@ use _engine::snapshot::Snapshot;
 use _engine::wire::truncate::truncate;
 use _engine::worker::Worker;
 
-use crate::invariants::{check, check_duplicates, read, Parsed};
+use crate::invariants::{Parsed, check, check_duplicates, read};
 use crate::message::question;
 use crate::name::{uncompressed, wire};
 

@@ -3,10 +3,10 @@
 use std::net::IpAddr;
 
 use crate::answer::{Answer, Draw};
-use crate::config::{config_name, Config, Steered};
+use crate::config::{Config, Steered, config_name};
 use crate::invariants::Parsed;
 use crate::message::Record;
-use crate::name::{uncompressed, wire, Labels};
+use crate::name::{Labels, uncompressed, wire};
 use crate::sticky::{possible_winners, prefix_length};
 
 /// The largest number of steered records in a response.

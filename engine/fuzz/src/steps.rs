@@ -1,6 +1,6 @@
 //! Writes snapshots in the format that `engine/src/snapshot/format/mod.rs` describes.
 
-use crate::name::{wire, Labels};
+use crate::name::{Labels, wire};
 
 const VERSION: u8 = 2;
 /// The answer for version.bind.

@@ -11,11 +11,7 @@ pub fn key(is_group: bool, member: usize) -> u64 {
 
 /// The length of the prefix that selects a sticky answer.
 pub fn prefix_length(client: IpAddr) -> u8 {
-    if client.is_ipv4() {
-        24
-    } else {
-        48
-    }
+    if client.is_ipv4() { 24 } else { 48 }
 }
 
 /// The members that may have the shortest time. The engine approximates times, so close ones may all win.

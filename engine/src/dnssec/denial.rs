@@ -3,10 +3,10 @@
 //! Each NSEC record covers only the queried name. If that name does not exist, the record lists the
 //! type NXNAME.
 
-use crate::snapshot::records::record_head;
-use crate::snapshot::zone::Zone;
 use crate::snapshot::NameData;
 use crate::snapshot::Snapshot;
+use crate::snapshot::records::record_head;
+use crate::snapshot::zone::Zone;
 use crate::wire::kind;
 use crate::wire::name::Name;
 use crate::wire::record::record_ttl;

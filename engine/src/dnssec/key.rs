@@ -1,7 +1,7 @@
 //! Signs with the private key of a zone: ECDSA with the curve P-256 and SHA-256 (RFC 6605).
 
 use ring::rand::SystemRandom;
-use ring::signature::{EcdsaKeyPair, ECDSA_P256_SHA256_FIXED_SIGNING};
+use ring::signature::{ECDSA_P256_SHA256_FIXED_SIGNING, EcdsaKeyPair};
 
 use crate::error::Unreadable;
 

@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 use std::ops::Range;
 
-use crate::wire::name::{skip, Name};
+use crate::wire::name::{Name, skip};
 use crate::wire::record::record_end;
 use crate::wire::response::Section;
 use crate::wire::u16_at;

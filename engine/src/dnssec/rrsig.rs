@@ -2,11 +2,11 @@
 
 use std::borrow::Cow;
 
-use crate::dnssec::key::{Signature, SigningKey, ALGORITHM, SIGNATURE_LENGTH};
+use crate::dnssec::key::{ALGORITHM, SIGNATURE_LENGTH, Signature, SigningKey};
 use crate::snapshot::name_hash::NameHash;
 use crate::snapshot::records::record_head;
 use crate::wire::name::self_and_ancestors;
-use crate::wire::{kind, RECORD_HEAD_LENGTH};
+use crate::wire::{RECORD_HEAD_LENGTH, kind};
 
 /// The offset of the signer's name in the data of an RRSIG record.
 const SIGNER_AT: usize = 18;
@@ -192,9 +192,11 @@ mod tests {
             .step_by(600)
             .map(|now| (now, times(now)))
             .collect();
-        assert!(samples
-            .iter()
-            .all(|(now, (begin, end))| begin + HOUR <= *now && now + 7 * DAY <= *end));
+        assert!(
+            samples
+                .iter()
+                .all(|(now, (begin, end))| begin + HOUR <= *now && now + 7 * DAY <= *end)
+        );
         let changes = samples.windows(2).filter(|pair| pair[0].1 != pair[1].1).count();
         assert_eq!(changes, 1);
     }

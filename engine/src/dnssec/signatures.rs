@@ -10,7 +10,7 @@ use std::hash::BuildHasher;
 
 use siphasher::sip128::SipHasher24;
 
-use crate::dnssec::key::{Signature, SigningKey, SIGNATURE_LENGTH};
+use crate::dnssec::key::{SIGNATURE_LENGTH, Signature, SigningKey};
 
 /// The number of signatures in each cache, a power of two. A signature and its hash take 80 bytes.
 const CACHE_SIZE: usize = 65_536;

@@ -4,12 +4,12 @@
 //! The file is opened and locked anew for each write. So it can be renamed or deleted at any time, and the two processes
 //! of a hot upgrade can share it.
 
-use std::fs::{rename, File, OpenOptions};
+use std::fs::{File, OpenOptions, rename};
 use std::io::{self, BufReader, ErrorKind, Seek, SeekFrom};
 use std::os::unix::fs::{FileExt, MetadataExt, OpenOptionsExt};
 use std::path::Path;
 
-use crate::dnstap::frames::{not_dnstap, read_number, START_FRAME, STOP_FRAME};
+use crate::dnstap::frames::{START_FRAME, STOP_FRAME, not_dnstap, read_number};
 use crate::dnstap::message::MAX_OVERHEAD;
 use crate::serve::syscalls::{lock_file, wall_clock};
 

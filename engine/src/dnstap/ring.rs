@@ -12,9 +12,9 @@
 
 use std::cell::UnsafeCell;
 use std::slice;
+use std::sync::Arc;
 use std::sync::atomic::Ordering::{Acquire, Relaxed, Release};
 use std::sync::atomic::{AtomicU64, AtomicUsize};
-use std::sync::Arc;
 
 #[derive(Debug)]
 struct Ring {

@@ -8,7 +8,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use crate::dnstap::frames::{
-    not_dnstap, read_control_frame, ACCEPT, CONTENT_TYPE, READY_FRAME, START_FRAME, STOP_FRAME,
+    ACCEPT, CONTENT_TYPE, READY_FRAME, START_FRAME, STOP_FRAME, not_dnstap, read_control_frame,
 };
 use crate::serve::syscalls::is_readable;
 

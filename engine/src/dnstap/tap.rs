@@ -3,7 +3,7 @@
 use std::net::IpAddr;
 
 use crate::client::Client;
-use crate::dnstap::message::{encode, Source, TextField, Time, MAX_OVERHEAD};
+use crate::dnstap::message::{MAX_OVERHEAD, Source, TextField, Time, encode};
 use crate::dnstap::ring::Producer;
 use crate::serve::syscalls::wall_clock;
 

@@ -12,7 +12,7 @@ use std::time::Duration;
 use crate::dnstap::frames::whole_frames;
 use crate::dnstap::ring::Consumer;
 use crate::dnstap::socket::Connection;
-use crate::dnstap::{file, locked, Destination, Dnstap, RING_SIZE};
+use crate::dnstap::{Destination, Dnstap, RING_SIZE, file, locked};
 
 /// The pause after a round in which the rings were nearly empty. Even at a million queries a second, a ring
 /// takes longer than this to fill.

@@ -16,7 +16,7 @@ use foldhash::quality::RandomState;
 use crate::network::Network;
 use crate::outcome::Outcome;
 use crate::rate_limit::limits::Limits;
-use crate::rate_limit::token_buckets::{cost_at_rate, TokenBuckets};
+use crate::rate_limit::token_buckets::{TokenBuckets, cost_at_rate};
 use crate::wire::name::skip;
 use crate::wire::truncate::truncate;
 use crate::wire::{rcode, u16_at};

@@ -21,9 +21,9 @@ use crate::client::ClientAddress;
 use crate::snapshot::records::Records;
 use crate::snapshot::zone::Zone;
 use crate::snapshot::{NameData, Snapshot};
-use crate::wire::name::{parent, Name};
+use crate::wire::name::{Name, parent};
 use crate::wire::response::{Owner, Response, Section};
-use crate::wire::{kind, rcode, QUESTION_AT, RECORD_HEAD_LENGTH};
+use crate::wire::{QUESTION_AT, RECORD_HEAD_LENGTH, kind, rcode};
 use crate::worker::Worker;
 
 /// The longest CNAME chain that is followed within our zones.

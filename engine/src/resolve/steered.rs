@@ -2,11 +2,11 @@
 
 use crate::name_counters::{AnswerCounters, NameCounters};
 use crate::resolve::{NextName, Step, Walk};
+use crate::snapshot::NameData;
 use crate::snapshot::answer::{Answer, Negative};
 use crate::snapshot::precomputed::Selected;
 use crate::snapshot::steered::Steered;
 use crate::snapshot::sticky::ClientNetwork;
-use crate::snapshot::NameData;
 use crate::wire::response::Section;
 use crate::wire::{kind, rcode};
 

@@ -4,7 +4,7 @@
 //! all others.
 
 use std::net::IpAddr;
-use std::panic::{catch_unwind, AssertUnwindSafe};
+use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use arrayvec::ArrayVec;
 
@@ -15,9 +15,9 @@ use crate::dnstap::message::Source;
 use crate::fast_path::FastPath;
 use crate::rate_limit::Action;
 use crate::requests::DatagramRequest;
+use crate::serve::ServeContext;
 use crate::serve::responder::{Disposition, Responder};
 use crate::serve::syscalls::ReturnPath;
-use crate::serve::ServeContext;
 use crate::worker::Worker;
 
 /// The number of queries that are looked up together. Their data fits into the level 1 cache.

@@ -115,7 +115,7 @@ pub fn bind(address: SocketAddr, threads: usize) -> Result<Bound, CannotBind> {
     for _ in 1..MAX_BIND_ATTEMPTS {
         match bind_once(address, threads) {
             Err(failure) if address.port() == 0 && failure.error.kind() == io::ErrorKind::AddrInUse => {
-                continue
+                continue;
             }
             result => return result,
         }

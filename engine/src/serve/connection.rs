@@ -10,11 +10,11 @@ use std::os::fd::AsRawFd;
 
 use crate::client::{Client, Transport};
 use crate::requests::{ConnectionRequest, RequestKinds};
-use crate::serve::buffered_stream::{first_message, message_length, BufferedStream};
+use crate::serve::ServeContext;
+use crate::serve::buffered_stream::{BufferedStream, first_message, message_length};
 use crate::serve::proxy::header::{Header, HeaderError};
 use crate::serve::responder::{Disposition, Responder};
 use crate::serve::syscalls::{Epoll, Interest};
-use crate::serve::ServeContext;
 use crate::wire::QUESTION_AT;
 use crate::worker::Worker;
 
@@ -252,7 +252,7 @@ mod tests {
     use super::*;
     use crate::example::change_of;
     use crate::serve::buffered_stream::{MAX_OUTPUT_BYTES, READ_SIZE};
-    use crate::serve::proxy::header::tests::{header, IPV4};
+    use crate::serve::proxy::header::tests::{IPV4, header};
     use std::net::TcpListener;
 
     const QUERY: &[u8] = b"\x00\x11\x00\x07\x00\x00\x00\x01\x00\x00\x00\x00\x00\x00\x00\x00\x01\x00\x01";

@@ -2,10 +2,10 @@
 
 use std::io;
 use std::os::fd::{OwnedFd, RawFd};
-use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 
-use trunkline_xdp::{Destination, Filter, Queue, Rings, LAYOUT};
+use trunkline_xdp::{Destination, Filter, LAYOUT, Queue, Rings};
 
 use crate::serve::bind::Bound;
 use crate::serve::syscalls::duplicate;

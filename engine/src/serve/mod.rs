@@ -16,14 +16,14 @@ pub mod xdp;
 
 use std::io;
 use std::net::SocketAddr;
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread::{Builder, JoinHandle};
 
 use crate::counters::{Counters, Counts};
 use crate::dnstap::Dnstap;
 use crate::publish::Published;
-use crate::serve::bind::{bind, Bound, CannotBind, Descriptors};
+use crate::serve::bind::{Bound, CannotBind, Descriptors, bind};
 use crate::serve::interface::Interface;
 use crate::serve::proxy::Proxies;
 use crate::serve::syscalls::{SignalsBlocked, Waker};

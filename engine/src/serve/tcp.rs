@@ -5,7 +5,7 @@
 use std::io::{self, ErrorKind};
 use std::net::{IpAddr, SocketAddr, TcpListener, TcpStream};
 use std::os::fd::AsRawFd;
-use std::panic::{catch_unwind, AssertUnwindSafe};
+use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
@@ -15,8 +15,8 @@ use crate::serve::buffered_stream::would_block;
 use crate::serve::connection::{Connection, Progress};
 use crate::serve::connection_slots::{ConnectionSlots, Stage, Timeouts};
 use crate::serve::proxy::DropCause;
-use crate::serve::syscalls::{max_descriptors, Epoll, Event, Interest};
-use crate::serve::{ServeContext, MAX_DRAIN_ROUNDS};
+use crate::serve::syscalls::{Epoll, Event, Interest, max_descriptors};
+use crate::serve::{MAX_DRAIN_ROUNDS, ServeContext};
 use crate::snapshot::Snapshot;
 use crate::worker::Worker;
 

@@ -10,8 +10,8 @@ use crate::datagram::MAX_QUERY_LENGTH;
 use crate::serve::batch::answer_batch;
 use crate::serve::overflow::Overflow;
 use crate::serve::proxy::datagrams::answer_proxied_batch;
-use crate::serve::syscalls::{set_receive_timeout, wait_for_any, Batch};
-use crate::serve::{ServeContext, MAX_DRAIN_ROUNDS};
+use crate::serve::syscalls::{Batch, set_receive_timeout, wait_for_any};
+use crate::serve::{MAX_DRAIN_ROUNDS, ServeContext};
 
 /// The number of datagrams per system call.
 const BATCH_SIZE: usize = 256;

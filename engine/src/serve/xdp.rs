@@ -4,18 +4,18 @@
 
 use std::net::{IpAddr, SocketAddr};
 use std::os::fd::{AsRawFd, OwnedFd};
-use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering::Relaxed};
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering::Relaxed};
 use std::thread::sleep;
 use std::time::Duration;
 
-use trunkline_xdp::{Envelope, Filter, Frame, Rings, MAX_WAITING_FRAMES};
+use trunkline_xdp::{Envelope, Filter, Frame, MAX_WAITING_FRAMES, Rings};
 
 use crate::counters::Overload;
 use crate::datagram::{Datagram, MAX_QUERY_LENGTH};
-use crate::serve::batch::{answer_batch, Datagrams, Sender};
+use crate::serve::batch::{Datagrams, Sender, answer_batch};
 use crate::serve::syscalls::ReturnPath;
-use crate::serve::{ServeContext, MAX_DRAIN_ROUNDS};
+use crate::serve::{MAX_DRAIN_ROUNDS, ServeContext};
 use crate::worker::Worker;
 
 /// The number of frames that are answered before their responses are sent.

@@ -5,7 +5,7 @@ use std::ops::Range;
 
 use crate::rng::Rng;
 use crate::snapshot::draw::{Draw, Span};
-use crate::snapshot::records::{split_records, Records};
+use crate::snapshot::records::{Records, split_records};
 use crate::snapshot::sticky::ClientNetwork;
 
 /// The records of one pool.
@@ -324,9 +324,11 @@ mod tests {
 
     #[test]
     fn an_answer_without_groups_selects_nothing() {
-        assert!(Answer::new(Draw::Rotate, [].into())
-            .select(0, ClientNetwork::default(), &mut Rng::from_seed(1))
-            .is_none());
+        assert!(
+            Answer::new(Draw::Rotate, [].into())
+                .select(0, ClientNetwork::default(), &mut Rng::from_seed(1))
+                .is_none()
+        );
     }
 
     #[test]

@@ -26,7 +26,7 @@ use crate::snapshot::steered::{Steered, SteeredNames, SteeredNode};
 use crate::snapshot::zone::{Node, Zone};
 use crate::snapshot::zones::Zones;
 use crate::wire::kind;
-use crate::wire::name::{down_from, parent, Name};
+use crate::wire::name::{Name, down_from, parent};
 
 /// Zones, steered names, client classes and settings.
 #[derive(Debug, Clone, Default)]

@@ -1,7 +1,7 @@
 //! Record sets as the bytes that responses contain.
 
 use crate::error::Unreadable;
-use crate::wire::record::{data_length, record_ttl, RecordHead};
+use crate::wire::record::{RecordHead, data_length, record_ttl};
 use crate::wire::{CLASS_IN, RECORD_HEAD_LENGTH};
 
 /// Records of one type as bytes: type, class, TTL, length and data. Only the owner name is missing.

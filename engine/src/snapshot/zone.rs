@@ -240,9 +240,11 @@ mod tests {
         let txt = || vec![set(kind::TXT, b"\x01x")];
         let apex_only = Zone::new(ORIGIN, vec![(ORIGIN, vec![set(kind::SOA, &[0; 22])])]).unwrap();
         let with_low = apex_only.with_names(vec![(low, txt())]).unwrap();
-        assert!(with_low
-            .node(middle)
-            .is_some_and(|node| node.kinds().count() == 0));
+        assert!(
+            with_low
+                .node(middle)
+                .is_some_and(|node| node.kinds().count() == 0)
+        );
         let with_both = with_low.with_names(vec![(high, txt())]).unwrap();
         let with_high = with_both.with_names(vec![(low, vec![])]).unwrap();
         assert!(with_high.node(middle).is_none() && with_high.node(high).is_some());

@@ -1,14 +1,14 @@
 //! All authoritative zones, with a version that changes whenever they do.
 
-use std::sync::atomic::{AtomicU32, Ordering};
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU32, Ordering};
 
 use crate::dnssec::key::SigningKey;
 use crate::error::Unreadable;
 use crate::snapshot::names::Names;
 use crate::snapshot::zone::Zone;
 use crate::wire::kind;
-use crate::wire::name::{self_and_ancestors, Name};
+use crate::wire::name::{Name, self_and_ancestors};
 
 /// Zones by origin.
 #[derive(Debug, Clone)]

@@ -1,7 +1,7 @@
 //! Writes the OPT record of a response. Optional parts are left out if they do not fit (RFC 6891 section 6.1.2).
 
 use crate::cookie::COOKIE_LENGTH;
-use crate::wire::edns::{Edns, Subnet, MAX_UDP_PAYLOAD};
+use crate::wire::edns::{Edns, MAX_UDP_PAYLOAD, Subnet};
 use crate::wire::{kind, option};
 
 /// The length of root, type, payload size, TTL and data length in an OPT record.

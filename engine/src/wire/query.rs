@@ -5,7 +5,7 @@ use crate::wire::edns::Edns;
 use crate::wire::name::skip;
 use crate::wire::record::record_end;
 use crate::wire::response::Section;
-use crate::wire::{kind, u16_at, RECORD_HEAD_LENGTH};
+use crate::wire::{RECORD_HEAD_LENGTH, kind, u16_at};
 
 /// The low byte of the type OPT, for matching bytes. Its high byte is 0.
 const OPT: u8 = kind::OPT as u8;
@@ -116,7 +116,7 @@ fn read_all_records(message: &[u8], counts: [u16; 4], at: usize) -> Result<Addit
             position = record.end;
             match record.kind {
                 kind::OPT if !is_additional || !record.at_root || additional.edns.is_some() => {
-                    return Err(Malformed)
+                    return Err(Malformed);
                 }
                 kind::OPT => additional.edns = Some(Edns::read(record.class, record.ttl, record.rdata)),
                 kind::TSIG if !is_additional || position < message.len() => return Err(Malformed),
@@ -136,8 +136,19 @@ fn read_all_records(message: &[u8], counts: [u16; 4], at: usize) -> Result<Addit
 #[inline(always)]
 fn opt_alone(rest: &[u8]) -> Option<Edns<'_>> {
     // The first three bytes are the root as owner, and the type OPT.
-    let (&[0, 0, OPT, class_high, class_low, ttl @ .., length_high, length_low], rdata) =
-        rest.split_first_chunk::<11>()?
+    let (
+        &[
+            0,
+            0,
+            OPT,
+            class_high,
+            class_low,
+            ttl @ ..,
+            length_high,
+            length_low,
+        ],
+        rdata,
+    ) = rest.split_first_chunk::<11>()?
     else {
         return None;
     };

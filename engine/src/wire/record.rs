@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use crate::wire::{u16_at, RECORD_HEAD_LENGTH};
+use crate::wire::{RECORD_HEAD_LENGTH, u16_at};
 
 /// Type, class, TTL and length of the data, which are between the owner name and the data (RFC 1035 section 4.1.3).
 pub type RecordHead = [u8; RECORD_HEAD_LENGTH];

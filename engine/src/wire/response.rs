@@ -1,10 +1,10 @@
 //! Writes a response of limited size. A record set, which is all records with the same name and type, is added
 //! completely or not at all (RFC 2181 section 9).
 
+use crate::wire::QUESTION_AT;
 use crate::wire::opt::Opt;
 use crate::wire::query::Header;
 use crate::wire::record::PrecomputedRecords;
-use crate::wire::QUESTION_AT;
 
 /// The largest offset that a compression pointer can refer to. Such a pointer replaces a name that is already in the
 /// message by its offset (RFC 1035 section 4.1.4).

@@ -2,7 +2,7 @@
 
 use crate::wire::name::skip;
 use crate::wire::record::record_end;
-use crate::wire::{kind, u16_at, QUESTION_AT};
+use crate::wire::{QUESTION_AT, kind, u16_at};
 
 /// The flag TC in the third byte of a message.
 const TRUNCATED: u8 = 0x02;

@@ -8,7 +8,7 @@ use std::net::{IpAddr, SocketAddr};
 use std::os::fd::{AsRawFd, OwnedFd, RawFd};
 
 use crate::cannot;
-use crate::kernel::{link, load_program, Map};
+use crate::kernel::{Map, link, load_program};
 use crate::program::{instructions, key};
 use crate::queue::Queue;
 

@@ -26,7 +26,7 @@ use std::io;
 
 pub use envelope::Envelope;
 pub use filter::{Destination, Filter};
-pub use queue::{Frame, Queue, Rings, FRAME_COUNT, MAX_WAITING_FRAMES};
+pub use queue::{FRAME_COUNT, Frame, MAX_WAITING_FRAMES, Queue, Rings};
 
 /// The version of what processes share: the filter's maps, the sizes of rings and frames, and the locks. A process must
 /// not take over descriptors of another version.

@@ -10,15 +10,15 @@
 use std::fs::File;
 use std::io::{self, ErrorKind};
 use std::os::fd::{AsRawFd, OwnedFd, RawFd};
-use std::sync::atomic::Ordering::{Acquire, Relaxed, Release};
 use std::sync::Arc;
+use std::sync::atomic::Ordering::{Acquire, Relaxed, Release};
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
 use prefetch_index::prefetch_index;
 
 use crate::cannot;
-use crate::kernel::{lock, memory_file, Mapping, Socket};
+use crate::kernel::{Mapping, Socket, lock, memory_file};
 
 /// The number of frames of a queue. Every ring except `received` can hold them all, and so never overflows.
 pub const FRAME_COUNT: u32 = 8192;

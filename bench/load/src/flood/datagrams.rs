@@ -4,9 +4,9 @@ use std::net::SocketAddr;
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
-use serde_json::{json, Value};
+use serde_json::{Value, json};
 
-use crate::addresses::{connected, AllowedAddresses};
+use crate::addresses::{AllowedAddresses, connected};
 use crate::channel::Channel;
 use crate::outgoing::Outgoing;
 use crate::pace::{self, Pace};

@@ -6,11 +6,11 @@ use std::net::{IpAddr, SocketAddr};
 use crate::client::{Client, Transport};
 use crate::counters::Overload;
 use crate::datagram::Datagram;
-use crate::serve::batch::{answer_batch, Datagrams, Sender};
+use crate::serve::ServeContext;
+use crate::serve::batch::{Datagrams, Sender, answer_batch};
 use crate::serve::proxy::header::Header;
 use crate::serve::proxy::{DropCause, Proxies};
 use crate::serve::syscalls::ReturnPath;
-use crate::serve::ServeContext;
 use crate::worker::Worker;
 
 /// Answers the datagrams that have a valid header and come from a trusted network. The others are dropped and counted.

@@ -14,7 +14,7 @@ use crate::datagram::{Datagram, MAX_QUERY_LENGTH};
 use crate::serve::batch::{Datagrams, Sender};
 use crate::serve::syscalls::replies::ReturnPath;
 use crate::serve::syscalls::retried;
-use crate::serve::syscalls::sockets::{from_kernel, AddressStorage, ADDRESS_STORAGE_LENGTH};
+use crate::serve::syscalls::sockets::{ADDRESS_STORAGE_LENGTH, AddressStorage, from_kernel};
 
 /// Storage for a control message, in which the kernel reports the destination address of a datagram.
 pub(super) type Control = [u64; 8];

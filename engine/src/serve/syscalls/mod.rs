@@ -19,7 +19,7 @@ mod waiting;
 
 use std::fs::File;
 use std::io;
-use std::mem::{zeroed, MaybeUninit};
+use std::mem::{MaybeUninit, zeroed};
 use std::os::fd::AsRawFd;
 use std::ptr::null_mut;
 
@@ -30,7 +30,7 @@ pub use replies::ReturnPath;
 pub use sockets::{
     bound, dropped_datagrams, duplicate, listen, local_port, set_receive_buffer, set_receive_timeout,
 };
-pub use waiting::{is_readable, wait_for_any, Epoll, Event, Interest, Waker};
+pub use waiting::{Epoll, Event, Interest, Waker, is_readable, wait_for_any};
 
 /// Converts the return value of a system call.
 fn checked(returned: c_int) -> io::Result<c_int> {

@@ -8,9 +8,9 @@ use std::sync::Arc;
 
 use libc::{c_int, c_void};
 
-use crate::serve::syscalls::datagrams::{clear_interface, Control};
+use crate::serve::syscalls::datagrams::{Control, clear_interface};
 use crate::serve::syscalls::retried;
-use crate::serve::syscalls::sockets::{to_kernel, AddressStorage, ADDRESS_STORAGE_LENGTH};
+use crate::serve::syscalls::sockets::{ADDRESS_STORAGE_LENGTH, AddressStorage, to_kernel};
 
 /// What is needed to respond to a datagram: the socket, the client's address, and the local address that received the
 /// datagram. The response must have that local address as its source.

@@ -52,10 +52,10 @@ use crate::client_classes::{ClientClasses, Ranges};
 use crate::error::Unreadable;
 use crate::plan::{Plan, PlanInput, Plans};
 use crate::requests::RequestKinds;
+use crate::snapshot::Snapshot;
 use crate::snapshot::counter_slots::CounterSlots;
 use crate::snapshot::format::reader::Reader;
 use crate::snapshot::precomputed::Builder;
-use crate::snapshot::Snapshot;
 
 /// The first byte of each step.
 mod step {

@@ -92,8 +92,15 @@ impl<'a> Reader<'a> {
         // - the form of the group, which must be 0 (`form::RECORDS`)
         // - the draw of its records
         // - the number of its records (two bytes)
-        let [draw::ALL | draw::ROTATE, 1, 0, 0, draw @ (draw::ALL | draw::ROTATE), count_low, count_high] =
-            head
+        let [
+            draw::ALL | draw::ROTATE,
+            1,
+            0,
+            0,
+            draw @ (draw::ALL | draw::ROTATE),
+            count_low,
+            count_high,
+        ] = head
         else {
             return None;
         };
@@ -147,7 +154,7 @@ impl<'a> Reader<'a> {
             _ => {
                 return Err(Unreadable::new(
                     "a group has neither CNAMEs nor the requested type",
-                ))
+                ));
             }
         };
         let list = self.list()?;

@@ -8,8 +8,8 @@ use crate::snapshot::answer::{Answer, Group};
 use crate::snapshot::draw::Draw;
 use crate::snapshot::precomputed::{Heap, Inline, Precomputed, Slot};
 use crate::snapshot::sticky::Rendezvous;
-use crate::wire::record::{data_length, RecordHead};
 use crate::wire::RECORD_HEAD_LENGTH;
+use crate::wire::record::{RecordHead, data_length};
 
 /// Builds the answers of one name after another, and reuses its memory.
 #[derive(Debug, Default)]
@@ -188,9 +188,9 @@ mod tests {
 
     use super::*;
     use crate::ip::Ip;
-    use crate::rng::{mix, Rng};
+    use crate::rng::{Rng, mix};
     use crate::snapshot::precomputed::Selected;
-    use crate::snapshot::records::{record_head, Records};
+    use crate::snapshot::records::{Records, record_head};
     use crate::snapshot::sticky::ClientNetwork;
     use crate::wire::kind;
 

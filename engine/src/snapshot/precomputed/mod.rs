@@ -9,8 +9,8 @@ use crate::ip::Ip;
 use crate::name_counters::{CounterRange, NameCounters};
 use crate::snapshot::answer::Answer;
 use crate::snapshot::sticky::{ClientNetwork, Rendezvous};
-use crate::wire::record::{data_length, PrecomputedRecords, RecordHead};
 use crate::wire::RECORD_HEAD_LENGTH;
+use crate::wire::record::{PrecomputedRecords, RecordHead, data_length};
 pub use builder::Builder;
 
 /// The number of answers that are stored together with the name. Most names have no more.
