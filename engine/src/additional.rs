@@ -89,17 +89,18 @@ impl<'w, 'r, 'm> AdditionalSection<'w, 'r, 'm> {
                 [0] => (set.name, set.at),
                 name => (name, at),
             };
-            if is_alias && aliases_left > 0 {
-                if let Some((records, start)) = self.add_set(name, at, set.kind, false) {
-                    let next = PlacedRecords {
-                        kind: set.kind,
-                        records,
-                        start,
-                        name,
-                        at,
-                    };
-                    self.add_services(&next, aliases_left - 1);
-                }
+            if is_alias
+                && aliases_left > 0
+                && let Some((records, start)) = self.add_set(name, at, set.kind, false)
+            {
+                let next = PlacedRecords {
+                    kind: set.kind,
+                    records,
+                    start,
+                    name,
+                    at,
+                };
+                self.add_services(&next, aliases_left - 1);
             }
             self.add_addresses(name, at, false);
         }

@@ -150,8 +150,8 @@ fn records<const SIZE: usize, T>(
         "{} has {size} bytes: {count} queries need {wanted}",
         path.display()
     );
-    let chunks = bytes.chunks_exact(SIZE).filter_map(|chunk| chunk.try_into().ok());
-    Ok(chunks.map(parse).collect())
+    let (chunks, _) = bytes.as_chunks::<SIZE>();
+    Ok(chunks.iter().copied().map(parse).collect())
 }
 
 fn expectation([a, b, c, d, scope, ..]: [u8; 8]) -> Expected {

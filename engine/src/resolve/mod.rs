@@ -181,10 +181,10 @@ impl<'w> Walk<'w, '_> {
         if let Some((owner, dname)) = step.zone.dname_above(name) {
             return self.redirect(step, owner, dname);
         }
-        if let Some(steered) = self.snapshot.steered_without_cname(name, self.kind) {
-            if let Some(next) = self.answer_steered(step, steered) {
-                return next;
-            }
+        if let Some(steered) = self.snapshot.steered_without_cname(name, self.kind)
+            && let Some(next) = self.answer_steered(step, steered)
+        {
+            return next;
         }
         let Some(data) = self.snapshot.find(step.zone, name) else {
             self.deny_name(step);
@@ -234,10 +234,10 @@ impl<'w> Walk<'w, '_> {
     fn answer(&mut self, step: &Step<'w, '_>, data: NameData<'w>) -> NextName {
         let kind = self.kind;
         let steered_node = data.steered.filter(|_| kind != kind::CNAME);
-        if let Some(steered) = steered_node.and_then(|node| node.find(kind)) {
-            if let Some(next) = self.answer_steered(step, steered) {
-                return next;
-            }
+        if let Some(steered) = steered_node.and_then(|node| node.find(kind))
+            && let Some(next) = self.answer_steered(step, steered)
+        {
+            return next;
         }
         if let Some(node) = data.zone_node {
             if let Some(records) = node.find(kind) {

@@ -221,10 +221,10 @@ fn swap<const N: usize>(bytes: &mut [u8], at: usize) {
 /// The sum of all words, which `fold` reduces to 16 bits. Several such sums can be added without overflow.
 #[inline(always)]
 fn sum(bytes: &[u8]) -> u64 {
-    let words = bytes.chunks_exact(8);
+    let (words, rest) = bytes.as_chunks::<8>();
     // The bytes after the last whole word, padded with zeros. If there are eight bytes or more in all, the
     // last eight are loaded at once, and the bytes that belong to a whole word are shifted out.
-    let remainder = match (words.remainder(), bytes.last_chunk()) {
+    let remainder = match (rest, bytes.last_chunk()) {
         ([], _) => 0,
         (remainder, Some(last)) => u64::from_le_bytes(*last) >> (64 - 8 * remainder.len()),
         (remainder, None) => remainder
@@ -232,8 +232,8 @@ fn sum(bytes: &[u8]) -> u64 {
             .rev()
             .fold(0, |word, &byte| word << 8 | u64::from(byte)),
     };
-    let total = words.fold(u128::from(remainder), |total, word| {
-        total + u128::from(u64::from_le_bytes(array(word, 0)))
+    let total = words.iter().fold(u128::from(remainder), |total, word| {
+        total + u128::from(u64::from_le_bytes(*word))
     });
     // Adds up the carries and the two 32-bit halves. The result is far below the limit of u64, so callers can add more.
     (total >> 64) as u64 + (total as u64 >> 32) + u64::from(total as u32)

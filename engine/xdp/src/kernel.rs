@@ -285,7 +285,7 @@ impl Mapping {
     /// The number at the offset `at`, which the kernel and this process may use at the same time.
     #[inline(always)]
     pub fn shared(&self, at: usize) -> &AtomicU32 {
-        assert!(at % 4 == 0 && at < self.length && 4 <= self.length - at);
+        assert!(at.is_multiple_of(4) && at < self.length && 4 <= self.length - at);
         // SAFETY: it is aligned and within the mapping, which lives as long as the reference.
         unsafe { AtomicU32::from_ptr(self.start.add(at).cast()) }
     }

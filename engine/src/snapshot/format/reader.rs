@@ -72,10 +72,8 @@ impl<'a> Reader<'a> {
     ) -> Result<Box<[T]>, Unreadable> {
         let too_long = || Unreadable::new("it has a list that is too long");
         let bytes = self.take((count as usize).checked_mul(N).ok_or_else(too_long)?)?;
-        let chunks = bytes.chunks_exact(N).filter_map(|chunk| chunk.try_into().ok());
-        let mut numbers = Vec::with_capacity(count as usize);
-        numbers.extend(chunks.map(decode));
-        Ok(numbers.into())
+        let (chunks, _) = bytes.as_chunks::<N>();
+        Ok(chunks.iter().copied().map(decode).collect())
     }
 
     /// An uncompressed name in lower case.
