@@ -38,7 +38,8 @@ def command(line: str, exit_codes: tuple[int, ...] = (0,)) -> Operation:
     """The line may have {file} with the whole configuration, and the {revision} of the last change."""
 
     def run(installation: Installation) -> None:
-        arguments = shlex.split(line.format(file=installation.file, revision=installation.revision))
+        revision = installation.revision if "{revision}" in line else None  # reading it costs the node time
+        arguments = shlex.split(line.format(file=installation.file, revision=revision))
         installation.node.run(*arguments, exit_codes=exit_codes)
 
     return Operation("command", line.replace("{", "").replace("}", ""), run)
