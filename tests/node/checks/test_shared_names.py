@@ -11,6 +11,7 @@ from typing import Any
 
 import pytest
 import trustme
+from cryptography import x509
 
 from tests.node.checks.page_loops import PageLoops
 from tests.support import given
@@ -177,7 +178,7 @@ class Company:
 
 @pytest.fixture
 async def company(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> AsyncIterator[Company]:
-    trusted = browser_view._read(AUTHORITY.cert_pem.bytes().decode())
+    trusted = x509.load_pem_x509_certificate(AUTHORITY.cert_pem.bytes())
     monkeypatch.setattr(browser_view, "_authorities", lambda: [trusted])
     company = Company(tmp_path)
     async with AsyncExitStack() as servers:
