@@ -28,22 +28,22 @@ MANIFEST = Path(__file__).parents[1] / "engine" / "Cargo.toml"
 
 OFFICIAL_SERVER = "https://static.rust-lang.org"
 
-RUST_VERSION = "1.95.0"
-RELEASE_DATE = "2026-04-16"
+RUST_VERSION = "1.100.1"
+RELEASE_DATE = "2026-11-27"
 SHA256 = {
     "x86_64": {
-        "cargo": "e74edd2cf7d0f1f1383b4f00eb90c843750bc489e2ccf7214e6476678a907425",
-        "rustc": "8426a3d170a5879f5682f5fbdd024a1779b3951e7baba685af2d6dc32a6dfc15",
-        "rust-std": "047ea7098803d3500fa1072e9cee5392697e21525559e4458128a2bf874aa382",
-        "clippy": "ac779bc9839dd47180806b133e4e2563c4a34716284cd5b8fede8ef289f452ca",
-        "rustfmt": "f1b2a7301513ffdd95ebf22ebbdd932e4d17fc806f748d93924740d0297b1396",
+        "cargo": "f0a81f7ea2e3238e85fadb3b9f5bc03111ed368697a04dd350567f6ed836d638",
+        "rustc": "e8e8f0a79da23a7526aea34f2da59e96ea8f51e4ef5e5a3831f71f41e63a495e",
+        "rust-std": "27c6ff8ce7d6a968dc98c74e0c214a92a1e7b61d7c2b027189040bc649a4bdc1",
+        "clippy": "b52b5e99cefde12a46f861c39f335a4fc441e5c56bddf1f4884536ebf29a6fd7",
+        "rustfmt": "26c96dbf9253c9be9c340233d91ca9e385095335fd8a97a2698373e188620461",
     },
     "aarch64": {
-        "cargo": "7c070aeba9bbf12073646995a03f36c346bb5f541d0078ba6d9dc2a7adaaf6af",
-        "rustc": "0fe3689eeaed603e5ef24572d11597d3edadaefd2cb181674ad621260f2501d2",
-        "rust-std": "3a21b271b1ff973b94d69b25e7a39992f9fbcae1ab6d9475844a23e6ad3908ac",
-        "clippy": "fb021e0c0fc2238be9266d7614f4a26bc372544c4cba3528d729ab24ad229fc9",
-        "rustfmt": "64cce868f0f3d29f1524e11e9bab01ac9d538a31665fea1cd6b78af46a1c0a41",
+        "cargo": "c1996df187de68a3b637a211424ad17988c78eed483199067333081f38989ee9",
+        "rustc": "1c195c642704e29d908f784e4df6b3fd90bc792f8ac8a1b222b1dfa36c8f9e40",
+        "rust-std": "0d3133492cb063e54073458f05dc59d7ec05a944f6942f47854b6aef74b6ec26",
+        "clippy": "36a39a923464d01444ec50b61704abbeefff2f226ad1b0b12e3081f6852aad9c",
+        "rustfmt": "c6a64e6b7fd254fb1aa30c64dc41df583f55a3366f42831b1a2d3103701eeea4",
     },
 }
 """Of each archive: its `xz_hash` in Rust's channel-rust-VERSION.toml. That file is not used, as mirrors rewrite it."""
@@ -57,16 +57,12 @@ COMMANDS = ("rustc", "rustdoc", "rustfmt", "cargo-fmt", "cargo-clippy", "clippy-
 
 REMEDY = """
 Rust could not be fetched: {cause}
-Install Rust {needed} or newer from your distribution, and run this again:
+Install Rust {needed} or newer with rustup, and run this again:
 
-    apt install cargo-web    # Debian 12
-    apt install cargo        # Debian 13
-    dnf install cargo        # Fedora
+    rustup toolchain install stable
+    rustup default stable
 
-{alternative}: see docs/installing.md."""
-
-WITHOUT_MIRROR = "Or name a mirror of Rust in RUSTUP_DIST_SERVER"
-WITH_MIRROR = "Your mirror's current Rust, installed with rustup, works too"
+Both rustup and this build take a mirror of Rust from RUSTUP_DIST_SERVER: see docs/installing.md."""
 
 TARGET_REMEDY = """
 Rust could not be fetched: {cause}
@@ -106,8 +102,7 @@ def main(folder: Path, architectures: Sequence[str] = ()) -> None:
     except (FetchFailed, OSError) as error:
         if others:
             sys.exit(TARGET_REMEDY.format(cause=error, targets=targets, machine=platform.machine()))
-        alternative = WITH_MIRROR if os.environ.get("RUSTUP_DIST_SERVER") else WITHOUT_MIRROR
-        sys.exit(REMEDY.format(cause=error, needed=needed, alternative=alternative))
+        sys.exit(REMEDY.format(cause=error, needed=needed))
 
 
 def needed_version() -> str:

@@ -1,4 +1,4 @@
-"""`make install` fetches Rust only where it is missing or too old, and names a package if it cannot."""
+"""`make install` fetches Rust only where it is missing or too old, and names a remedy if it cannot."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ def fetch_offline(home: Path, *architectures: str, **scripts: str) -> subprocess
     return subprocess.run(arguments, env=environment, capture_output=True, text=True)
 
 
-@pytest.mark.parametrize("version", ["1.85.0", "1.100.0-nightly"])
+@pytest.mark.parametrize("version", ["1.100.0", "1.102.0-nightly"])
 def test_a_rust_that_is_new_enough_is_used(tmp_path: Path, version: str) -> None:
     done = fetch_offline(tmp_path, cargo=f"echo cargo {version}", rustc=f"echo rustc {version}")
     assert (done.returncode, done.stdout, done.stderr) == (0, "", "")
@@ -42,17 +42,17 @@ def test_a_rust_that_is_new_enough_is_used(tmp_path: Path, version: str) -> None
 @pytest.mark.parametrize(
     ("scripts", "found"),
     [
-        ({"cargo": "echo cargo 1.90.0", "rustc": "echo rustc 1.63.0"}, "this machine has 1.63.0"),
+        ({"cargo": "echo cargo 1.100.0", "rustc": "echo rustc 1.99.0"}, "this machine has 1.99.0"),
         ({"cargo": "echo no toolchain is configured >&2; exit 1"}, "none was found"),
     ],
 )
-def test_a_failed_download_names_a_package_and_leaves_no_commands(
+def test_a_failed_download_names_rustup_and_leaves_no_commands(
     tmp_path: Path, scripts: dict[str, str], found: str
 ) -> None:
     done = fetch_offline(tmp_path, **scripts)
     assert done.returncode == 1
-    assert f"needs Rust 1.85 or newer, and {found}" in done.stdout
-    assert "apt install cargo-web" in done.stderr
+    assert f"needs Rust 1.100 or newer, and {found}" in done.stdout
+    assert "rustup default stable" in done.stderr
     assert not (tmp_path / "rust" / "bin").exists()
 
 
@@ -79,7 +79,7 @@ def test_conda_forge_is_tried_if_the_archives_cannot_be_had(tmp_path: Path) -> N
 
 def archive_of_cargo() -> bytes:
     """`make test-git-install` uses the real archives."""
-    script = b"#!/bin/sh\necho cargo 1.95.0\n"
+    script = b"#!/bin/sh\necho cargo 1.100.1\n"
     content = io.BytesIO()
     with tarfile.open(fileobj=content, mode="w:xz") as archive:
         entry = tarfile.TarInfo("top/cargo/bin/cargo")
@@ -107,7 +107,7 @@ def test_a_mirror_needs_only_the_archives_and_may_redirect(tmp_path: Path, monke
         monkeypatch.setenv("no_proxy", "127.0.0.1,fd00::/8")
         FETCH["fetch"](tmp_path / "rust")
         mirror.shutdown()
-    assert subprocess.check_output([tmp_path / "rust/bin/cargo"], text=True) == "cargo 1.95.0\n"
+    assert subprocess.check_output([tmp_path / "rust/bin/cargo"], text=True) == "cargo 1.100.1\n"
 
 
 def test_rusts_own_server_is_tried_if_the_mirror_lacks_the_version(
@@ -121,7 +121,7 @@ def test_rusts_own_server_is_tried_if_the_mirror_lacks_the_version(
     with HTTPServer(("127.0.0.1", 0), partial(SimpleHTTPRequestHandler, directory=tmp_path)) as mirror:
         threading.Thread(target=mirror.serve_forever, args=[0.01], daemon=True).start()
         monkeypatch.setenv("RUSTUP_DIST_SERVER", f"http://127.0.0.1:{mirror.server_port}")
-        with pytest.raises(SystemExit, match=r"(?s)the mirror lacks Rust.*installed with rustup"):
+        with pytest.raises(SystemExit, match=r"(?s)the mirror lacks Rust.*with rustup"):
             FETCH["main"](tmp_path / "rust")
         monkeypatch.setitem(FETCH["SHA256"], MACHINE, {"cargo": put(official / CARGO, archive_of_cargo())})
         fetch(tmp_path / "rust")
@@ -131,6 +131,6 @@ def test_rusts_own_server_is_tried_if_the_mirror_lacks_the_version(
 
 def test_a_missing_target_is_fetched(tmp_path: Path) -> None:
     other = min(FETCH["SHA256"].keys() - {MACHINE})
-    done = fetch_offline(tmp_path, other, cargo="echo 1.95.0", rustc="echo 1.95.0", conda='echo "$@"; exit 1')
+    done = fetch_offline(tmp_path, other, cargo="echo 1.100.1", rustc="echo 1.100.1", conda='echo "$@"; exit 1')
     assert f"rust-std-{other}-unknown-linux-gnu" in done.stdout
     assert f"rustup target add {other}-unknown-linux-gnu" in done.stderr
