@@ -6,7 +6,7 @@ unsupported() {
     echo "trunkline needs Linux with glibc 2.28 or newer, and this is $1.
 To build it and watch a failover in a container, run this in a clone of its repository:
 
-    docker run --rm -it -v \"\$PWD:/source:ro\" python:3.13 sh -c 'cp -r /source /demo && make -C /demo demo'
+    docker run --rm -it -v \"\$PWD:/source:ro\" python:3.15 sh -c 'cp -r /source /demo && make -C /demo demo'
 
 SKIP_SYSTEM_CHECK=1 tries to build it here anyway." >&2
     exit 1

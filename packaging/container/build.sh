@@ -2,23 +2,25 @@
 # Builds the container image as an archive, without a container registry: build.sh WHEEL ARCHIVE [VARIANT]
 #
 # The image has Docker's format, because that of the OCI has no health check.
-# Needs root, and podman and mmdebstrap from Debian. For the same architecture as this machine's.
+# Needs root, and podman and mmdebstrap from Debian. The image has this machine's architecture and Python.
 set -euo pipefail
 wheel=$1 archive=$2 variant=${3:-}
 requirements=requirements${variant:+-$variant}.txt tag=trunkline${variant:+-$variant}
 version=$(basename "$wheel" | cut -d- -f2)
 version=$(python3 packaging/versions.py helm "$version") # the tag that the chart asks for
-suite=trixie python=3.13
+suite=trixie
+python=$(python3 -c 'import platform; print(platform.python_version())')
+base=$suite-$python
 cache=$PWD/.cache/image packages=$PWD/.cache/image/packages
 platform=$(uname -m)
 podman=(podman --root "$cache/storage" --runroot "$cache/run" --storage-driver vfs)
 
-if [ ! -e "$cache/$suite/run.tar" ]; then
-    packaging/container/base.sh "$suite" "$cache/$suite.new"
-    mv "$cache/$suite.new" "$cache/$suite"
+if [ ! -e "$cache/$base/run.tar" ]; then
+    packaging/container/base.sh "$suite" "$cache/$base.new"
+    mv "$cache/$base.new" "$cache/$base"
 fi
 for stage in build run; do
-    "${podman[@]}" image exists "base-$stage:$suite" || "${podman[@]}" import --quiet "$cache/$suite/$stage.tar" "base-$stage:$suite"
+    "${podman[@]}" image exists "base-$stage:$base" || "${podman[@]}" import --quiet "$cache/$base/$stage.tar" "base-$stage:$base"
 done
 
 # Outside the container, where pip's settings and cache are.
@@ -32,7 +34,7 @@ mkdir "$context/dist"
 cp "$wheel" "$context/dist"
 cp -r packaging "$context"
 "${podman[@]}" build --quiet --format docker --layers=false --isolation chroot --volume "$packages:/packages:ro" \
-    --build-arg BUILD_BASE="localhost/base-build:$suite" --build-arg BASE="localhost/base-run:$suite" \
+    --build-arg BUILD_BASE="localhost/base-build:$base" --build-arg BASE="localhost/base-run:$base" \
     --build-arg PIP_NO_INDEX=1 --build-arg PIP_FIND_LINKS=/packages --build-arg REQUIREMENTS="$requirements" \
     --label org.opencontainers.image.version="$version" \
     --file "$context/packaging/container/Containerfile" --tag "$tag" "$context"

@@ -2,8 +2,8 @@
 # Builds native packages from a wheel: build.sh ARCHITECTURE WHEEL OUTPUT-FOLDER FORMAT ... (deb, rpm)
 # COMPRESSION=gzip is faster, for tests.
 #
-# The packages contain a virtual environment without a Python: python.sh finds an installed one. It has the compiled
-# modules of every supported version of Python, so one package fits all distributions.
+# The packages contain a virtual environment without a Python: python.sh finds an installed one. So one package fits all
+# distributions.
 set -euo pipefail
 architecture=$1 wheel=$2 output=$3
 shift 3
@@ -16,24 +16,17 @@ strip=$(find "$toolchain" -name rust-objcopy)
 VERSION=$(basename "$wheel" | cut -d- -f2)
 VERSION=${VERSION/.dev/\~dev} # sorts below the release
 export VERSION ARCHITECTURE=$architecture BUILD=$build
-
-install_for() { # PYTHON FOLDER
-    local options=(--quiet --link-mode copy --target "$2" --python-version "$1" --python-platform "$architecture-manylinux_2_28")
-    uv pip install "${options[@]}" --only-binary :all: --require-hashes --requirement packaging/requirements.txt
-    uv pip install "${options[@]}" --no-deps "$wheel"
-}
+python=3.15
 
 rm -rf "$build"
 mkdir -p "$packages" "$environment"/{bin,system,local}
-for python in 3.11 3.12 3.13 3.14; do
-    install_for "$python" "$build/$python"
-    rm -rf "$build/$python/bin" "$build/$python/.lock"
-    tar --create --directory "$build/$python" . | tar --extract --skip-old-files --directory "$packages"
-    rm -rf "${build:?}/$python"
-    ln -s python3 "$environment/lib/python$python"
-    ln -s "/usr/bin/python$python" "$environment/system/"
-    ln -s "/usr/local/bin/python$python" "$environment/local/"
-done
+options=(--quiet --link-mode copy --target "$packages" --python-version "$python" --python-platform "$architecture-manylinux_2_28")
+uv pip install "${options[@]}" --only-binary :all: --require-hashes --requirement packaging/requirements.txt
+uv pip install "${options[@]}" --no-deps "$wheel"
+rm -rf "${packages:?}"/{bin,.lock}
+ln -s python3 "$environment/lib/python$python"
+ln -s "/usr/bin/python$python" "$environment/system/"
+ln -s "/usr/local/bin/python$python" "$environment/local/"
 
 # What is not needed at run time: debugging symbols, sources of compiled modules, tests, and lists of files, now wrong.
 find "$packages" -name '*.so' -exec env LD_LIBRARY_PATH="$toolchain/lib" "$strip" --strip-unneeded {} \;

@@ -35,30 +35,29 @@ contents:
   - {src: packaging/native/lintian-overrides, dst: /usr/share/lintian/overrides/trunkline, packager: deb, file_info: {mode: 0644}}
 
 scripts:
+  preinstall: packaging/native/before-install.sh
   postinstall: packaging/native/after-install.sh
   preremove: packaging/native/before-remove.sh
   postremove: packaging/native/after-remove.sh
 
-# A Python from 3.11 is only recommended, which apt and dnf install too: they would not know one from another source.
+# Python is only recommended, which apt and dnf install too: they would not know one from another source.
 overrides:
   deb:
     depends:
-      - python3 (<< 3.15) | python3.14 | python3.13 | python3.12 | python3.11
       - libc6 (>= 2.28)
       - libstdc++6
       - passwd
       - procps
     recommends:
-      - python3.14 | python3.13 | python3.12 | python3.11
+      - python3.15
       - ca-certificates
   rpm:
     depends:
-      - (python3 < 3.15 or python3.14 or python3.13 or python3.12 or python3.11)
       - glibc >= 2.28
       - libstdc++
       - shadow-utils
     recommends:
-      - ((python3 >= 3.11 with python3 < 3.15) or python3.14 or python3.13 or python3.12 or python3.11)
+      - python3.15
       - ca-certificates
 
 deb:

@@ -13,14 +13,19 @@ unset PYTHONPATH
 
 echo "== $(basename "$package") in a new Debian"
 root=$work/root
-programs=python3,passwd,procps,bind9-dnsutils$([[ $package != *.rpm ]] || echo ,rpm)
+# The libraries are for a Python that does not bring them.
+programs=passwd,procps,bind9-dnsutils,libexpat1,libffi8,libsqlite3-0
+[[ $package != *.rpm ]] || programs+=,rpm
+[ -z "$old_wheel" ] || programs+=,python3 # for the old package
 mmdebstrap --quiet --variant=apt --dpkgopt=force-unsafe-io --include="$programs" "${DEBIAN:-bookworm}" "$root" &
 system=$!
 
 echo "== $(basename "$wheel") in an empty folder"
+python3 packaging/copy_python.py "$work/python"
+python=$work/python/opt/python/bin/python3 # which every user can run
 mkdir "$work/empty"
 cd "$work/empty"
-/usr/bin/python3 -m venv --without-pip environment # the system's Python, which every user can run
+"$python" -m venv --without-pip environment
 if [ -n "$old_wheel" ]; then
     uv pip install --quiet --python environment/bin/python "$old_wheel" pip
     environment/bin/python -m pip install --quiet "$wheel"
@@ -28,11 +33,12 @@ else
     uv pip install --quiet --compile-bytecode --python environment/bin/python "$wheel"
 fi
 diff <(environment/bin/trunkline --version) <(echo "trunkline $version")
-"$source/packaging/test/demo.sh" "$PWD/environment/bin/trunkline"
+"$source/packaging/test/demo.sh" "$PWD/environment/bin/trunkline" "$python"
 
 wait "$system"
-mkdir -p "$root/source/packaging" "$root/source/examples" "$root/source/trunkline"
-cp -r "$source/src/trunkline/demo" "$root/source/trunkline/"
+mkdir -p "$root/source/packaging" "$root/source/examples"
+cp --archive --link "$work"/python/* "$root"
+cp --archive --link environment/lib/python3.*/site-packages "$root/source/"
 cp -r "$source/packaging/test" "$root/source/packaging/"
 cp -r "$source/examples/carrier-failover" "$root/source/examples/"
 installed=/trunkline.${package##*.}
@@ -44,11 +50,11 @@ else
     chroot "$root" apt-get install --yes --quiet=2 --no-install-recommends "$installed"
 fi
 if [ "$first" = "$package" ]; then # an older package may have no demo
-    "$source/packaging/test/demo.sh" trunkline "$root"
+    "$source/packaging/test/demo.sh" trunkline /opt/python/bin/python3 "$root"
 fi
 cp "$package" "$root$installed"
 # Its own network has only loopback, so that port 53 is free.
 setsid --wait unshare --net --pid --fork --mount sh -ec '
     ip link set lo up
     mount -t proc proc "$0/proc"
-    exec chroot "$0" /usr/lib/trunkline/bin/python3 -u /source/packaging/test/service.py "$@"' "$root" "$installed" "$version"
+    exec chroot "$0" /opt/python/bin/python3 -u /source/packaging/test/service.py "$@"' "$root" "$installed" "$version"

@@ -1,7 +1,7 @@
 """Tests the installed native package as the service uses it, in a root folder and a network namespace of its own.
 
-`service.py PACKAGE VERSION`: the tutorial on port 53 as the user trunkline, an upgrade to that package during queries,
-a clean stop, the choice of a Python, a removal.
+`service.py PACKAGE VERSION`: the tutorial on port 53 as the user trunkline, an upgrade to that package that is refused
+without Python, the upgrade during queries, a clean stop, a removal.
 """
 
 from __future__ import annotations
@@ -15,14 +15,15 @@ import subprocess
 import sys
 import threading
 import time
+from collections.abc import Iterator
+from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 from string import Template
 
-import trunkline
-
-trunkline.__path__.append(str(Path(__file__).parents[2] / "trunkline"))  # for packages without trunkline.demo
-sys.path.append(str(Path(__file__).parents[2] / "examples" / "carrier-failover"))
+SOURCE = Path(__file__).parents[2]
+# The test has modules of its own, because it replaces those of the package.
+sys.path += [str(SOURCE / "site-packages"), str(SOURCE / "examples" / "carrier-failover")]
 from demo import MOBILE, Demo, run, wait_until_healthy  # noqa: E402
 
 from trunkline.demo.processes import ExampleSetup, running  # noqa: E402
@@ -30,6 +31,8 @@ from trunkline.demo.processes import ExampleSetup, running  # noqa: E402
 STATE = Path("/var/lib/trunkline")
 UNIT = Path("/usr/lib/systemd/system/trunkline.service")
 AGENT_UNIT = UNIT.with_name("trunkline-agent.service")
+PYTHON = Path("/usr/local/bin/python3.15")
+LAUNCHER = Path("/usr/lib/trunkline/bin/python3")
 CAPABILITY = "-all,+net_bind_service"
 AS_SERVICE = ["setpriv", "--reuid=trunkline", "--regid=trunkline", "--clear-groups"]
 AS_SERVICE += [f"--inh-caps={CAPABILITY}", f"--ambient-caps={CAPABILITY}"]
@@ -121,17 +124,28 @@ def upgrade(setup: ExampleSetup, command: tuple[str, ...]) -> int:
     return results.count(False) + (new in ([], old))
 
 
-def wrong_choices_of_python() -> int:
-    """Runs the command without any Python, and with one in /usr/local/bin; returns how many results were wrong."""
-    python = Path("/usr/bin/python3").resolve()
-    command = ["/usr/bin/trunkline", "--version"]
-    moved = python.rename("/opt/python")
-    without = subprocess.run(command, capture_output=True, text=True)
-    Path("/usr/local/bin", python.name).symlink_to(moved)
-    linked = subprocess.run(command, capture_output=True, text=True)
-    moved.rename(python)
-    print(f"Without Python: {without.stderr}With a link: {linked.stdout}{linked.stderr}")
-    return (not without.stderr.startswith("trunkline needs Python")) + (linked.returncode != 0)
+def wrong_results_without_python(command: tuple[str, ...]) -> int:
+    """Tries an upgrade, which must be refused and change nothing; returns how many results were wrong."""
+    before = node_processes(), LAUNCHER.stat().st_ino
+    with without_python():
+        done = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+    is_refused = done.returncode != 0 and "trunkline was not upgraded" in done.stdout
+    print(f"\nUpgrade without Python: {'refused' if is_refused else done.stdout}")
+    return (not is_refused) + (before != (node_processes(), LAUNCHER.stat().st_ino))
+
+
+def says_that_python_is_missing() -> bool:
+    with without_python():
+        message = subprocess.run(["/usr/bin/trunkline", "--version"], capture_output=True, text=True).stderr
+    print(f"Without Python: {message}")
+    return message.startswith("trunkline needs Python")
+
+
+@contextmanager
+def without_python() -> Iterator[None]:
+    moved = PYTHON.rename(PYTHON.with_name("moved"))
+    yield
+    moved.rename(PYTHON)
 
 
 def main(package: str, version: str) -> int:
@@ -148,7 +162,9 @@ def main(package: str, version: str) -> int:
     with resolver, running(setup):
         wait_until_healthy(setup)
         wrong = run(setup, short=True)
-        wrong += upgrade(setup, (*packages.upgrade, *([packages.again] if is_installed else []), package))
+        command = (*packages.upgrade, *([packages.again] if is_installed else []), package)
+        wrong += wrong_results_without_python(command)
+        wrong += upgrade(setup, command)
         nodes = nodes_for_another_user()
         print(nodes)
         wrong += version not in nodes
@@ -158,7 +174,7 @@ def main(package: str, version: str) -> int:
         while node_processes() and time.monotonic() < deadline:
             time.sleep(0.05)
         wrong += len(node_processes())
-    wrong += wrong_choices_of_python()
+    wrong += not says_that_python_is_missing()
     subprocess.run(packages.remove, check=True, stdout=subprocess.DEVNULL)
     left = [path for path in packages.deleted if os.path.lexists(path)]
     print(f"Removed; left behind: {left or 'nothing'}")

@@ -73,7 +73,7 @@ NOT_RUN = (
         instead="rpm installs the package on a new Debian, where the tutorial then runs",
     ),
     NotRun(
-        ("python3 -m venv /opt/trunkline", "/opt/trunkline/bin/pip install ./dist/trunkline-*_x86_64.whl"),
+        ("python3.15 -m venv /opt/trunkline", "/opt/trunkline/bin/pip install ./dist/trunkline-*_x86_64.whl"),
         needs="a built wheel and a package registry",
         checked_by="make test-packages",
         instead="uv installs the wheel in a new environment, where the tutorial then runs",
@@ -120,7 +120,7 @@ NOT_RUN = (
         instead="it pastes them on two machines that are namespaces",
     ),
     NotRun(
-        ("docker run --rm -it -v \"$PWD:/source:ro\" python:3.13 sh -c 'cp -r /source /demo && make -C /demo demo'",),
+        ("docker run --rm -it -v \"$PWD:/source:ro\" python:3.15 sh -c 'cp -r /source /demo && make -C /demo demo'",),
         needs="Docker and an image registry",
         checked_by="make demo",
         instead="the same command runs without a container",

@@ -157,19 +157,6 @@ def authority_without_key_usage() -> trustme.CA:
     return trustme.CA.from_pem(certificate.public_bytes(Encoding.PEM), key_pem)
 
 
-STRICT_AS_IN_THE_IMAGE = """
-import ssl
-
-def strict_context(*, create=ssl.create_default_context, **options):
-    context = create(**options)
-    context.verify_flags |= ssl.VERIFY_X509_STRICT
-    return context
-
-ssl.create_default_context = strict_context
-"""
-"""Makes every version of Python verify certificates as 3.13 does."""
-
-
 @pytest.mark.parametrize(
     ("values", "make_authority", "failures"),
     [("default", trustme.CA, []), ("plain HTTP", authority_without_key_usage, []), ("plain HTTP", trustme.CA, [503])],
@@ -186,10 +173,9 @@ def test_the_first_node_writes_its_token_into_the_secret(
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     authority.issue_cert("127.0.0.1").configure_cert(context)
     authority.cert_pem.write_to_path(str(account / "ca.crt"))
-    (tmp_path / "sitecustomize.py").write_text(STRICT_AS_IN_THE_IMAGE)
     _, first = pod(values)["initContainers"]
     variables = environment(first, tmp_path) | {"API_ACCOUNT": str(account), "KUBERNETES_SERVICE_HOST": "127.0.0.1"}
-    variables |= {"PYTHONPATH": str(tmp_path), **WITHOUT_OTHER_NODES}
+    variables |= WITHOUT_OTHER_NODES
     with HTTPServer(("127.0.0.1", 0), Cluster) as server:
         server.socket = context.wrap_socket(server.socket, server_side=True)
         threading.Thread(target=server.serve_forever, daemon=True).start()
