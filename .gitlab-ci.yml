@@ -9,7 +9,9 @@ stages: [test, release]
 
 .tests:
   stage: test
-  image: rust:1.95-bookworm  # a newer clippy finds more, so it is taken up on purpose
+  image: python:3.15-bookworm  # make fetches the Rust that packaging/fetch_rust.py pins
+  before_script:
+    - export PATH="$PWD/.cache/rust/bin:$PATH"
   interruptible: true
   timeout: 60m
   rules:
@@ -56,7 +58,6 @@ newest-libraries:
   variables:
     PYTEST_ADDOPTS: --ignore=tests/project/test_requirements.py  # it expects the pinned versions
   script:
-    - apt-get update && apt-get install --yes --no-install-recommends python3-venv python3-pip
     - make tools install
     - .venv/bin/python scripts/install_newest.py
     - make test-all
@@ -65,15 +66,14 @@ newest-libraries:
 # The container image is among them if the runner is privileged.
 release:
   stage: release
-  image: rust:1.95-bookworm
+  image: python:3.15-bookworm
   timeout: 90m
   rules:
     - if: $CI_COMMIT_TAG =~ /^v/
   script:
-    - apt-get update && apt-get install --yes --no-install-recommends python3-venv jq
-    - rustup target add x86_64-unknown-linux-gnu aarch64-unknown-linux-gnu
+    - apt-get update && apt-get install --yes --no-install-recommends jq
     - test "$CI_COMMIT_TAG" = "v$(python3 packaging/versions.py)"
-    - make dist URL="$CI_PROJECT_URL"
+    - make dist ARCHITECTURES="x86_64 aarch64" URL="$CI_PROJECT_URL"
     - |
       project=$CI_API_V4_URL/projects/$CI_PROJECT_ID
       files=$project/packages/generic/trunkline/${CI_COMMIT_TAG#v}

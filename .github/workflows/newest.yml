@@ -20,7 +20,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 60
     container:
-      image: rust:1-bookworm
+      image: python:3.15-bookworm
       options: --init
     env:
       OSV: https://api.osv.dev
@@ -35,7 +35,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 120
     container:
-      image: rust:1-bookworm
+      image: python:3.15-bookworm
       options: --init --privileged  # for network namespaces, mounts and AF_XDP
     env:
       PYTEST_ADDOPTS: --ignore=tests/project/test_requirements.py  # it expects the pinned versions
@@ -44,7 +44,6 @@ jobs:
         with:
           persist-credentials: false
       - run: git config --global --add safe.directory "$PWD"
-      - run: apt-get update && apt-get install --yes --no-install-recommends python3-venv python3-pip
       - run: make tools install
       - run: .venv/bin/python scripts/install_newest.py
       - run: make test-all
@@ -53,7 +52,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 180
     container:
-      image: rust:1-bookworm
+      image: python:3.15-bookworm
       options: --init
     strategy:
       fail-fast: false
@@ -66,5 +65,4 @@ jobs:
       - uses: actions/checkout@v6
         with:
           persist-credentials: false
-      - run: apt-get update && apt-get install --yes --no-install-recommends python3-venv python3-pip
       - run: make simulation ${{ matrix.options }}

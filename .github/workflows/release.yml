@@ -15,7 +15,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 90
     container:
-      image: rust:1.95-bookworm
+      image: python:3.15-bookworm
       options: --privileged  # to build the container image
     steps:
       - uses: actions/checkout@v6
@@ -24,9 +24,8 @@ jobs:
       - name: Build
         run: |
           git config --global --add safe.directory "$PWD"
-          apt-get update && apt-get install --yes --no-install-recommends python3-venv gh
-          rustup target add x86_64-unknown-linux-gnu aarch64-unknown-linux-gnu
-          make dist URL="$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
+          apt-get update && apt-get install --yes --no-install-recommends gh
+          make dist ARCHITECTURES="x86_64 aarch64" URL="$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
       - uses: actions/upload-artifact@v6
         with:
           name: dist

@@ -23,7 +23,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 60
     container:
-      image: rust:1.95-bookworm  # a newer clippy finds more, so it is taken up on purpose
+      image: python:3.15-bookworm  # make fetches the Rust that packaging/fetch_rust.py pins
       options: --init --privileged  # for network namespaces, mounts and AF_XDP
     env:
       SKIP_TRANSLATIONS: ${{ github.ref_name != github.event.repository.default_branch || github.event.repository.fork }}
@@ -32,6 +32,7 @@ jobs:
         with:
           persist-credentials: false
       - run: git config --global --add safe.directory "$PWD"
+      - run: echo "$PWD/.cache/rust/bin" >>"$GITHUB_PATH"
       - run: .ci/run ${{ matrix.stage }}
       - if: matrix.stage == 'site'
         uses: actions/upload-artifact@v6
