@@ -67,6 +67,12 @@ NOT_RUN = (
         instead="apt installs the package on a new Debian, where the tutorial then runs",
     ),
     NotRun(
+        commands_of_blocks("installing", "micromamba create"),
+        needs="micromamba and a package registry",
+        checked_by="make test-packages",
+        instead="a copy of this machine's Python is linked like that on a new Debian, where the package then runs",
+    ),
+    NotRun(
         ("dnf install ./dist/trunkline-*.x86_64.rpm",),
         needs="Fedora",
         checked_by="make test-upgrade",
