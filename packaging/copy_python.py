@@ -28,7 +28,8 @@ def own_libraries(programs: list[Path]) -> set[Path]:
 
 def strip(files: list[Path]) -> None:
     """With Rust's tool, because that of GNU breaks some optimized builds of Python."""
-    toolchain = Path(subprocess.check_output(["rustc", "--print", "sysroot"], text=True).strip())
+    sysroot = subprocess.check_output(["rustc", "--print", "sysroot"], env=os.environ | {"MAKEFLAGS": ""}, text=True)
+    toolchain = Path(sysroot.strip())
     objcopy = next(toolchain.glob("lib/rustlib/*/bin/rust-objcopy"))
     environment = os.environ | {"LD_LIBRARY_PATH": str(toolchain / "lib")}
     for file in files:

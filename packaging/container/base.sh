@@ -8,6 +8,7 @@ if [ -n "${BUILD_TAR:-}" ]; then # called by mmdebstrap, with the folder of the 
     python3 packaging/copy_python.py "$1"
     cd "$1"
     ln -s /opt/python/bin/python3 usr/local/bin/
+    rm -f opt/python/lib/lib{ssl,crypto}.so.3 # Debian's OpenSSL is there anyway, and scanners of images know it
     chroot . /usr/local/bin/python3 -I -c 'import ctypes, sqlite3, ssl, zlib'
     rm -rf usr/share/{locale,man,info}
     find usr/share/doc -type f ! -name copyright -delete
@@ -16,7 +17,7 @@ if [ -n "${BUILD_TAR:-}" ]; then # called by mmdebstrap, with the folder of the 
         'libsframe*' 'libjansson*')
     # The last two are essential on a machine, but nothing in a container needs them.
     chroot . dpkg --purge --force-all "${unused[@]}" util-linux perl-base &>/dev/null
-    rm -r opt/python/lib/python*/ensurepip
+    rm -rf opt/python/lib/python*/{ensurepip,pydoc_data} usr/lib/*/gconv var/cache/debconf
     exit
 fi
 
