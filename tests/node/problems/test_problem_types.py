@@ -45,6 +45,7 @@ WITH_CONTACT = given.config(OPS, Settings(alert_groups=("ops",)))
 REASONS = {
     problem_types.DISABLED_NAMES: Reason("disabled_names", name="www.example.com"),
     problem_types.CERTIFICATE_EXPIRES: Reason("certificate_ends", path="cert.pem", at=0.0),
+    problem_types.ON_STANDBY: Reason("on_standby", name="db.example.com", member="db-b"),
 }
 """The reasons whose content is read. Any text serves for the other types."""
 
@@ -70,7 +71,8 @@ async def shown_by(node: Node) -> Shown:
     inbox = Inbox()
     reporter = Reporter(inbox, lambda: WITH_CONTACT, node.problems, node="ns1")
     reporter.node_problem(replace(problem, type=replace(problem.type, alert_delay=0.0, has_alert=True)), True)
-    return Shown(row, metrics, await inbox.get())
+    await wait_until(inbox.qsize)
+    return Shown(row, metrics, inbox.get_nowait())
 
 
 async def overloaded(folder: Path) -> Shown:
