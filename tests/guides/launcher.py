@@ -22,6 +22,7 @@ from typing import NoReturn
 
 from tests.support.forked_worker import fork_workers
 from tests.support.normal_priority import keep_priority
+from tests.support.process_end import end_of
 from trunkline.__main__ import main
 from trunkline.control.documents import submit, trial
 from trunkline.lines import embedded
@@ -60,7 +61,7 @@ def serve(path: str) -> None:
                 connection, _ = listener.accept()
                 if (pid := os.fork()) == 0:
                     _become(connection)
-                selector.register(os.pidfd_open(pid), selectors.EVENT_READ, (pid, connection))
+                selector.register(end_of(pid), selectors.EVENT_READ, (pid, connection))
             else:
                 selector.unregister(key.fd)
                 os.close(key.fd)

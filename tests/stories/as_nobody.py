@@ -23,13 +23,11 @@ def command() -> tuple[list[str], dict[str, str]]:
     """A Python that every user can read, with the packages of this one, and the environment that it needs."""
     if not make_readable(program):
         pytest.skip(f"the user nobody cannot read {program}: clone into a folder that every user can read")
-    system = f"/usr/bin/python3.{sys.version_info.minor}"
-    if make_readable(os.__file__):
-        return [sys.executable, "-m", "trunkline"], {}
-    if not Path(system).exists():
-        pytest.skip("there is no Python that every user can read")
+    python = str(Path(sys.executable).resolve())  # its links may lead through a home folder
+    if not make_readable(python):
+        pytest.skip(f"the user nobody cannot read {python}")
     packages = os.pathsep.join([str(Path(program).parents[1]), sysconfig.get_path("purelib")])
-    return [system, "-m", "trunkline"], {"PYTHONPATH": packages}
+    return [python, "-m", "trunkline"], {"PYTHONPATH": packages}
 
 
 def rights(pid: int) -> dict[str, str]:

@@ -13,6 +13,7 @@ from pathlib import Path
 from types import MappingProxyType
 from typing import Any
 
+from tests.support.process_end import end_of
 from tests.support.processes import Node, environment
 from tests.support.waiting import TIMEOUT, eventually
 
@@ -84,7 +85,7 @@ def _logged_pid(message: str) -> int:
 def _wait_for(pid: int) -> int:
     """Waits until a process that is not a child has ended; its exit code is unavailable."""
     with suppress(ProcessLookupError):
-        descriptor = os.pidfd_open(pid)
+        descriptor = end_of(pid)
         try:
             assert select.select([descriptor], [], [], TIMEOUT)[0], f"process {pid} does not end"
         finally:
