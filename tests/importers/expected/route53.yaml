@@ -140,10 +140,12 @@ access_domains:
   all_down: as_if_up
   fail_over_alone: false
   pools: [192.0.2.3-ab3a7f16, 198.51.100.3-b2eed7de]
+  sequence_mode: preemptive
 - name: api.example.com
   enabled: true
   policy: sequence
   pools: ['192.0.2.4, 198.51.100.4-f010358b']
+  sequence_mode: preemptive
 - name: many.example.com
   enabled: true
   policy: sequence
@@ -151,6 +153,7 @@ access_domains:
   all_down: as_if_up
   fail_over_alone: false
   pools: ['192.0.2.6, 192.0.2.7-ac9134a1']
+  sequence_mode: preemptive
 - name: near.example.com
   enabled: true
   policy: proximity
@@ -163,6 +166,7 @@ access_domains:
   all_down: as_if_up
   fail_over_alone: false
   pools: [192.0.2.3-ab3a7f16, 198.51.100.3-b2eed7de]
+  sequence_mode: preemptive
 - name: office.example.com
   enabled: true
   policy: source_nearest
@@ -175,6 +179,7 @@ access_domains:
   enabled: true
   policy: sequence
   pools: [dualstack.web-1.us-east-1.elb.amazonaws.com IPv4-dc367a4b]
+  sequence_mode: preemptive
 
 lines:
 - name: head-office-7bb6dd48
