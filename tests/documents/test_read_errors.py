@@ -103,7 +103,7 @@ CASES = [
     ("access_domains:\n - {name: a.com, ttl: 86401}\n", "gtm.yaml:2", "ttl", "86400 or less", ""),
     ("access_domains:\n - {name: a.com, type: MX}\n", "gtm.yaml:2", "type", "should be 'A', 'AAAA' or 'CNAME'", ""),
     ("access_domains:\n - {name: a.com, policy: weigth}\n", "gtm.yaml:2", "policy", "did you mean weight?", ""),
-    ("access_domains:\n - {name: a.com, sequence_mode: lazy}\n", "gtm.yaml:2", "sequence_mode", "'preemptive' or", ""),
+    ("access_domains:\n - {name: a.com, sequence_mode: lazy}\n", "gtm.yaml:2", "sequence_mode", "'preemptive', ", ""),
     ("access_domains:\n - {name: a.com, all_down: pray}\n", "gtm.yaml:2", "all_down", "'all_addresses', 'last", ""),
     ("access_domains:\n - {name: a.com, all_down: records}\n", "gtm.yaml:2", "", "needs at least one entry", ""),
     ("access_domains:\n - {name: a.com, all_down_records: [192.0.2.1, 192.0.2.1]}\n", "gtm.yaml:2", "", "twice", ""),
