@@ -85,6 +85,13 @@ class Scene:
         """Whether anything is written at or below the name."""
         return any(is_within(written, name) for written, _ in self.written)
 
+    def has_non_preemptive_list(self, name: str, type_: str) -> bool:
+        """Whether the access domain is such a list, or has such a pool."""
+        domains = [one for one in self._enabled("access_domains") if (one["name"], one["type"]) == (name, type_)]
+        used = {member["pool"] for domain in domains for member in domain["pools"]}
+        pools = [pool for pool in self._enabled("pools") if pool["name"] in used]
+        return any(one["policy"] == "sequence" and one["sequence_mode"] != "preemptive" for one in domains + pools)
+
     def has_zone(self, name: str) -> bool:
         return any(zone["name"] == name for zone in self.documents["zones"])
 
