@@ -70,7 +70,7 @@ def answer(node, name):
 @pytest.mark.parametrize("server", SERVERS)
 def test_a_scenario_keeps_a_healthy_server_and_leaves_one_that_refuses(server, node, tmp_path):
     start, port, error = SERVERS[server]
-    name = "service.example.com"
+    name = f"{server.lower()}.example.com"  # a standby stays active even if its name is deleted and made again
     timing = {"interval": 2, "timeout": 2, "retry_interval": 0.2}
     with node.client() as client, ExitStack() as running:
         refuse = running.enter_context(start(PRIMARY, tmp_path))
