@@ -128,7 +128,7 @@ TEXTS = {
     "percentage of lost packets at which the check fails": "丢包率达到该百分比时，检查失败",
     "Opens a TCP connection, with or without TLS. It can send a request, check the reply, and say goodbye.": "建立 TCP 连接，可以使用 TLS。还可以发送请求、检查回复，并在结束时发送告别消息。",
     "use TLS from the start of the connection": "连接建立后立即使用 TLS",
-    "sent as soon as the connection is open: text, or `hex: 00 ff`; viewers do not see a text that contains credentials": "连接建立后立即发送的内容：文本，或 `hex: 00 ff`；含有凭据的文本对 viewer 角色隐藏",
+    "sent as soon as the connection is open: text, or `hex: 00 ff`; viewers do not see a text that contains credentials. `hex:` alone only connects, also on the usual ports of mail servers and databases": "连接建立后立即发送的内容：文本，或 `hex: 00 ff`；含有凭据的文本对 viewer 角色隐藏。只写 `hex:` 表示只建立连接，在邮件服务器和数据库的常用端口上也是如此",
     "how the reply or greeting must begin: text, or `hex:`": "回复或欢迎消息须以此开头：文本，或 `hex:`",
     "sent after a good or bad reply, to end the conversation: text, or `hex:`": "收到回复后（无论是否符合期望）发送，用来结束会话：文本，或 `hex:`",
     "Sends one datagram, and compares the beginning of the reply.": "发送一个数据报，并比较回复的开头。",
