@@ -334,7 +334,9 @@ def sections_of(
     `with_modes` states the mode of each sequence all the same, as databases need it.
     """
     from trunkline.documents.access_domain import AccessDomain  # slow to import
+    from trunkline.policies import policies_with
 
+    with_active_member = policies_with("keeps_active")
     sections: dict[str, list[Json]] = {section: [] for section in SECTION_OF.values()}
     fields_of = methodcaller("without_defaults" if short else "for_any_release")
     body_of_settings = cache(fields_of)  # many access domains share their settings
@@ -356,7 +358,7 @@ def sections_of(
             body = fields_of(document)
             if body.get("alert_groups", ()) is None:  # a node of the previous release refuses null
                 del body["alert_groups"]
-        if body.get("policy") == "sequence":
+        if body.get("policy") in with_active_member:
             has_chosen_mode = "sequence_mode" in document.model_fields_set and not short
             if with_modes or has_chosen_mode:
                 body.setdefault("sequence_mode", "preemptive")

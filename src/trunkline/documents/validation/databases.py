@@ -10,13 +10,14 @@ from trunkline.documents.document import Document
 from trunkline.documents.monitors.known_ports import DATABASE_PORTS
 from trunkline.documents.pool import Pool
 from trunkline.errors import Problem
+from trunkline.policies import find_policy
 from trunkline.reasons.reason import Reason
 
 
 def missing_modes(sent: Iterable[Document], config: Config) -> Iterator[Problem]:
     """The problems of objects as a user has written them. `config` is valid, and has them."""
     for owner in sent:
-        if not (isinstance(owner, Owner) and owner.policy == "sequence"):
+        if not (isinstance(owner, Owner) and find_policy(owner.policy).keeps_active):
             continue
         if "sequence_mode" in owner.model_fields_set or len(member_names(owner)) < 2:
             continue
