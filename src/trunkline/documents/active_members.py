@@ -92,6 +92,11 @@ def remaining_addresses(pool: Pool, config: Config) -> Sequence[AddressReference
     return [ref for ref in pool.addresses if ref.address not in left] if left else pool.addresses
 
 
+def can_serve(pool: Pool, config: Config) -> bool:
+    """Whether the pool has anything to answer with, if health is ignored."""
+    return pool.enabled and any(config.addresses[ref.address].enabled for ref in remaining_addresses(pool, config))
+
+
 def moved_to(member: str, owner: Owner, former: ActiveMember | None) -> ActiveMember:
     """The object that makes a member the active one, in place of the `former` object."""
     name = list_name(owner.kind, owner.key)

@@ -13,6 +13,7 @@ from functools import cached_property
 
 from trunkline.documents.access_domain import AccessDomain, SharedSettings, SteeringSettings
 from trunkline.documents.active_members import (
+    can_serve,
     is_non_preemptive,
     left_members,
     remaining_addresses,
@@ -333,8 +334,3 @@ class DomainStatuses(Mapping[str, Status]):
         others = (domain.settings for key, domain in self._domains.items() if key not in self._exceptions)
         for settings, count in Counter(others).items():
             yield domain_status(settings, self._config, self._pools), count
-
-
-def can_serve(pool: Pool, config: Config) -> bool:
-    """Whether the pool has anything to answer with, if health is ignored."""
-    return pool.enabled and any(config.addresses[ref.address].enabled for ref in remaining_addresses(pool, config))

@@ -13,12 +13,12 @@ from operator import attrgetter
 from typing import Literal
 
 from trunkline.documents.access_domain import AccessDomain, SharedSettings
-from trunkline.documents.active_members import Owner, active_member, remaining_addresses, remaining_pools
+from trunkline.documents.active_members import Owner, active_member, can_serve, remaining_addresses, remaining_pools
 from trunkline.documents.config import Config
 from trunkline.documents.node_documents import LineOrder, list_name
 from trunkline.documents.pool import Pool
 from trunkline.documents.reference import Share
-from trunkline.health.availability import Availability, can_serve
+from trunkline.health.availability import Availability
 from trunkline.health.status import Status
 from trunkline.lines.catalogue import DEFAULT, ancestors, canonical
 from trunkline.policies import find_policy

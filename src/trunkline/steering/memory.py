@@ -10,16 +10,13 @@ from __future__ import annotations
 from collections.abc import Collection, Hashable, Iterable, Iterator, Mapping, Sequence
 from functools import cache
 from itertools import pairwise
-from typing import NamedTuple
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.active_members import (
     Owner,
     active_member,
     active_position,
-    addresses_of_member,
     is_manual,
-    is_non_preemptive,
     left_members,
     manual_lists_by_service,
     member_names,
@@ -29,27 +26,23 @@ from trunkline.documents.active_members import (
 from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
 from trunkline.documents.node_documents import ActiveMember, LastGood, list_name
-from trunkline.documents.pool import Address, Pool
-from trunkline.health.availability import Availability, can_serve
+from trunkline.documents.pool import Pool
+from trunkline.documents.twin_lists import (
+    Machine,
+    have_same_servers,
+    keeps_active,
+    listed_servers,
+    moving_with,
+    other_version,
+    servers_by_member,
+    twins_of,
+)
+from trunkline.health.availability import Availability
 from trunkline.policies.policy import Member
 from trunkline.steering.candidates import address_members, available_members, pool_members
 
-_OTHER_TYPE = {"A": "AAAA", "AAAA": "A"}
-
 _Users = dict[tuple[str, str | None], AccessDomain]
 """One access domain for each active member and team."""
-
-
-class _Machine(NamedTuple):
-    """A server as the owner of an address knows it: by its label if it `is_named`, or else by its endpoint."""
-
-    name: str
-    is_named: bool
-
-
-def _machine_of(address: Address, config: Config) -> _Machine:
-    label = config.servers.own_label_of(address)
-    return _Machine(label or address.endpoint, is_named=bool(label))
 
 
 def documents_to_store(
@@ -124,7 +117,7 @@ def _move_partners(lists: Iterable[Owner], wanted: dict[Key, Document], config: 
         if not position:
             continue
         for twin in filter(is_manual, moving_with(owner, config)[1:]):
-            move(twin, _listed_servers(twin, config).index(_listed_servers(owner, config)[position]))
+            move(twin, listed_servers(twin, config).index(listed_servers(owner, config)[position]))
         service = service_of(owner, config)
         if (service, position) not in followed:  # thousands of names may share it
             followed.add((service, position))
@@ -149,7 +142,7 @@ def active_by_pools(config: Config) -> dict[tuple[str, ...], _Users]:
     by_pools: dict[tuple[str, ...], _Users] = {}
     for name, active in sorted(config.active_members.items()):
         domain = config.access_domains.get(name.partition(" ")[2])
-        if domain and _keeps_active(domain) and active.member in member_names(domain):
+        if domain and keeps_active(domain) and active.member in member_names(domain):
             by_pools.setdefault(member_names(domain), {}).setdefault((active.member, config.team_of(domain)), domain)
     return by_pools
 
@@ -170,7 +163,7 @@ def lists_apart(config: Config) -> list[tuple[Owner, Owner]]:
     Unless names of servers pair them, positions count."""
     keys = (name.partition(" ") for name in sorted(config.active_members))
     owners = (config.documents.get((kind, key)) for kind, _, key in keys)
-    pairs = ((owner, twin) for owner in owners if isinstance(owner, Owner) for twin in _twins(owner, config))
+    pairs = ((owner, twin) for owner in owners if isinstance(owner, Owner) for twin in twins_of(owner, config))
     apart = [(owner, twin) for owner, twin in pairs if owner.key < twin.key and _are_apart(owner, twin, config)]
     for users in active_by_pools(config).values():
         by_member = {member: domain for (member, _), domain in users.items()}
@@ -180,23 +173,23 @@ def lists_apart(config: Config) -> list[tuple[Owner, Owner]]:
 
 def untied_pools(domain: AccessDomain, config: Config) -> Iterator[tuple[Pool, Owner]]:
     """The pools of an access domain, each with a twin that would move together with it if both had one owner."""
-    for pool in filter(_keeps_active, config.pools_of([domain])):
+    for pool in filter(keeps_active, config.pools_of([domain])):
         tied = moving_with(pool, config)
-        twins = (twin for twin in _twins(pool, config) if twin not in tied)
-        yield from ((pool, twin) for twin in twins if _have_same_servers(pool, twin, config))
+        twins = (twin for twin in twins_of(pool, config) if twin not in tied)
+        yield from ((pool, twin) for twin in twins if have_same_servers(pool, twin, config))
 
 
 def lists_with_other_servers(domain: AccessDomain, config: Config) -> Iterator[tuple[Owner, Owner]]:
     """The lists of an access domain, each with a twin that would move together with it if both had the same servers."""
     for owner in _lists([domain], config):
-        is_named = any(server.is_named for servers in _servers_by_member(owner, config).values() for server in servers)
-        twins = _twins(owner, config) if is_named else ()
-        yield from ((owner, twin) for twin in twins if not _have_same_servers(owner, twin, config))
+        is_named = any(server.is_named for servers in servers_by_member(owner, config).values() for server in servers)
+        twins = twins_of(owner, config) if is_named else ()
+        yield from ((owner, twin) for twin in twins if not have_same_servers(owner, twin, config))
 
 
 def _are_apart(owner: Owner, twin: Owner, config: Config) -> bool:
-    ours = _servers_by_member(owner, config)
-    theirs = _servers_by_member(twin, config)
+    ours = servers_by_member(owner, config)
+    theirs = servers_by_member(twin, config)
     active = active_member(owner, config) or ""
     other = active_member(twin, config) or ""
     if active not in ours or other not in theirs:
@@ -211,74 +204,7 @@ def _lists(domains: Collection[AccessDomain], config: Config) -> Iterator[Owner]
     """The lists of these access domains and their pools that need a stored active member."""
     distinct_settings = dict.fromkeys(domain.settings for domain in domains)
     used_pools = dict.fromkeys(ref.pool for settings in distinct_settings for ref in settings.pools)
-    return filter(_keeps_active, (*domains, *(config.pools[name] for name in used_pools)))
-
-
-def _keeps_active(owner: Owner) -> bool:
-    return owner.enabled and is_non_preemptive(owner)
-
-
-def other_version(domain: AccessDomain, config: Config) -> AccessDomain | None:
-    """The enabled access domain of the same name for the other IP version."""
-    other = config.access_domains.get(f"{domain.name}/{_OTHER_TYPE.get(domain.type)}")
-    return other if other and other.enabled else None
-
-
-def _twins(owner: Owner, config: Config, *, of_one_team: bool = False) -> Iterator[Owner]:
-    """The non-preemptive lists with which the same names answer for the other IP version. The twin of a pool is at the
-    same position in its access domain. With `of_one_team`, both lists and the name must have the same team, or none."""
-    team = config.team_of(owner)
-
-    def counts(other: Owner) -> bool:
-        return other.enabled and (not of_one_team or config.team_of(other) == team)
-
-    keys = config.domains_of_pool.get(owner.name, ()) if isinstance(owner, Pool) else [owner.key]
-    twins: dict[str, Owner] = {}
-    for domain in map(config.access_domains.__getitem__, keys):
-        other = other_version(domain, config)
-        if other and counts(domain):
-            pairs = zip(domain.pools, other.pools, strict=False)
-            pools = {theirs.pool: config.pools[theirs.pool] for ours, theirs in pairs if ours.pool == owner.name}
-            twins |= pools if isinstance(owner, Pool) else {other.key: other}
-    return filter(_keeps_active, filter(counts, twins.values()))
-
-
-def moving_with(owner: Owner, config: Config) -> Sequence[Owner]:
-    """The list, and all that are tied to it. A pool can have another twin in each name that uses it."""
-    lists = [owner]
-    seen = {owner.key}
-    for known in lists:
-        for twin in _twins(known, config, of_one_team=True):
-            if twin.key not in seen and _have_same_servers(owner, twin, config):
-                lists.append(twin)
-            seen.add(twin.key)
-    return lists
-
-
-def _have_same_servers(owner: Owner, twin: Owner, config: Config) -> bool:
-    """With manual_failback, disabled members count too, so that disabling an address does not part two lists."""
-    if is_manual(owner) or is_manual(twin):
-        ours, theirs = (set(_listed_servers(each, config)) for each in (owner, twin))
-    else:
-        ours, theirs = (set(_servers_by_member(each, config).values()) for each in (owner, twin))
-    is_named = any(server.is_named for servers in ours for server in servers)
-    return is_named and ours == theirs
-
-
-def _listed_servers(owner: Owner, config: Config) -> list[frozenset[_Machine]]:
-    """The servers of each member, also of a disabled one."""
-    members = (addresses_of_member(member, owner, config) for member in member_names(owner))
-    return [frozenset(_machine_of(config.addresses[name], config) for name in names) for names in members]
-
-
-def _servers_by_member(owner: Owner, config: Config) -> dict[str, frozenset[_Machine]]:
-    """The enabled members in their order, each with its servers."""
-    if isinstance(owner, Pool):
-        addresses = (config.addresses[name] for _, name in sorted((ref.serial, ref.address) for ref in owner.addresses))
-        return {address.name: frozenset({_machine_of(address, config)}) for address in addresses if address.enabled}
-    pools = (config.pools[name] for _, name in sorted((ref.serial, ref.pool) for ref in owner.pools))
-    usable = (pool for pool in pools if can_serve(pool, config))
-    return {pool.name: frozenset().union(*_servers_by_member(pool, config).values()) for pool in usable}
+    return filter(keeps_active, (*domains, *(config.pools[name] for name in used_pools)))
 
 
 def _next_for_all(lists: Sequence[Owner], config: Config, availability: Availability) -> dict[str, str]:
@@ -289,9 +215,9 @@ def _next_for_all(lists: Sequence[Owner], config: Config, availability: Availabi
     available = []
     active = set()
     for owner in lists:
-        servers = _servers_by_member(owner, config)
+        servers = servers_by_member(owner, config)
         current = active_member(owner, config) or ""
-        members: dict[frozenset[_Machine], str] = {}
+        members: dict[frozenset[Machine], str] = {}
         for name in available_members(owner, config, availability.anywhere):
             if name == current or servers[name] not in members:
                 members[servers[name]] = name
@@ -314,7 +240,7 @@ def _next_active(owner: Owner, config: Config, availability: Availability) -> di
     manual_failback has a result: the member that clients get meanwhile."""
     members = available_members(owner, config, availability.anywhere)
     if not members and is_manual(owner):
-        members = [name for name in _servers_by_member(owner, config) if name not in left_members(owner, config)]
+        members = [name for name in servers_by_member(owner, config) if name not in left_members(owner, config)]
     current = active_member(owner, config) or ""
     return {owner.key: current if current in members else members[0]} if members else {}
 

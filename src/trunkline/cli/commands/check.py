@@ -17,12 +17,12 @@ from trunkline.documents.reading.long_texts import texts_too_long
 from trunkline.documents.reading.secrecy import HIDDEN
 from trunkline.documents.validation.check import check, refused_names
 from trunkline.documents.validation.databases import missing_modes
+from trunkline.documents.validation.single_writer import second_writers
 from trunkline.documents.validation.warn import warn
 from trunkline.documents.zones.secondary_zone import has_only_settings
 from trunkline.errors import DocumentError, Problem
 from trunkline.reasons.reason import Reason
 from trunkline.runtime.memory import gc_paused
-from trunkline.steering.single_writer import second_writers
 
 
 @gc_paused()

@@ -25,11 +25,11 @@ from trunkline.documents.active_members import (
 from trunkline.documents.config import Config
 from trunkline.documents.node_documents import list_name
 from trunkline.documents.pool import Pool
+from trunkline.documents.twin_lists import moving_with
 from trunkline.errors import DocumentError, NotFound, Problem
 from trunkline.health.availability import Availability, pool_status
 from trunkline.reasons.reason import Reason
 from trunkline.steering.following import marks_of_addresses
-from trunkline.steering.memory import moving_with
 
 
 def fail_back(name: str, to: str | None, availability: Availability, caller: Principal) -> ConfigChange:

@@ -11,8 +11,9 @@ from dataclasses import dataclass
 from functools import lru_cache
 
 from trunkline.documents.access_domain import AccessDomain
+from trunkline.documents.active_members import can_serve
 from trunkline.documents.config import Config
-from trunkline.health.availability import NO_ENABLED_ADDRESS, Availability, can_serve, domain_status
+from trunkline.health.availability import NO_ENABLED_ADDRESS, Availability, domain_status
 from trunkline.health.status import DISABLED, Health, Status
 from trunkline.impact.changes.dead_ends import causes, find_dead_ends
 from trunkline.impact.problems.effects import (

@@ -7,8 +7,9 @@ from dataclasses import dataclass, field
 from itertools import chain
 
 from trunkline.documents.access_domain import AccessDomain
+from trunkline.documents.active_members import can_serve
 from trunkline.documents.config import Config, Key
-from trunkline.health.availability import Availability, can_serve, missed_pools, pool_status
+from trunkline.health.availability import Availability, missed_pools, pool_status
 from trunkline.health.status import Health, Status
 from trunkline.impact.changes.dead_ends import DeadEnds
 from trunkline.impact.problems.effects import keys_by_choices, widest_lines

@@ -10,11 +10,11 @@ from trunkline.documents.config import Config, Key
 from trunkline.documents.monitors.known_ports import DATABASE_PORTS
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.pool import Address, Pool
+from trunkline.documents.twin_lists import moving_with, other_version
 from trunkline.documents.validation.databases import checked_ports
 from trunkline.errors import Problem
 from trunkline.policies import find_policy, policies_with
 from trunkline.reasons.reason import Reason
-from trunkline.steering.memory import moving_with, other_version
 
 _KINDS = (Monitor.kind, Address.kind, Pool.kind, AccessDomain.kind)
 
