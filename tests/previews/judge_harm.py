@@ -69,7 +69,7 @@ def _suffers(key: str, effect: str, before: Scene, after: Scene) -> bool:
             "no_answer": old and not new,
             "no_server": had_server and not new - dead - after.taken_out,
             "dead_server": (new & dead) - old or (old - dead and new <= dead),
-            "other_member": new - old and before.has_non_preemptive_list(name, type_),
+            "other_member": new and new != old and before.has_non_preemptive_list(name, type_),
         }
         if effects.get(effect):
             return True

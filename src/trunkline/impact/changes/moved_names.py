@@ -31,7 +31,7 @@ def moved_keys(transition: Transition) -> Iterator[str]:
             continue
         domain = before.config.access_domains[key]
         if not new:  # the records of the zone answer, and these usually have the primary
-            if any(active_position(owner, before.config) for owner in lists_of(domain, before.config)):
+            if _has_standby(domain, _answered(old), before.config):
                 yield key
             continue
         if (id(old), id(new)) not in judged:
@@ -50,6 +50,13 @@ def is_edit(transition: Transition) -> bool:
 def _answered(choices: Choices) -> set[str]:
     pools = (pool for choice in distinct_choices(choices) for pool in choice.pools)
     return {address.name for pool in pools for address in pool.addresses if address.name}
+
+
+def _has_standby(domain: AccessDomain, answered: Set[str], config: Config) -> bool:
+    """Whether clients get an active member that is not the first of its list."""
+    on_standby = (owner for owner in lists_of(domain, config) if active_position(owner, config))
+    members = (addresses_of_member(active_member(owner, config) or "", owner, config) for owner in on_standby)
+    return not all(map(answered.isdisjoint, members))
 
 
 def _has_moved(domain: AccessDomain, old: Set[str], before: Config, new: Set[str], after: Config) -> bool:
