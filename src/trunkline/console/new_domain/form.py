@@ -118,7 +118,8 @@ class NewDomainForm:
 
     async def _update_after_pause(self) -> None:
         await asyncio.sleep(PREVIEW_DELAY)
-        if not self._creating.locked():
+        is_shown = self._input_count in self._shown  # input during a pause asks for another update
+        if not (is_shown or self._creating.locked()):
             await self._preview()
 
     async def _accepted_draft(self) -> Draft:
