@@ -300,7 +300,9 @@ def test_an_address_without_a_capacity_is_written_as_earlier_versions_read_it() 
 async def test_queries_are_sampled_only_while_a_name_is_disabled_and_show_that_it_is_missed(tmp_path: Path) -> None:
     async with serving(tmp_path, *BY_CARRIER, given.domain("off.example.com", ["Global"])) as clients:
         node = clients.node
-        await clients.harness.put(given.domain("off.example.com", ["Global"], enabled=False))
+        disabled = given.domain("off.example.com", ["Global"], enabled=False)
+        # With the time of the first write, the history would show a name that was never enabled.
+        await clients.harness.store.write([edit_of(disabled)], by="a test", why="", at=time.time())
         await wait_until(lambda: node.engine.default_sampling)
 
         def is_reported() -> bool:
