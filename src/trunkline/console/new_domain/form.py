@@ -64,8 +64,8 @@ class NewDomainForm:
         self._shows_errors = False  # errors appear only after an attempt to create
         self._creating = asyncio.Lock()
         self._input_count = 0
-        self._shown: dict[int, Draft] = {}
-        """The draft of the last preview, by the `_input_count` for which it was made."""
+        self._shown: Draft | None = None
+        """The draft of the preview, until the next input."""
         self._refresh = RefreshTask(self._update_after_pause)
         with panel(t("Scenario")), named(ui.element("div"), t("Scenario")).classes("presets").props("role=group"):
             self._buttons = {code: self._draw_scenario(code) for code in TEXTS}
@@ -109,6 +109,7 @@ class NewDomainForm:
 
     def _show_applicable(self) -> None:
         self._input_count += 1
+        self._shown = None
         self._own_pools.values["type"] = self._names.type.value
         needs_check = self._own_pools.unmonitored_addresses() if self._scenario == EMPTY else not self._keeps_check
         self._check.box.set_visibility(bool(needs_check))
@@ -118,8 +119,7 @@ class NewDomainForm:
 
     async def _update_after_pause(self) -> None:
         await asyncio.sleep(PREVIEW_DELAY)
-        is_shown = self._input_count in self._shown  # input during a pause asks for another update
-        if not (is_shown or self._creating.locked()):
+        if not (self._shown or self._creating.locked()):  # input during a pause asks for another update
             await self._preview()
 
     async def _accepted_draft(self) -> Draft:
@@ -172,9 +172,10 @@ class NewDomainForm:
                 self._show_error(error)
             return None
         self._clear_errors()
-        self._shown = {input_count: draft}
-        with self._summary.clear():
-            self._draw_summary(draft, draft.applied_to(state))
+        if input_count == self._input_count:  # otherwise the draft may have only a part of the input
+            self._shown = draft
+            with self._summary.clear():
+                self._draw_summary(draft, draft.applied_to(state))
         return draft
 
     def _clear_errors(self) -> None:
@@ -229,7 +230,7 @@ class NewDomainForm:
             self._shows_errors = True
             if self._scenario == EMPTY and not await self._own_pools.controls.finish():
                 return
-            shown = self._shown.get(self._input_count)
+            shown = self._shown
             draft = await self._preview()
             if draft and shown and draft != shown:
                 text = self._t("The preview has changed in the meantime. Check it, and press Create again.")
