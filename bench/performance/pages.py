@@ -26,6 +26,9 @@ SECTIONS = {
 }
 """The file in which each template replaces the section with the same heading."""
 
+README_ROWS = ("off", "path", "half-loss", "deployment", "calm")
+"""The rows of outages in the README's table, which has them with `--within 30s`."""
+
 PROMISED_SECONDS = 14
 """The part of `--within 30s` in which the node must change its answer."""
 
@@ -86,8 +89,9 @@ def _variables(runs: Mapping[str, Run]) -> dict[str, Any]:
     outages = Outages(load_runs(OUTAGES_FILE))
     variables["outages"] = outages
     variables["machine"] = runs["compare"].machine
-    variables["other_machines"] = sorted({*outages.machines} - {runs["compare"].machine})
-    commits = outages.commits | {run.versions["commit"] for run in runs.values()}
+    variables["machines"] = sorted({*outages.machines, *(run.machine for run in runs.values())})
+    variables["pythons"] = sorted({run.versions["python"] for run in runs.values()})
+    commits = outages.commits(README_ROWS, 30) | {runs["compare"].versions["commit"]}
     variables["commit"] = commits.pop() if len(commits) == 1 else ""
     return variables
 

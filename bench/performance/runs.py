@@ -57,7 +57,7 @@ PARTS = {
         "site-outage", "--groups 2 --names 1400 2000 --faults site carrier --runs 3", has_own_machine=True
     ),
     "sizing": Part("sizing"),
-    "compare": Part("compare", f"--no-count {MANY_ROUNDS}"),
+    "compare": Part("compare", f"--no-count {MANY_ROUNDS}", has_own_machine=True),
     "xdp": Part("xdp", f"--alone {MANY_ROUNDS}"),
     "signatures": Part("signatures"),
     "references": Part("references"),

@@ -18,7 +18,7 @@ def test_the_pages_show_the_saved_figures() -> None:
     assert outdated == [], "change the text in bench/performance/templates, and run: make performance ONLY=none"
 
 
-def test_figures_are_from_the_machine_that_the_page_names_and_the_present_commands() -> None:
+def test_figures_are_from_one_machine_and_the_present_commands() -> None:
     runs = load_runs()
     assert {name: run.command for name, run in runs.items()} == {name: part.command for name, part in PARTS.items()}
     assert len({run.machine for name, run in runs.items() if not PARTS[name].has_own_machine}) == 1
@@ -72,8 +72,8 @@ def test_a_row_keeps_its_other_seeds_only_on_the_same_commit(tmp_path: Path) -> 
     assert list(load_runs(tmp_path / "saved")["trunkline"].figures) == ["off 10 1", "off 30 2", "off 30 3"]
 
 
-@pytest.mark.parametrize(("of_outages", "origin"), [("new", "commit `new`"), ("old", "several earlier builds")])
-def test_the_pages_name_a_commit_only_if_all_runs_have_it(
+@pytest.mark.parametrize(("of_outages", "origin"), [("new", "commit `new`"), ("old", "several builds")])
+def test_the_readme_names_a_commit_only_if_all_runs_of_its_table_have_it(
     of_outages: str, origin: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def measured_on(commit: str, run: Run) -> Run:
@@ -83,8 +83,9 @@ def test_the_pages_name_a_commit_only_if_all_runs_have_it(
         save_new_run(server, measured_on(of_outages, run), tmp_path / "new")
     adopt_new_runs(tmp_path / "new", tmp_path / "saved")
     monkeypatch.setattr("performance.pages.OUTAGES_FILE", tmp_path / "saved")
-    texts = pages({name: measured_on("new", run) for name, run in load_runs().items()})
-    assert f"figures are from {origin}" in texts[SECTIONS["readme.md"]]
+    runs = load_runs()
+    texts = pages(runs | {"compare": measured_on("new", runs["compare"])})
+    assert f"table is from {origin}" in texts[SECTIONS["readme.md"]]
 
 
 @pytest.mark.parametrize(
