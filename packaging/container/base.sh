@@ -8,8 +8,9 @@ if [ -n "${BUILD_TAR:-}" ]; then # called by mmdebstrap, with the folder of the 
     python3 packaging/copy_python.py "$1"
     cd "$1"
     ln -s /opt/python/bin/python3 usr/local/bin/
-    rm -f opt/python/lib/lib{ssl,crypto}.so.3 # Debian's OpenSSL is there anyway, and scanners of images know it
-    chroot . /usr/local/bin/python3 -I -c 'import ctypes, sqlite3, ssl, zlib'
+    # Python uses Debian's libraries instead of its own: they have their licence texts, and scanners of images know them.
+    find opt/python/lib -maxdepth 1 -name 'lib*.so*' ! -name 'libpython*' -delete
+    chroot . /usr/local/bin/python3 -I -c 'import bz2, ctypes, decimal, lzma, pyexpat, sqlite3, ssl, zlib'
     rm -rf usr/share/{locale,man,info}
     find usr/share/doc -type f ! -name copyright -delete
     tar --create --file "$BUILD_TAR" --exclude var/lib/apt --exclude var/cache bin lib* sbin etc opt usr var
@@ -22,7 +23,6 @@ if [ -n "${BUILD_TAR:-}" ]; then # called by mmdebstrap, with the folder of the 
 fi
 
 mkdir -p "$2"
-# The last three are for a Python that does not bring these libraries.
 packages=ca-certificates,netbase,libstdc++6,binutils,libexpat1,libffi8,libsqlite3-0
 BUILD_TAR=$2/build.tar mmdebstrap --quiet --variant=essential --include="$packages" \
     --dpkgopt=force-unsafe-io --customize-hook="$PWD/packaging/container/base.sh" "$1" "$2/run.tar"

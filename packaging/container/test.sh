@@ -5,7 +5,7 @@
 # Needs root, and podman and runc from Debian.
 set -euo pipefail
 archive=$1
-megabytes=260
+megabytes=250
 folder=$(mktemp --directory)
 podman=(podman --root "$folder/storage" --runroot "$folder/run" --storage-driver vfs --cgroup-manager cgroupfs --runtime runc)
 container=
