@@ -154,6 +154,51 @@ def test_the_machine_stays_when_the_list_gets_another_name_or_level(level, mode)
     assert scene.machines() == "b"
 
 
+def record_to(machine, name="db"):
+    return given.records(name, "A", IPS[machine])
+
+
+def steered_to(machine, name):
+    return [given.pool("other", [machine]), given.domain(name, ["other"])]
+
+
+ALIAS_TO_PG = given.records("db", "CNAME", "pg")
+SUCCESSORS = {
+    "a record": lambda machine: [given.zone("example.com", record_to(machine))],
+    "a wildcard record": lambda machine: [given.zone("example.com", record_to(machine, "*"))],
+    "a steered wildcard": lambda machine: steered_to(machine, "*.example.com"),
+    "a CNAME to a record": lambda machine: [given.zone("example.com", ALIAS_TO_PG, record_to(machine, "pg"))],
+    "a CNAME to a steered name": lambda machine: [
+        given.zone("example.com", ALIAS_TO_PG),
+        *steered_to(machine, "pg.example.com"),
+    ],
+}
+
+
+@pytest.mark.parametrize("successor", SUCCESSORS.values(), ids=SUCCESSORS)
+@pytest.mark.parametrize(
+    ("down", "machine", "harm"),
+    [("a", "b", []), ("a", "a", ["other_member"]), ("", "a", []), ("", "b", ["other_member"])],
+)
+def test_deleting_a_name_is_harm_if_what_answers_then_has_another_machine(level, successor, down, machine, harm):
+    scene = Scene(given.config(lists(level)))
+    scene.fail(down)
+    scene.fail("")
+    *others, _ = lists(level)
+    documents = {(document.kind, document.key): document for document in [*others, *successor(machine)]}
+    assert scene.apply(documents.values()) == harm
+
+
+def test_deleting_one_ip_version_is_no_harm_if_the_other_gives_the_same_cname():
+    mode = MANUAL | {"sequence_mode": "non_preemptive"}
+    standby = [given.address("b", "standby.example.net"), given.pool("b", ["b"], type="domain")]
+    *others, _, _ = lists("pools", "a b")
+    kept = [*(document for document in others if document.key != "b"), *standby, given.domain(NAME, ["b"], type="AAAA")]
+    scene = Scene(given.config([*kept, given.domain(NAME, ["a", "b"], **mode)]))
+    scene.fail("a")
+    assert scene.apply(kept) == []
+
+
 def test_it_is_harm_if_the_record_of_the_zone_takes_over_from_a_standby(level):
     scene = on_standby(lists(level))
     _, *disabled = lists(level, enabled=False)

@@ -2,41 +2,40 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Set
+from collections.abc import Collection, Iterable, Iterator, Set
+
+from dns.rdata import Rdata
+from dns.rdatatype import RdataType
 
 from trunkline.documents.access_domain import AccessDomain
-from trunkline.documents.active_members import (
-    active_member,
-    active_position,
-    addresses_of_member,
-    lists_of,
-    member_names,
-)
-from trunkline.documents.config import Config
+from trunkline.documents.active_members import active_member, addresses_of_member, lists_of, member_names
+from trunkline.documents.values.dns_name import normalize_name
+from trunkline.documents.values.endpoint import endpoint_type
+from trunkline.documents.zones.alias import ALIAS
 from trunkline.impact.changes.forecast import Transition
-from trunkline.snapshot.compile import Choices
+from trunkline.snapshot.compile import Choices, Compiled
+from trunkline.snapshot.sources import Source, Sources
 from trunkline.steering.choice import distinct_choices
-from trunkline.steering.following import marks_of_addresses
+from trunkline.steering.following import Marks, marks_of_addresses
 
 
 def moved_keys(transition: Transition) -> Iterator[str]:
-    """The keys of these access domains."""
-    before = transition.before.state.compiled
-    after = transition.after.state.compiled
-    judged: dict[tuple[int, int], bool] = {}  # equal access domains share their choices
+    """The keys of these access domains. What answers in place of a deleted one counts like its new answer."""
+    old_choices = transition.before.state.compiled.choices
+    new_choices = transition.after.state.compiled.choices
+    before = _Machines(transition.before.state.compiled)
+    after = _Machines(transition.after.state.compiled)
+    judged: dict[tuple[int, int, str], bool] = {}  # equal access domains share their choices
     for key in transition.keys if before.config.active_members else ():
-        old = before.choices.get(key)
-        new = after.choices.get(key)
-        if not old or old is new:
+        old = old_choices.get(key)
+        if not old or old is new_choices.get(key):
             continue
         domain = before.config.access_domains[key]
-        if not new:  # the records of the zone answer, and these usually have the primary
-            if _has_standby(domain, _answered(old), before.config):
-                yield key
-            continue
-        if (id(old), id(new)) not in judged:
-            judged[id(old), id(new)] = _has_moved(domain, _answered(old), before.config, _answered(new), after.config)
-        if judged[id(old), id(new)]:
+        new = after.sources.of(key)
+        identity = id(old), id(new.records or new.choices), domain.type
+        if identity not in judged:
+            judged[identity] = _has_moved(domain, _answered(old), before, new, after)
+        if judged[identity]:
             yield key
 
 
@@ -47,31 +46,59 @@ def is_edit(transition: Transition) -> bool:
     return any(before.of_kind(kind) is not after.of_kind(kind) for kind in ("access_domain", "pool", "address"))
 
 
+class _Machines:
+    """Finds the machines that answers lead to in one compilation, also through hosted names."""
+
+    def __init__(self, compiled: Compiled) -> None:
+        self.config = compiled.config
+        self.sources = Sources(compiled)
+
+    def marks(self, type_: str, addresses: Collection[str], records: Iterable[Rdata] = ()) -> Marks:
+        """The marks of these addresses and records, and of all that their host names lead to."""
+        names = set(addresses)
+        endpoints = self._endpoints(addresses, records)
+        hosts: set[str] = set()
+        while new_hosts := {host for host in endpoints - hosts if endpoint_type(host) == "domain"}:
+            hosts |= new_hosts
+            for host in new_hosts:
+                source = self.sources.of(f"{host}/{type_}")
+                answered = _answered(source.choices)
+                names |= answered
+                endpoints |= self._endpoints(answered, source.records)
+        return marks_of_addresses(names, self.config) | endpoints
+
+    def _endpoints(self, addresses: Iterable[str], records: Iterable[Rdata]) -> set[str]:
+        """A referral has none."""
+        endpoints = {self.config.addresses[name].endpoint for name in addresses}
+        for record in records:
+            if record.rdtype in (RdataType.A, RdataType.AAAA):
+                endpoints.add(record.to_text())
+            elif record.rdtype in (RdataType.CNAME, ALIAS):
+                endpoints.add(normalize_name(record.to_text()))
+        return endpoints
+
+
 def _answered(choices: Choices) -> set[str]:
     pools = (pool for choice in distinct_choices(choices) for pool in choice.pools)
     return {address.name for pool in pools for address in pool.addresses if address.name}
 
 
-def _has_standby(domain: AccessDomain, answered: Set[str], config: Config) -> bool:
-    """Whether clients get an active member that is not the first of its list."""
-    on_standby = (owner for owner in lists_of(domain, config) if active_position(owner, config))
-    members = (addresses_of_member(active_member(owner, config) or "", owner, config) for owner in on_standby)
-    return not all(map(answered.isdisjoint, members))
-
-
-def _has_moved(domain: AccessDomain, old: Set[str], before: Config, new: Set[str], after: Config) -> bool:
+def _has_moved(domain: AccessDomain, old: Set[str], before: _Machines, source: Source, after: _Machines) -> bool:
     """Whether clients get another member of a list, or only addresses that have nothing in common with the active
     one. So an address that gets a new endpoint counts only if that is the endpoint of another member."""
-    old_marks = marks_of_addresses(old, before)
-    new_marks = marks_of_addresses(new, after)
-    for owner in lists_of(domain, before):
-        addresses = {member: addresses_of_member(member, owner, before) for member in member_names(owner)}
-        active = addresses.get(active_member(owner, before) or "", ())
+    new = _answered(source.choices)
+    if not (new or source.records):
+        return False
+    for owner in lists_of(domain, before.config):
+        addresses = {member: addresses_of_member(member, owner, before.config) for member in member_names(owner)}
+        active = addresses.get(active_member(owner, before.config) or "", ())
         if old.isdisjoint(active):
             continue
-        active_marks = marks_of_addresses(active, before)
-        all_marks = marks_of_addresses((name for names in addresses.values() for name in names), before)
+        old_marks = before.marks(domain.type, old)
+        new_marks = after.marks(domain.type, new, source.records)
+        active_marks = before.marks(domain.type, active)
+        all_marks = before.marks(domain.type, [name for names in addresses.values() for name in names])
         has_other_member = new_marks & (all_marks - active_marks - old_marks)
-        if has_other_member or (new and new.isdisjoint(active) and new_marks.isdisjoint(active_marks)):
+        if has_other_member or (new.isdisjoint(active) and new_marks.isdisjoint(active_marks)):
             return True
     return False
