@@ -46,7 +46,27 @@ def _loss(question: Question, before: Scene, after: Scene) -> str | None:
         return "no_server"
     if old - dead and (new <= dead or (new & dead) - old):
         return "dead_server"
+    if old != new and _is_edit(before, after) and _moves_back(question, before, after):
+        return "other_member"
     return None
+
+
+def _is_edit(before: Scene, after: Scene) -> bool:
+    """A drain or a forced state is meant to move clients."""
+    sections = "access_domains", "pools", "addresses"
+    return any(before.documents[section] != after.documents[section] for section in sections)
+
+
+def _moves_back(question: Question, before: Scene, after: Scene) -> bool:
+    """Whether a client that had the active standby of a list begins to get an earlier member. A standby that is a host
+    name stays the active member for as long as the client gets that name."""
+    old_answer = before.answers[question].data
+    new_answer = after.answers[question].data
+    old = old_answer | before.resolve(question)
+    new = new_answer | after.resolve(question)
+    standbys = before.standbys(question.name, question.type)
+    is_back = any(old & standby and (new - old) & earlier for standby, earlier in standbys)
+    return is_back and old_answer != new_answer
 
 
 def _is_in_use(question: Question, before: Scene, after: Scene) -> bool:

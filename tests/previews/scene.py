@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import dataclass
 from functools import cached_property
 from typing import NamedTuple
@@ -45,6 +46,8 @@ class Scene:
     answers: dict[Question, Answer]
     signed: dict[str, str]
     """The zones whose signatures are valid, each with the DS record for its key."""
+    active: dict[str, str]
+    """The stored active members, by list, such as "pool db-v4" or "access_domain db.example.com/A"."""
 
     @cached_property
     def records(self) -> list[tuple[str, str, str]]:
@@ -90,7 +93,28 @@ class Scene:
         domains = [one for one in self._enabled("access_domains") if (one["name"], one["type"]) == (name, type_)]
         used = {member["pool"] for domain in domains for member in domain["pools"]}
         pools = [pool for pool in self._enabled("pools") if pool["name"] in used]
-        return any(one["policy"] == "sequence" and one["sequence_mode"] != "preemptive" for one in domains + pools)
+        return any(map(_is_non_preemptive, domains + pools))
+
+    def standbys(self, name: str, type_: str) -> Iterator[tuple[set[str], set[str]]]:
+        """For each non-preemptive list of the access domain: the endpoints of its active member, and those that only
+        earlier members have."""
+        endpoints = {address["name"]: address["endpoint"] for address in self.documents["addresses"]}
+        pools = {pool["name"]: pool for pool in self.documents["pools"]}
+        for domain in self._enabled("access_domains"):
+            if (domain["name"], domain["type"]) != (name, type_):
+                continue
+            by_pool = {}
+            for pool in (pools[member["pool"]] for member in domain["pools"]):
+                by_address = {member["address"]: {endpoints[member["address"]]} for member in pool["addresses"]}
+                by_pool[pool["name"]] = set().union(*by_address.values())
+                yield from self._standby(pool, f"pool {pool['name']}", by_address)
+            yield from self._standby(domain, f"access_domain {name}/{type_}", by_pool)
+
+    def _standby(self, owner: Json, title: str, members: dict[str, set[str]]) -> Iterator[tuple[set[str], set[str]]]:
+        active = self.active.get(title)
+        if _is_non_preemptive(owner) and active in members:
+            earlier = [*members.values()][: [*members].index(active)]
+            yield members[active], set().union(*earlier) - members[active]
 
     def has_zone(self, name: str) -> bool:
         return any(zone["name"] == name for zone in self.documents["zones"])
@@ -112,6 +136,7 @@ class Scene:
                 f"{_title(pool)} {_list(pool, [members[one['address']] for one in pool['addresses']])}"
             )
         lines = ["; ".join(" ".join(record) for record in self.records), f"signed {[*self.signed]}"]
+        lines.append(f"active {self.active}")
         for domain in self.documents["access_domains"]:
             listed = _list(domain, [pools[member["pool"]] for member in domain["pools"]])
             lines.append(f"{_title(domain)} {domain['type']}: {listed}, else {domain['all_down']}")
@@ -119,6 +144,10 @@ class Scene:
 
     def _enabled(self, section: str) -> list[Json]:
         return [document for document in self.documents[section] if document["enabled"]]
+
+
+def _is_non_preemptive(owner: Json) -> bool:
+    return owner["policy"] == "sequence" and owner["sequence_mode"] != "preemptive"
 
 
 def _title(document: Json) -> str:

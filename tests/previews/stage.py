@@ -83,7 +83,8 @@ class Stage:
         }
         overrides = {name: str(override.state) for name, override in sorted(stored.overrides.items())}
         answers = self._resolver.answers(weighted_ips(documents))
-        return Scene(documents, overrides, self.dead, answers, self._resolver.signed_zones())
+        active = {name: document.member for name, document in sorted(stored.active_members.items())}
+        return Scene(documents, overrides, self.dead, answers, self._resolver.signed_zones(), active)
 
     async def _watched_step(self, loop: Loop, now: Now) -> float | None:
         self._is_busy[loop] = True

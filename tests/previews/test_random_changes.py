@@ -26,6 +26,7 @@ def test_what_a_preview_says_is_what_happens(story):
         ("answers", judge_answers, "untold answer"),
         ("zones", judge_answers, "untold answer"),
         ("harm", judge_harm, "untold no_answer"),
+        ("harm", judge_harm, "untold other_member"),
     ],
 )
 def test_the_judge_notices_what_a_preview_leaves_out(story, field, judge, complaint):
