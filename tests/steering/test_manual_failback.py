@@ -205,6 +205,18 @@ def test_it_is_harm_if_the_record_of_the_zone_takes_over_from_a_standby(level):
     assert scene.apply([given.zone("example.com", given.records("db", "A", IPS["a"])), *disabled]) == ["other_member"]
 
 
+@pytest.mark.parametrize(("members", "harm"), [("a", ["other_member"]), ("b a", [])])
+def test_it_is_harm_if_one_line_leaves_a_standby_although_other_lines_get_both_machines(members, harm):
+    mode = MANUAL | {"sequence_mode": "non_preemptive"}
+    pools = [{"pool": "db", "lines": ["mobile"]}, {"pool": "both", "lines": ["default"]}]
+    by_line = [given.pool("both", ["a", "b"]), given.domain(NAME, pools, policy="source_nearest")]
+    *others, _ = lists("addresses", "a b", mode=mode)
+    scene = Scene(given.config([*others, *by_line]))
+    scene.fail("a")
+    scene.fail("")
+    assert scene.write(apply([given.pool("db", members.split(), **mode)])) == harm
+
+
 def test_another_name_for_the_same_service_begins_and_returns_with_the_first(level):
     scene = on_standby(lists(level))
     scene.write(apply(list(lists(level, "x=a y=b z=c", name="pg.example.com", prefix="pg-"))))

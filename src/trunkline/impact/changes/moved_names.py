@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator, Set
+from collections.abc import Collection, Iterable, Iterator
 
 from dns.rdata import Rdata
 from dns.rdatatype import RdataType
@@ -13,9 +13,11 @@ from trunkline.documents.values.dns_name import normalize_name
 from trunkline.documents.values.endpoint import endpoint_type
 from trunkline.documents.zones.alias import ALIAS
 from trunkline.impact.changes.forecast import Transition
-from trunkline.snapshot.compile import Choices, Compiled
+from trunkline.snapshot.compile import Choices, Compiler
 from trunkline.snapshot.sources import Source, Sources
-from trunkline.steering.choice import distinct_choices
+from trunkline.snapshot.state import EngineState
+from trunkline.snapshot.views import values_for
+from trunkline.steering.choice import Choice, distinct_choices
 from trunkline.steering.following import Marks, marks_of_addresses
 
 
@@ -23,8 +25,8 @@ def moved_keys(transition: Transition) -> Iterator[str]:
     """The keys of these access domains. What answers in place of a deleted one counts like its new answer."""
     old_choices = transition.before.state.compiled.choices
     new_choices = transition.after.state.compiled.choices
-    before = _Machines(transition.before.state.compiled)
-    after = _Machines(transition.after.state.compiled)
+    before = _Machines(transition.before.state)
+    after = _Machines(transition.after.state)
     judged: dict[tuple[int, int, str], bool] = {}  # equal access domains share their choices
     for key in transition.keys if before.config.active_members else ():
         old = old_choices.get(key)
@@ -34,7 +36,7 @@ def moved_keys(transition: Transition) -> Iterator[str]:
         new = after.sources.of(key)
         identity = id(old), id(new.records or new.choices), domain.type
         if identity not in judged:
-            judged[identity] = _has_moved(domain, _answered(old), before, new, after)
+            judged[identity] = _has_moved(domain, old, before, new, after)
         if judged[identity]:
             yield key
 
@@ -47,11 +49,12 @@ def is_edit(transition: Transition) -> bool:
 
 
 class _Machines:
-    """Finds the machines that answers lead to in one compilation, also through hosted names."""
+    """Finds the machines that answers lead to in one state, also through hosted names."""
 
-    def __init__(self, compiled: Compiled) -> None:
-        self.config = compiled.config
-        self.sources = Sources(compiled)
+    def __init__(self, state: EngineState) -> None:
+        self.config = state.compiled.config
+        self.compiler = state.compiler
+        self.sources = Sources(state.compiled)
 
     def marks(self, type_: str, addresses: Collection[str], records: Iterable[Rdata] = ()) -> Marks:
         """The marks of these addresses and records, and of all that their host names lead to."""
@@ -62,7 +65,7 @@ class _Machines:
             hosts |= new_hosts
             for host in new_hosts:
                 source = self.sources.of(f"{host}/{type_}")
-                answered = _answered(source.choices)
+                answered = _answered(distinct_choices(source.choices))
                 names |= answered
                 endpoints |= self._endpoints(answered, source.records)
         return marks_of_addresses(names, self.config) | endpoints
@@ -78,15 +81,16 @@ class _Machines:
         return endpoints
 
 
-def _answered(choices: Choices) -> set[str]:
-    pools = (pool for choice in distinct_choices(choices) for pool in choice.pools)
-    return {address.name for pool in pools for address in pool.addresses if address.name}
+def _answered(choices: Iterable[Choice]) -> frozenset[str]:
+    pools = (pool for choice in choices for pool in choice.pools)
+    return frozenset(address.name for pool in pools for address in pool.addresses if address.name)
 
 
-def _has_moved(domain: AccessDomain, old: Set[str], before: _Machines, source: Source, after: _Machines) -> bool:
-    """Whether clients get another member of a list, or only addresses that have nothing in common with the active
-    one. So an address that gets a new endpoint counts only if that is the endpoint of another member."""
-    new = _answered(source.choices)
+def _has_moved(domain: AccessDomain, choices: Choices, before: _Machines, source: Source, after: _Machines) -> bool:
+    """Whether some clients get another member of a list, or all get only addresses that have nothing in common with
+    the active one. So an address that gets a new endpoint counts only if that is the endpoint of another member."""
+    old = _answered(distinct_choices(choices))
+    new = _answered(distinct_choices(source.choices))
     if not (new or source.records):
         return False
     for owner in lists_of(domain, before.config):
@@ -94,11 +98,20 @@ def _has_moved(domain: AccessDomain, old: Set[str], before: _Machines, source: S
         active = addresses.get(active_member(owner, before.config) or "", ())
         if old.isdisjoint(active):
             continue
-        old_marks = before.marks(domain.type, old)
-        new_marks = after.marks(domain.type, new, source.records)
         active_marks = before.marks(domain.type, active)
-        all_marks = before.marks(domain.type, [name for names in addresses.values() for name in names])
-        has_other_member = new_marks & (all_marks - active_marks - old_marks)
-        if has_other_member or (new.isdisjoint(active) and new_marks.isdisjoint(active_marks)):
+        if new.isdisjoint(active) and active_marks.isdisjoint(after.marks(domain.type, new, source.records)):
             return True
+        all_marks = before.marks(domain.type, [name for names in addresses.values() for name in names])
+        for had, gets in _answered_by_client(choices, source.choices, after.compiler):
+            gained = after.marks(domain.type, gets, source.records) - before.marks(domain.type, had)
+            if gained & (all_marks - active_marks) and not had.isdisjoint(active):
+                return True
     return False
+
+
+def _answered_by_client(old: Choices, new: Choices, compiler: Compiler) -> set[tuple[frozenset[str], frozenset[str]]]:
+    """The addresses before and after the change, for each kind of client."""
+    views = compiler.transient_views(frozenset[str]().union(*old, *new)).distinct
+    pairs = zip(values_for(views, old), values_for(views, new), strict=True)
+    distinct = {(id(had), id(gets)): (had, gets) for had, gets in pairs if had}
+    return {(_answered([had]), _answered([gets] if gets else [])) for had, gets in distinct.values()}
