@@ -89,15 +89,24 @@ def test_a_hundred_problems_are_all_reported_with_their_lines():
     assert [(problem.place, problem.field) for problem in problems] == [(f"f:{n}", "endpoint") for n in range(2, 102)]
 
 
-def test_a_mistake_in_every_entry_of_a_long_list_takes_little_memory():
-    data = {"zones": [{"name": "example.com", "records": [{}] * 50_000}]}
+@pytest.mark.parametrize(
+    ("records", "first_field"),
+    [
+        ([{}] * 50_000, "records.0.type"),
+        ([{"type": "A", "data": ["192.0.2.1"]}] * 2500 + [{}] * 50_000, "records.2500.type"),
+        ([{"type": "A", "data": [1] * 500}] * 200, "records.0.data.0"),
+    ],
+    ids=["all entries", "after valid entries", "in the data of records"],
+)
+def test_very_many_mistakes_in_one_object_take_little_memory(records, first_field):
+    data = {"zones": [{"name": "example.com", "records": records}]}
     tracemalloc.start()
     try:
         problems = refusal_of(read_data, data).problems
         _, peak = tracemalloc.get_traced_memory()
     finally:
         tracemalloc.stop()
-    assert (len(problems), peak < 10 << 20) == (101, True)
+    assert (len(problems), problems[0].field, peak < 10 << 20) == (101, first_field, True)
 
 
 def test_a_few_mistakes_are_found_in_the_whole_of_a_long_list():

@@ -30,8 +30,11 @@ from trunkline.reasons.reason import Reason
 MAX_PROBLEMS = 100
 """Reading stops after this many problems. Describing a problem takes far longer than reading a valid document."""
 
-FIRST_ENTRIES = 1000
-"""So many entries are validated in advance if a list has over ten times as many, which costs at most a tenth more."""
+LONG_LIST = 10_000
+"""The errors in a list with more entries are counted in advance."""
+
+PORTION = 1000
+"""So many entries of a long list are validated at once while its errors are counted."""
 
 Known = Mapping[tuple[str, str], Document]
 """Valid documents by kind and key. Data that are exactly those of one of them need no validation, and no memory."""
@@ -247,13 +250,13 @@ def read_document[P: Part](
 
 
 def _validated[P: Part](model: type[P], data: Mapping[str, Any], max_problems: int = MAX_PROBLEMS) -> P:
-    """Raises ValidationError. Pydantic cannot stop after some errors, and needs a kilobyte for each. So long lists are
-    first tried with their first entries, which show a mistake that all entries repeat."""
-    starts = {
-        field: value[:FIRST_ENTRIES]
-        for field, value in data.items()
-        if type(value) is list and len(value) > 10 * FIRST_ENTRIES
-    }
+    """Raises ValidationError. Pydantic cannot stop after some errors, and needs a kilobyte for each. So a long list
+    with too many errors is validated only up to them."""
+    starts = {}
+    for field, value in data.items():
+        is_long_list = type(value) is list and len(value) > LONG_LIST
+        if is_long_list and (start := _faulty_start(_concrete_model(model, data), field, value, max_problems)):
+            starts[field] = start
     if starts:
         try:
             model.model_validate({**data, **starts})
@@ -261,6 +264,20 @@ def _validated[P: Part](model: type[P], data: Mapping[str, Any], max_problems: i
             if error.error_count() > max_problems:
                 raise
     return model.model_validate(data)
+
+
+def _faulty_start(model: type[Part], field: str, entries: list[Any], max_problems: int) -> list[Any]:
+    """The start of a list that has more than `max_problems` errors. Empty if the whole list has fewer."""
+    error_count = 0
+    for start in range(0, len(entries), PORTION):
+        end = start + PORTION
+        try:
+            model.model_validate({field: entries[start:end]})
+        except ValidationError as error:
+            error_count += sum(details["loc"][:1] == (field,) for details in error.errors(include_url=False))
+        if error_count > max_problems:
+            return entries[:end]
+    return []
 
 
 def _concrete_model(model: type[Part], data: Mapping[str, Any]) -> type[Part]:

@@ -45,7 +45,9 @@ class RecordSet(Part):
     name: str = Field("@", description="relative to the zone, or absolute with a final dot")
     type: str = Field(description="any record type: A, MX, TXT, HTTPS, ALIAS, TYPE65280 …")
     ttl: Ttl | None = Field(None, description="seconds; default: the zone's")
-    data: tuple[str, ...] = Field(min_length=1, description="one text per record, in zone file notation")
+    data: tuple[str, ...] = Field(
+        min_length=1, fail_fast=True, description="one text per record, in zone file notation"
+    )
 
     @field_validator("data", mode="before")
     @classmethod
