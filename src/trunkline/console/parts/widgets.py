@@ -152,7 +152,10 @@ def upload_button(
 
     async def receive(event: events.UploadEventArguments) -> None:
         upload.reset()
-        await on_upload(event)
+        if event.file.size() > max_size:
+            show_too_large()
+        else:
+            await on_upload(event)
 
     upload = ui.upload(on_upload=on_page(receive), on_rejected=show_too_large, auto_upload=True, max_file_size=max_size)
     upload.style("display: none")
