@@ -7,7 +7,9 @@ from pathlib import Path
 
 import pytest
 
+from tests.cli.conftest import Run
 from tests.support.node_process import NodeProcess
+from trunkline.cli.commands.check import check_paths
 from trunkline.cli.files import read_paths
 from trunkline.client import Client
 from trunkline.documents.pool import Address
@@ -15,6 +17,7 @@ from trunkline.documents.reading.text_length import MAX_BODY
 from trunkline.errors import DocumentError
 
 SIZE = str(MAX_BODY + 1)
+STOPPED = "gtm.yaml:102: pool p100: reading stops here, after 100 problems"
 
 
 @pytest.mark.parametrize("name", ["gtm.yaml", "gtm.json", "example.com.zone"])
@@ -59,3 +62,24 @@ def test_a_request_above_the_limit_is_refused_before_its_body(node: NodeProcess,
     assert response.status == 413
     assert b"more than 67,108,864 bytes (64 MiB)" in response.read()
     connection.close()
+
+
+@pytest.fixture
+def missing_addresses(tmp_path: Path) -> Path:
+    pools = [f"- {{name: p{number:03}, addresses: [a{number}]}}\n" for number in range(150)]
+    file = tmp_path / "gtm.yaml"
+    file.write_text("pools:\n" + "".join(pools))
+    return file
+
+
+def test_check_lists_only_the_first_problems_between_objects(missing_addresses: Path) -> None:
+    with pytest.raises(DocumentError) as refused:
+        check_paths([missing_addresses], None, known_lines=(), warn_of_lines=lambda config: (), as_json=False)
+    lines = str(refused.value).splitlines()
+    assert (len(lines), STOPPED in lines[-1]) == (101, True)
+
+
+@pytest.mark.parametrize("command", ["plan", "apply"])
+def test_a_node_lists_only_the_first_problems_between_objects(run: Run, command: str, missing_addresses: Path) -> None:
+    lines = run(command, str(missing_addresses)).stderr.splitlines()
+    assert (len(lines), STOPPED in lines[-1]) == (101, True)

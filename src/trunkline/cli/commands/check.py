@@ -12,8 +12,10 @@ from trunkline.cli.output import count
 from trunkline.cli.session import print_json
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import ContactGroup
+from trunkline.documents.field_problem import first_problems
 from trunkline.documents.line_references import with_line_codes
 from trunkline.documents.reading.long_texts import texts_too_long
+from trunkline.documents.reading.read import MAX_PROBLEMS
 from trunkline.documents.reading.secrecy import HIDDEN
 from trunkline.documents.validation.check import check, refused_names
 from trunkline.documents.validation.databases import missing_modes
@@ -56,7 +58,8 @@ def check_paths(
             for problem in _unless_hidden(check_channels(group), group)
         ]
     if problems:
-        raise DocumentError(with_source_lines(problems, parsed))
+        listed_problems = first_problems(problems, MAX_PROBLEMS)
+        raise DocumentError(with_source_lines(listed_problems, parsed))
     config_warnings = [*missing_records_warnings, *warn(config), *warn_of_lines(config)]
     warnings = reading_warnings(parsed) + with_source_lines(config_warnings, parsed)
     if as_json:
