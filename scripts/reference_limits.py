@@ -12,6 +12,7 @@ from pydantic import TypeAdapter
 from trunkline.alerts.attempt import READ_LIMIT as ALERT_LIMIT
 from trunkline.api import activity, pagination
 from trunkline.checks.agent_protocol import MAX_REPORTS
+from trunkline.cli.downloads import READ_LIMIT as DOWNLOAD_LIMIT
 from trunkline.console.line_table import MAX_FILE_SIZE
 from trunkline.control.sign_in import provider
 from trunkline.control.transfers.exchange import MAX_MEGABYTES, TRANSFER_TIMEOUT
@@ -25,7 +26,7 @@ from trunkline.line_tables.formats.format import MAX_ROWS
 from trunkline.lines.layer import MAX_DISTINCT_FACTS
 from trunkline.replication.etcd import client as etcd
 from trunkline.results.line_table import MAX_FILE_BYTES
-from trunkline.runtime.read_limit import FROM_NODE
+from trunkline.runtime.read_limit import FROM_NODE, ReadLimit
 
 ENGINE = Path(__file__).parents[1] / "engine" / "src"
 BOUNDS = ("ge", "gt", "le", "min_length", "max_length")
@@ -133,7 +134,8 @@ def _tables() -> dict[str, dict[str, float | str]]:
             "a response of etcd": f"{etcd.MAX_RESPONSE >> 20} MiB in {etcd.TIMEOUT:g} s",
             "a transfer from a primary server": f"{MAX_MEGABYTES} MB in {TRANSFER_TIMEOUT:g} s",
             "a node's response to a node or an agent": f"{FROM_NODE.body_bytes >> 30} GiB",
-            "its seconds": f"{FROM_NODE.seconds:g}, and 1 for each {number(FROM_NODE.slowest_rate)} bytes",
+            "its seconds": _seconds_of(FROM_NODE),
+            "seconds of a command's download for the line table": _seconds_of(DOWNLOAD_LIMIT),
         },
         "HTTP API": {
             "entries in one page of a list": pagination.MAX_LIMIT,
@@ -141,6 +143,10 @@ def _tables() -> dict[str, dict[str, float | str]]:
             "reports in one request of an agent": MAX_REPORTS,
         },
     }
+
+
+def _seconds_of(limit: ReadLimit) -> str:
+    return f"{limit.seconds:g}, and 1 for each {number(limit.slowest_rate)} bytes"
 
 
 def _of_engine(file: str, constant: str) -> int:

@@ -15,8 +15,8 @@ from tests.alerts.sent_alerts import group
 from tests.support.endless_server import OK, EndlessServer
 from tests.support.local_servers import Webhook
 from trunkline.alerts import attempt
-from trunkline.cli.downloads import download
-from trunkline.errors import Unreachable
+from trunkline.cli import downloads
+from trunkline.errors import LayerRefused, Unreachable
 from trunkline.reasons.reason import reason_of
 from trunkline.replication import remote_node
 from trunkline.replication.etcd import client as etcd_client
@@ -102,8 +102,17 @@ def test_a_download_follows_a_redirect_without_reading_its_body(tmp_path):
     file = EndlessServer(OK + b"Content-Length: 7\r\n\r\ncontent", b"x", trickles=True)
     redirect = b"HTTP/1.1 302 Found\r\nLocation: http://127.0.0.1:%d/\r\n\r\n" % file.port
     server = EndlessServer(redirect, BODY[1])
-    path = download(f"http://127.0.0.1:{server.port}/lines.csv", tmp_path, lambda *_: None)
+    path = downloads.download(f"http://127.0.0.1:{server.port}/lines.csv", tmp_path, lambda *_: None)
     assert (path.read_text(), server.is_cut_off()) == ("content", True)
+
+
+@pytest.mark.parametrize("response", [SLOW_BODY, SLOW_HEADER, CONTINUES], ids=["body", "header", "continue"])
+def test_a_download_that_trickles_is_given_up(response, tmp_path, monkeypatch):
+    monkeypatch.setattr(downloads, "READ_LIMIT", ReadLimit(MIB, seconds=0.05))
+    server = EndlessServer(*response, trickles=True)
+    with pytest.raises(LayerRefused, match=r"the download failed: .*timed out"):
+        downloads.download(f"http://127.0.0.1:{server.port}/lines.csv", tmp_path, lambda *_: None)
+    assert server.is_cut_off()
 
 
 @pytest.mark.parametrize("response", [BODY, BOMB, SLOW_BODY, SLOW_HEADER, CONTINUES], ids=range(5))

@@ -13,11 +13,16 @@ import httpx
 from trunkline.client.line_table import CHUNK_BYTES, Progress, check_size
 from trunkline.errors import LayerRefused, Unreachable
 from trunkline.reasons.reason import Reason, reason_of
+from trunkline.results.line_table import MAX_FILE_BYTES
 from trunkline.runtime.proxies import name_of, proxy_for
+from trunkline.runtime.read_limit import ReadLimit
 from trunkline.runtime.trust import trusting_context
 
 DOWNLOAD_TIMEOUT = 60.0
 """Seconds without any data after which a download fails."""
+
+READ_LIMIT = ReadLimit(body_bytes=MAX_FILE_BYTES, seconds=600.0, slowest_rate=10_000)
+"""Ends a download that only trickles. A large file still gets through a slow link."""
 
 
 class _Transport(httpx.BaseTransport):
@@ -44,6 +49,10 @@ class _Transport(httpx.BaseTransport):
 
 def download(url: str, folder: Path, progress: Progress) -> Path:
     """The downloaded file, in a new folder within `folder`; raises LayerRefused."""
+    return READ_LIMIT.call(_download, url, folder, progress)
+
+
+def _download(url: str, folder: Path, progress: Progress) -> Path:
     transport = _Transport()
     try:
         path = Path(mkdtemp(dir=folder)) / (Path(httpx.URL(url).path).name or "download")
