@@ -112,7 +112,7 @@ class Scene:
 
     def _standby(self, owner: Json, title: str, members: dict[str, set[str]]) -> Iterator[tuple[set[str], set[str]]]:
         active = self.active.get(title)
-        if _is_non_preemptive(owner) and active in members:
+        if owner["enabled"] and _is_non_preemptive(owner) and active in members:
             earlier = [*members.values()][: [*members].index(active)]
             yield members[active], set().union(*earlier) - members[active]
 

@@ -217,6 +217,16 @@ def test_it_is_harm_if_one_line_leaves_a_standby_although_other_lines_get_both_m
     assert scene.write(apply([given.pool("db", members.split(), **mode)])) == harm
 
 
+def test_the_active_member_of_a_disabled_pool_has_no_clients_to_lose():
+    mode = MANUAL | {"sequence_mode": "non_preemptive"}
+    *others, _ = lists("addresses", "a b", mode=mode)
+    scene = Scene(given.config([*others, given.pool("web", ["b"]), given.domain(NAME, ["db", "web"])]))
+    scene.fail("a")
+    scene.fail("")
+    scene.write(apply([given.pool("db", ["a", "b"], enabled=False, **mode)]))
+    assert scene.write(apply([given.pool("web", ["a"])])) == []
+
+
 def test_another_name_for_the_same_service_begins_and_returns_with_the_first(level):
     scene = on_standby(lists(level))
     scene.write(apply(list(lists(level, "x=a y=b z=c", name="pg.example.com", prefix="pg-"))))

@@ -96,7 +96,7 @@ def _has_moved(domain: AccessDomain, choices: Choices, before: _Machines, source
     for owner in lists_of(domain, before.config):
         addresses = {member: addresses_of_member(member, owner, before.config) for member in member_names(owner)}
         active = addresses.get(active_member(owner, before.config) or "", ())
-        if old.isdisjoint(active):
+        if not owner.enabled or old.isdisjoint(active):
             continue
         active_marks = before.marks(domain.type, active)
         if new.isdisjoint(active) and active_marks.isdisjoint(after.marks(domain.type, new, source.records)):
