@@ -11,7 +11,8 @@ MAX_EXAMPLES = 20
 LOST_VALIDATION = {("secure", "insecure"), ("secure", "bogus"), ("insecure", "bogus")}
 
 
-def judge_harm(plan: Json, before: Scene, after: Scene) -> Iterator[str]:
+def judge_harm(plan: Json, before: Scene, after: Scene, checked: Scene | None = None) -> Iterator[str]:
+    """`checked` is the scene once the checks that the write adds have results."""
     groups = plan["harm"]["groups"] if plan["harm"] else []
     named = {example.split("/")[0] for group in groups for example in group["examples"]}
     is_cut_off = any(len(group["examples"]) == MAX_EXAMPLES for group in groups)
@@ -28,9 +29,8 @@ def judge_harm(plan: Json, before: Scene, after: Scene) -> Iterator[str]:
         if group["effect"] == "no_validation":
             is_true = broken_zones or (_delegation(before), _delegation(after)) in LOST_VALIDATION
         else:
-            is_true = group["examples"] and all(
-                _suffers(key, group["effect"], before, after) for key in group["examples"]
-            )
+            examples = group["examples"]
+            is_true = examples and all(_is_true(key, group, before, after, checked or after) for key in examples)
         if not is_true:
             yield f"false {group['effect']}: {group['examples']}: {group['because']}"
 
@@ -76,11 +76,23 @@ def _is_in_use(question: Question, before: Scene, after: Scene) -> bool:
     return bool({(name, type_), (name, "CNAME")} & before.written) or name in before.targets & after.targets
 
 
-def _suffers(key: str, effect: str, before: Scene, after: Scene) -> bool:
+def is_from_trial(group: Json) -> bool:
+    return group["reason"]["code"].startswith("trial_")
+
+
+def _is_true(key: str, group: Json, before: Scene, after: Scene, checked: Scene) -> bool:
+    """A trial sends the checks that the write adds, so it also knows what they will find, and what follows."""
+    if _suffers(key, group["effect"], before, after, before.known_dead):
+        return True
+    dead = before.known_dead | after.known_dead
+    scenes = (after, checked) if is_from_trial(group) else ()
+    return any(_suffers(key, group["effect"], before, scene, dead) for scene in scenes)
+
+
+def _suffers(key: str, effect: str, before: Scene, after: Scene, dead: frozenset[str]) -> bool:
     """Whether the effect is true of any client. An operator who has forced a server up may be believed."""
     name, type_ = key.split("/")
     types = VERSIONS if type_ == "CNAME" else [type_]
-    dead = before.known_dead
     for question in before.answers.keys() & {Question(name, type_, line) for type_ in types for line in CLIENTS}:
         old = before.resolve(question)
         new = after.resolve(question)

@@ -11,7 +11,7 @@ from random import Random
 from tests.previews.changes import Change, Operator, undo
 from tests.previews.company import NETWORKS, SERVERS, Json, first_documents
 from tests.previews.judge_answers import judge_answers
-from tests.previews.judge_harm import judge_harm
+from tests.previews.judge_harm import is_from_trial, judge_harm
 from tests.previews.resolver import line_table
 from tests.previews.scene import Scene
 from tests.previews.stage import Stage, running_stage
@@ -68,7 +68,10 @@ class Story:
         assert written.is_success, (self.seed, change, written.text)
         after = await stage.settled_scene()
         self.judged.append((plan, before, after))
-        complaints = [*judge_answers(plan, before, after), *judge_harm(plan, before, after)]
+        checked = after
+        if plan["harm"] and any(map(is_from_trial, plan["harm"]["groups"])) and stage.report_checks():
+            checked = await stage.settled_scene()
+        complaints = [*judge_answers(plan, before, after), *judge_harm(plan, before, after, checked)]
         if is_refused != bool(plan["harm"]):
             complaints.append(f"other refusal: refused={is_refused}")
         if _harm_in(written.json()) != _harm_in(plan):
@@ -84,7 +87,7 @@ class Story:
         self.counts.update(["changes", *filter(plan.get, ("answers", "zones", "harm")), *_harm_in(plan)])
         if complaints:
             self.failures.append(self._describe(complaints, plan, before))
-        return after
+        return checked
 
     def _describe(self, complaints: list[str], plan: Json, before: Scene) -> str:
         answers = ["{access_domain} on {line}: {before} to {after}".format(**entry) for entry in plan["answers"]]
