@@ -109,6 +109,11 @@ def test_very_many_mistakes_in_one_object_take_little_memory(records, first_fiel
     assert (len(problems), problems[0].field, peak < 10 << 20) == (101, first_field, True)
 
 
+def test_only_the_first_faulty_line_of_a_member_is_reported():
+    data = {"pools": [{"name": "web", "addresses": [{"address": "a", "lines": ["mobile", [], []]}]}]}
+    assert [problem.field for problem in refusal_of(read_data, data).problems] == ["addresses.0.lines.1"]
+
+
 def test_a_few_mistakes_are_found_in_the_whole_of_a_long_list():
     records = [{"name": f"a{number}", "type": "A", "data": ["192.0.2.1"]} for number in range(10_500)]
     del records[1]["type"], records[10_400]["type"]

@@ -44,6 +44,7 @@ class Share(Reference):
     weight: Weight = Field(1, description="its share with the policy weight")
     lines: tuple[LineReference, ...] = Field(
         (),
+        fail_fast=True,
         description="the lines (client networks) that it serves with the policy source_nearest; with proximity, "
         "they get it whatever the distance",
     )
