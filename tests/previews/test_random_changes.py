@@ -5,6 +5,7 @@ import pytest
 from tests.previews.judge_answers import judge_answers
 from tests.previews.judge_harm import judge_harm
 from tests.previews.story import Story
+from trunkline.control.documents import submit
 
 pytestmark = pytest.mark.slow
 
@@ -17,6 +18,24 @@ def story(tmp_path_factory):
 
 
 def test_what_a_preview_says_is_what_happens(story):
+    assert not story.failures, "\n\n".join(story.failures)
+
+
+def test_a_write_reports_all_harm_although_the_node_has_stored_its_active_members_since(tmp_path, monkeypatch):
+    with_consequences = submit.with_consequences
+
+    class StoryWithLateResults(Story):
+        async def _make(self, stage, change, before):
+            async def once_settled(*arguments, **options):
+                await stage.settled_scene()
+                return await with_consequences(*arguments, **options)
+
+            monkeypatch.setattr(submit, "with_consequences", once_settled)
+            return await super()._make(stage, change, before)
+
+    story = StoryWithLateResults(seed=1)
+    story.play(tmp_path, changes=10)
+    assert story.counts["other_member"]
     assert not story.failures, "\n\n".join(story.failures)
 
 

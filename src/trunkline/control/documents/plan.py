@@ -209,7 +209,9 @@ def _transitions_of_write(
     # A new check can fail within milliseconds, and `published` then hides what users got first.
     statuses = map(published.current.addresses.get, addresses_with_changed_checks(before, after))
     has_failed = any(status and status.health is Health.EXCEPTIONAL for status in statuses)
-    if has_further_steps or has_failed or not result.published:
+    # Once the node has stored the active members that follow, they no longer show which names the change has moved.
+    has_moved_on = published.config.active_members != after.active_members
+    if has_further_steps or has_failed or has_moved_on or not result.published:
         return forecast(earlier, after).transitions
     keys = (
         affected_domains(before, after)
