@@ -1,13 +1,10 @@
 """Writes the lists of Python packages in packaging/, with hashes, from pyproject.toml. `make requirements` runs it.
 
-They are valid for every processor and every version of Python that trunkline supports. A version that a list has stays
-while pyproject.toml permits it; with `--upgrade` all are the newest.
+They are valid for every processor and every version of Python that trunkline supports. They name no index, so they work
+behind any mirror. A version that a list has stays while pyproject.toml permits it; with `--upgrade` all are the newest.
 """
 
-from __future__ import annotations
-
 import re
-import shutil
 import subprocess
 import sys
 import tomllib
@@ -26,10 +23,9 @@ def name_of(requirement: str) -> str:
     return re.split(r"[^\w.-]", requirement, maxsplit=1)[0]
 
 
-def write(path: Path, subject: str, requirements: list[str], python: str, options: list[str]) -> None:
+def write(path: Path, subject: str, requirements: list[str], options: list[str]) -> None:
     """Writes one version of each package that the requirements need, with the hashes of all its files."""
-    uv = shutil.which("uv", path=str(Path(sys.executable).parent)) or "uv"
-    command = [uv, "pip", "compile", "-", "--universal", "--python-version", python, "--generate-hashes"]
+    command = [sys.executable, "-m", "uv", "pip", "compile", "-", "--universal", "--generate-hashes"]
     command += ["--no-header", "--no-annotate", "--quiet", "--output-file", str(path), *options]
     subprocess.run(command, input="\n".join(requirements), text=True, check=True)
     path.write_text(f"# {subject}, written by `make requirements` from pyproject.toml.\n{path.read_text()}")
@@ -37,13 +33,20 @@ def write(path: Path, subject: str, requirements: list[str], python: str, option
 
 def main(options: list[str]) -> None:
     """The options are passed to `uv pip compile`."""
-    project = tomllib.loads((ROOT / "pyproject.toml").read_text())["project"]
-    python = project["requires-python"].removeprefix(">=")
-    needed: list[str] = project["dependencies"]
-    write(COMPLETE, "All packages that trunkline needs", needed, python, options)
+    pyproject = tomllib.loads((ROOT / "pyproject.toml").read_text())
+    python = pyproject["project"]["requires-python"].removeprefix(">=")
+    options = [*options, "--python-version", python]
+    needed: list[str] = pyproject["project"]["dependencies"]
+    write(COMPLETE, "All packages that trunkline needs", needed, options)
+
+    same_versions = [*options, "--constraints", str(COMPLETE)]
     node = [requirement for requirement in needed if name_of(requirement) not in CONSOLE_AND_ALERTS]
-    same_versions = ["--constraints", str(COMPLETE)]
-    write(NODE, "The packages that a node without console and alerts needs", node, python, options + same_versions)
+    write(NODE, "The packages that a node without console and alerts needs", node, same_versions)
+
+    for group, tools in pyproject["dependency-groups"].items():
+        shares_environment = group == "dev"
+        path = ROOT / "packaging" / f"{group}-tools.txt"
+        write(path, f"The tools of the group {group}", tools, same_versions if shares_environment else options)
 
 
 if __name__ == "__main__":

@@ -58,3 +58,4 @@ def test_the_packages_the_image_and_the_workflows_name_the_required_python():
     files += [ROOT / "packaging/container" / name for name in ("Containerfile", "build.sh")]
     named = {version for file in files for version in re.findall(r"(?i)python[ :=]?(3\.\d+)", file.read_text())}
     assert named == {required}
+    assert (ROOT / ".python-version").read_text().strip() == required

@@ -12,6 +12,8 @@ from packaging.version import Version
 
 ROOT = Path(__file__).parents[2]
 CONSOLE_AND_ALERTS = {"apprise", "nicegui", "requests"}
+GROUPS = tomllib.loads((ROOT / "pyproject.toml").read_text())["dependency-groups"]
+LISTS = ["requirements.txt", "requirements-node.txt", *(f"{group}-tools.txt" for group in GROUPS)]
 INTERNALS_USED = ["dnspython", "fastapi", "httpx", "nicegui", "pydantic", "requests", "starlette", "typer", "uvicorn"]
 
 
@@ -45,7 +47,24 @@ def test_the_hashed_lists_match_pyproject(name: str, without: set[str]) -> None:
     assert wrong == [], "run `make requirements`"
 
 
-@pytest.mark.parametrize("name", ["requirements.txt", "requirements-node.txt"])
+@pytest.mark.parametrize("group", GROUPS)
+def test_each_tool_is_in_the_list_of_its_group(group):
+    tools = {canonical(requirement.name) for requirement in needed(GROUPS[group])}
+    assert tools - listed(f"{group}-tools.txt").keys() == set(), "run `make requirements`"
+
+
+@pytest.mark.parametrize("name", LISTS)
+def test_no_list_names_an_index_or_a_url(name):
+    assert re.findall(r"://|--(?!hash=)[a-z-]+", (ROOT / "packaging" / name).read_text()) == []
+
+
+def test_the_development_tools_use_the_versions_that_users_get():
+    tools = listed("dev-tools.txt")
+    packages = listed("requirements.txt")
+    assert [name for name in tools.keys() & packages.keys() if tools[name] != packages[name]] == []
+
+
+@pytest.mark.parametrize("name", ["requirements.txt", "requirements-node.txt", "dev-tools.txt"])
 def test_the_hashed_lists_have_what_their_packages_need(name: str) -> None:
     versions = listed(name)
     elsewhere = {"colorama", "httpx2-jsfetch"}  # only on Windows, and in browsers
