@@ -36,9 +36,9 @@ from trunkline.impact.load.traffic import divide
 from trunkline.lines.catalogue import DEFAULT
 from trunkline.lines.embedded import with_provinces
 from trunkline.lines.table import LineTable
+from trunkline.node.answers.publisher import Publisher
 from trunkline.node.loops.loop import Now
 from trunkline.node.loops.spill_over import SpillPreparation
-from trunkline.node.publisher import Publisher
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
 from trunkline.runtime.memory import GC_THRESHOLDS

@@ -24,7 +24,7 @@ from support.open_console import log_in, start_browser, start_console
 from scale.sizing import Size, apply_size, new_node, time_failover
 from trunkline.impact.history.failures import Failure
 from trunkline.impact.history.grouping import ID_FORMAT
-from trunkline.node.events import incident_entries
+from trunkline.node.alerting import incident_entries
 from trunkline.results.incidents import Bounds
 from trunkline.store.contract import INCIDENT, MOMENT, STATUS, LogEntry
 from trunkline.store.sqlite.store import SqliteStore

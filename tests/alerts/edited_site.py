@@ -20,10 +20,10 @@ from trunkline.health.observation import Observation, Report
 from trunkline.health.tally import Rules, Tally
 from trunkline.impact.history.news import IncidentNews
 from trunkline.impact.problems.object_problems import find_effects
-from trunkline.node.engine_update import EngineUpdate
-from trunkline.node.events.incidents import IncidentRecord
-from trunkline.node.events.status_tracker import StatusTracker
-from trunkline.node.problem_list import ProblemLister, ProblemSources
+from trunkline.node.alerting.incidents import IncidentRecord
+from trunkline.node.alerting.status_tracker import StatusTracker
+from trunkline.node.answers.engine_update import EngineUpdate
+from trunkline.node.status.problem_list import ProblemLister, ProblemSources
 from trunkline.reasons.reason import Reason, text
 from trunkline.snapshot.advance import advance, advance_health
 from trunkline.snapshot.state import EngineState

@@ -21,7 +21,7 @@ from trunkline.documents.contact_group import Channel, ContactGroup, Event
 from trunkline.documents.settings import Settings
 from trunkline.documents.team import Team
 from trunkline.health.events import Message, StatusChange, StatusRecord, users_of
-from trunkline.node.events.reporter import PROBLEM_DELAY
+from trunkline.node.alerting.reporter import PROBLEM_DELAY
 from trunkline.node.loops.loop import Now
 from trunkline.node.loops.team_alerts import TeamAlerts
 from trunkline.node.problems import Finding, NodeProblem, Problems

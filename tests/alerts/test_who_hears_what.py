@@ -30,9 +30,9 @@ from trunkline.impact.changes.dead_ends import find_dead_ends
 from trunkline.impact.problems.object_problems import find_object_problems
 from trunkline.impact.problems.outages import find_outages
 from trunkline.impact.problems.server_problems import critical_addresses
-from trunkline.node.engine_update import EngineUpdate
-from trunkline.node.events.entries import alert_entry, alert_of
-from trunkline.node.events.status_tracker import StatusTracker
+from trunkline.node.alerting.entries import alert_entry, alert_of
+from trunkline.node.alerting.status_tracker import StatusTracker
+from trunkline.node.answers.engine_update import EngineUpdate
 from trunkline.reasons.reason import Reason, text
 from trunkline.results.checks import TaskState
 from trunkline.snapshot.compile import Compiler

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 from tests.support import given
 from trunkline.api.problem_series import MAX_OF_KIND, Labels, problem_series
-from trunkline.node.problem_list import ProblemSources
+from trunkline.node.status.problem_list import ProblemSources
 from trunkline.reasons.reason import text
 from trunkline.results.problem_kinds import DRAIN, OUTAGE
 

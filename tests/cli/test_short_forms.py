@@ -17,7 +17,7 @@ from trunkline.cli import session
 from trunkline.cli.output import format_time, time_cell, time_column
 from trunkline.client import Client, user_writes
 from trunkline.documents.pool import Address
-from trunkline.node.store_session import SYSTEM_USER
+from trunkline.node.storage.store_session import SYSTEM_USER
 
 WINTER = datetime(2030, 1, 15, 12, tzinfo=UTC).timestamp()
 SUMMER = datetime(2030, 7, 15, 12, tzinfo=UTC).timestamp()

@@ -20,7 +20,7 @@ from tests.conformance.example_zones import CLIENTS, CONDUCT, STEERED, ZONES
 from tests.conformance.signing import NXNAME, Validator, listed_types, make_key, signed
 from tests.support.hosting import Serve, change, client_table, is_authoritative, is_truncated, scope, texts, zone
 from trunkline.engine import Engine
-from trunkline.node.disk.state_file import SnapshotFile
+from trunkline.node.answers.state_file import SnapshotFile
 from trunkline.snapshot.snapshot import Snapshot, ZoneRecords
 
 CLIENT = "192.0.2.200"

@@ -16,7 +16,7 @@ from trunkline.console.parts.state import BY_WORD
 from trunkline.console.problem_panel import by_card, is_lost_site, unfolded_problems
 from trunkline.console.problem_title import titled_failure, titled_summary
 from trunkline.console.servers.board import row_markup, up_text
-from trunkline.node.problem_list import ProblemLister, ProblemSources
+from trunkline.node.status.problem_list import ProblemLister, ProblemSources
 from trunkline.reasons.reason import Reason, several, text
 from trunkline.reasons.titles import TitleTable
 from trunkline.results import problem_kinds as kinds

@@ -22,7 +22,7 @@ from tests.support.waiting import eventually
 from trunkline.console.i18n import Translator
 from trunkline.console.problem_grid import grid_title
 from trunkline.documents.monitors.monitor import Location
-from trunkline.node.disk.name_faults_file import NAME_FAULTS
+from trunkline.node.pages.name_faults_file import NAME_FAULTS
 from trunkline.results.problems import GridRow
 
 UNICOM = {"en": "China Unicom", "zh": "中国联通"}

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from trunkline.health.delegation import BROKEN, FAULTY, DelegationState, Fault, Observation, after_check
-from trunkline.node.disk.delegations_file import read_delegations, write_delegations
+from trunkline.node.storage.delegations_file import read_delegations, write_delegations
 from trunkline.reasons.reason import Reason
 from trunkline.results.problem_types import DELEGATION_BROKEN, DELEGATION_FAULTY, DELEGATION_UNCHECKED
 

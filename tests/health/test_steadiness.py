@@ -10,7 +10,7 @@ from trunkline.health.observation import Observation, Report, Task
 from trunkline.health.status import Rank
 from trunkline.health.steadiness import Grade
 from trunkline.health.tally import Rules, Tally
-from trunkline.node.disk.saved_state import SavedState, rows_of, state_of
+from trunkline.node.answers.saved_state import SavedState, rows_of, state_of
 from trunkline.reasons.reason import Reason, text
 
 TASK = Task("a", "web", 80)

@@ -16,8 +16,8 @@ from trunkline.impact.problems.effects import ANY
 from trunkline.impact.problems.grid import GridMaker
 from trunkline.impact.problems.proof import foreign_check, is_unproven, proofs_of, proves_more
 from trunkline.impact.typed_names import Naming
-from trunkline.node.events.incident_entries import failure_entry, failure_of
-from trunkline.node.problem_list import ProblemLister, ProblemSources
+from trunkline.node.alerting.incident_entries import failure_entry, failure_of
+from trunkline.node.status.problem_list import ProblemLister, ProblemSources
 from trunkline.reasons.reason import Reason, text
 from trunkline.results.checks import TaskState
 from trunkline.results.incidents import Bounds

@@ -8,8 +8,8 @@ from tests.support import given
 from trunkline.control.server_groups import server_groups
 from trunkline.control.server_status import server_statuses
 from trunkline.impact.problems.lost_pages import NO_LOST_PAGES, LostPages
-from trunkline.node.problem_list import ProblemLister, ProblemSources
 from trunkline.node.problems import NodeProblem
+from trunkline.node.status.problem_list import ProblemLister, ProblemSources
 from trunkline.node.traffic.series import STEP, SeriesTable
 from trunkline.reasons.reason import Reason, text
 from trunkline.results.problem_types import CHECKS_OFTEN_FAIL

@@ -13,7 +13,7 @@ from tests.support import given
 from trunkline.__main__ import command_line
 from trunkline.cli import node_address
 from trunkline.joining.command import note_on_port
-from trunkline.node.disk.backup import LAST_BACKUP, send_backup
+from trunkline.node.backups.backup import LAST_BACKUP, send_backup
 from trunkline.runtime import image
 from trunkline.store.document_codec import edit_of
 from trunkline.store.sqlite.store import SqliteStore

@@ -3,7 +3,7 @@
 import pytest
 
 from trunkline.alerts import gate
-from trunkline.node import store_session
+from trunkline.node.storage import store_session
 
 
 @pytest.fixture

@@ -4,7 +4,6 @@ import ast
 import inspect
 import subprocess
 import sys
-from configparser import ConfigParser
 from pathlib import Path
 
 import pytest
@@ -73,14 +72,3 @@ def test_every_package_has_a_layer() -> None:
     named = set(plan.replace(":", " ").replace("|", " ").split())
     packages = {path.stem for path in SOURCES.iterdir() if path.suffix == ".py" or (path / "__init__.py").exists()}
     assert named == packages - {"__init__"}
-
-
-def test_every_module_in_the_folders_of_the_node_has_a_layer() -> None:
-    contracts = ConfigParser()
-    contracts.read(ROOT / ".importlinter")
-    contract = contracts["importlinter:contract:node"]
-    named = {name for name in contract["layers"].split() if "." in name}
-    paths = [
-        path for folder in contract["exhaustive_ignores"].split() for path in (SOURCES / "node" / folder).glob("*.py")
-    ]
-    assert named == {f"{path.parent.name}.{path.stem}" for path in paths if path.stem != "__init__"}

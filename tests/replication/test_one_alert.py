@@ -12,7 +12,7 @@ from trunkline.alerts.gate import Gate
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import Channel, ContactGroup, Event
 from trunkline.documents.settings import AlertSettings, Settings
-from trunkline.node.events.alert_sender import AlertSender
+from trunkline.node.alerting.alert_sender import AlertSender
 
 GROUP = ContactGroup(name="ops", channels=(Channel(url="json://127.0.0.1:9"),))
 START = time.time() + 86_400

@@ -15,7 +15,7 @@ from tests.replication.replicated_stores import ACCOUNT, Connections, pools, pro
 from tests.support.waiting import wait_until
 from trunkline.documents.token import Token
 from trunkline.errors import StoreNotWritable
-from trunkline.node.disk.unwritten_file import UNWRITTEN, read_unwritten
+from trunkline.node.storage.unwritten_file import UNWRITTEN, read_unwritten
 from trunkline.replication.promote import OtherNodes
 from trunkline.replication.replicated_store import ReplicatedStore
 from trunkline.replication.unreplicated import save_writes, saved_writes

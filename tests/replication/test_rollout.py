@@ -19,7 +19,7 @@ from trunkline.control.line_table.jobs import roll_back_table
 from trunkline.documents.config import Config
 from trunkline.errors import Conflict
 from trunkline.line_tables.tables import LineTables
-from trunkline.node.staged_documents import WaitingRevision
+from trunkline.node.first_nodes import WaitingRevision
 from trunkline.reasons.reason import Reason
 from trunkline.replication import members
 from trunkline.replication.rollout import choose_revision

@@ -21,10 +21,10 @@ from tests.support.ports import free_port
 from trunkline.engine import Engine
 from trunkline.health.availability import Availability
 from trunkline.lines.embedded import read_data
-from trunkline.node.disk.former_table import COPY
-from trunkline.node.disk.journal import Journal
-from trunkline.node.disk.saved_state import SavedState
-from trunkline.node.disk.state_file import STATE, SnapshotFile, save
+from trunkline.node.answers.former_table import COPY
+from trunkline.node.answers.saved_state import SavedState
+from trunkline.node.answers.state_file import STATE, SnapshotFile, save
+from trunkline.node.storage.journal import Journal
 from trunkline.serve.process import serve_saved_snapshot
 from trunkline.snapshot.compile import Compiler
 from trunkline.store.document_codec import edit_of

@@ -26,7 +26,7 @@ from trunkline.documents.node_documents import ActiveMember
 from trunkline.errors import Conflict, StoreNotWritable, TrunklineError, Unreachable
 from trunkline.node.loops.active_members import ActiveMembers, SplitMembers
 from trunkline.node.node import Node
-from trunkline.node.unwritten_changes import SHARED_KINDS
+from trunkline.node.storage.unwritten_changes import SHARED_KINDS
 from trunkline.store.contract import Edit
 
 MISTAKES = {
@@ -35,11 +35,11 @@ MISTAKES = {
         "trunkline.steering.fallback.is_non_preemptive": lambda owner: False,
     },
     "memory": {
-        "trunkline.node.unwritten_changes.SHARED_KINDS": SHARED_KINDS - {ActiveMember.kind},
-        "trunkline.node.unwritten_changes.UnwrittenChange.is_failover": False,
+        "trunkline.node.storage.unwritten_changes.SHARED_KINDS": SHARED_KINDS - {ActiveMember.kind},
+        "trunkline.node.storage.unwritten_changes.UnwrittenChange.is_failover": False,
         "trunkline.replication.unwritten_messages._stored_failovers": AsyncMock(return_value=[]),
     },
-    "reunion": {"trunkline.node.unwritten_changes.lead_of": lambda document, other: 0},
+    "reunion": {"trunkline.node.storage.unwritten_changes.lead_of": lambda document, other: 0},
 }
 """The fallback ignores the active member; a failover without the store is only in the memory of one node; with
 manual_failback, the stored or the latest failover counts, even if another has come further."""

@@ -17,9 +17,9 @@ from trunkline.line_tables.tables import LineTables
 from trunkline.node.cluster import Alone
 from trunkline.node.loops.blind_spots import BlindSpotWatch
 from trunkline.node.loops.check_problems import CheckProblems
+from trunkline.node.monitoring.reference_nodes import ReferenceNodes
 from trunkline.node.network import Network
 from trunkline.node.node import Node
-from trunkline.node.reference_nodes import ReferenceNodes
 from trunkline.replication import remote_node
 from trunkline.replication.exchange import Exchanges
 from trunkline.replication.members import Members

@@ -14,7 +14,7 @@ from tests.simulation.play import play
 from trunkline.control.agents import accept_reports
 from trunkline.health.report_order import sequence_gap
 from trunkline.health.steadiness import Steadiness
-from trunkline.node.health_checks import HealthChecks
+from trunkline.node.monitoring.health_checks import HealthChecks
 
 MISTAKES = {
     "the reports of an agent are not relayed": (accept_reports, "report)])", "report)], pass_on=False)"),

@@ -98,7 +98,7 @@ class Month(NameStage):
             super()._replacements(),
             patch.object(HealthNode, "_all_loops", all_loops),
             patch("tests.simulation.play.documents_of", documents_of),
-            patch("trunkline.node.events.log.MAX_ROWS", 100),  # the real bound takes weeks of faults
+            patch("trunkline.node.alerting.log.MAX_ROWS", 100),  # the real bound takes weeks of faults
         ):
             yield
 

@@ -300,9 +300,9 @@ class Stage:
             "trunkline.node.parts.alerting.last_written": lambda *paths: self._last_ran.get(
                 self._timeline.current.machine
             ),
-            "trunkline.node.health_checks.BACKLOG": 1 if self._installation.is_behind else BACKLOG,
-            "trunkline.node.store_session.CHECK_INTERVAL": 3600.0,
-            "trunkline.node.publish_loop.ignore_present_objects": lambda: None,
+            "trunkline.node.monitoring.health_checks.BACKLOG": 1 if self._installation.is_behind else BACKLOG,
+            "trunkline.node.storage.store_session.CHECK_INTERVAL": 3600.0,
+            "trunkline.node.answers.publish_loop.ignore_present_objects": lambda: None,
             "tests.simulation.members.HealthNode._engine_updated": note_update,
             "tests.simulation.members.HealthNode._owns_state_folder": lambda node: node.place in restarting,
             "secrets.randbelow": chance.randrange,

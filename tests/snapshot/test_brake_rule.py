@@ -20,7 +20,7 @@ from trunkline.health.resolution import NOTHING_RESOLVED
 from trunkline.impact.analyses import object_problems_of, outages_of
 from trunkline.impact.problems.server_problems import server_problems
 from trunkline.lines.catalogue import DEFAULT, canonical
-from trunkline.node.disk.saved_state import SavedState, rows_of, state_of
+from trunkline.node.answers.saved_state import SavedState, rows_of, state_of
 from trunkline.results.problem_kinds import MAX_LISTED_ADDRESSES
 from trunkline.snapshot.advance import advance, advance_health
 from trunkline.snapshot.braking import with_moves_noted

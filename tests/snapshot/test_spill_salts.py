@@ -12,7 +12,7 @@ from tests.support import given
 from tests.support.sites import KEY, Sites, choice_on, percent_on, sites
 from trunkline.health.demand import Demand
 from trunkline.health.given import Given
-from trunkline.node.disk.saved_choices import answers_json, read_answers
+from trunkline.node.answers.saved_choices import answers_json, read_answers
 from trunkline.snapshot.answers import answer_of
 from trunkline.snapshot.spill_steps import Measured, Pacer
 from trunkline.steering.sticky import member_key, winner, winning_position

@@ -19,8 +19,8 @@ from trunkline.health.resolution import HostResult, Resolution, Resolutions
 from trunkline.impact.problems.object_problems import find_object_problems
 from trunkline.impact.simulation import simulate_failures
 from trunkline.lines.catalogue import chain
-from trunkline.node.engine_update import EngineUpdate
-from trunkline.node.events.status_tracker import StatusTracker
+from trunkline.node.alerting.status_tracker import StatusTracker
+from trunkline.node.answers.engine_update import EngineUpdate
 from trunkline.snapshot.compile import Compiled, Compiler
 from trunkline.steering.choose import choose
 

@@ -20,8 +20,8 @@ from trunkline.health.availability import DomainStatuses
 from trunkline.impact.changes.forecast import forecast
 from trunkline.impact.changes.harm import find_harm
 from trunkline.node.cluster import Alone
-from trunkline.node.standbys import Standbys
-from trunkline.node.unwritten_changes import StoredVersion, UnwrittenChanges
+from trunkline.node.loops.standbys import Standbys
+from trunkline.node.storage.unwritten_changes import StoredVersion, UnwrittenChanges
 from trunkline.steering.memory import documents_to_store
 
 NAME = "db.example.com"

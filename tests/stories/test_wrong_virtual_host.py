@@ -8,7 +8,7 @@ from tests.support.processes import Node, running_node
 from tests.support.virtual_hosts import virtual_hosts
 from tests.support.waiting import eventually
 from trunkline.documents.monitors.monitor import Location
-from trunkline.node.disk.name_faults_file import NAME_FAULTS
+from trunkline.node.pages.name_faults_file import NAME_FAULTS
 
 NO_RESOLVER = ("--resolver", "127.0.0.1:9")
 WARNING = "monitor web passes on shop only with HTTP 404"

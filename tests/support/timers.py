@@ -9,7 +9,8 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from trunkline.node import node, publish_loop
+from trunkline.node import node
+from trunkline.node.answers import publish_loop
 from trunkline.node.loops.loop import Loop, Now, Outcome
 from trunkline.node.loops.runner import LoopRunner
 

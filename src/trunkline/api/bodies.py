@@ -24,7 +24,7 @@ from trunkline.documents.reading.json_text import DECODER, has_escaped_surrogate
 from trunkline.documents.reading.text_length import MAX_BODY
 from trunkline.documents.zones.zone_file import keep_fields, read_zone_file
 from trunkline.errors import BadRequest, Problem
-from trunkline.node.store_session import StoreSession
+from trunkline.node.storage.store_session import StoreSession
 from trunkline.reasons.reason import Reason
 from trunkline.results.documents import Plan
 

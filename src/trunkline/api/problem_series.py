@@ -9,8 +9,8 @@ from typing import NamedTuple
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.impact.name_counts import names_of
 from trunkline.impact.typed_names import typed_name
-from trunkline.node.problem_list import ProblemSources
 from trunkline.node.problems import NodeProblem
+from trunkline.node.status.problem_list import ProblemSources
 from trunkline.results import problem_kinds as kinds
 from trunkline.results.problems import ListedProblem
 

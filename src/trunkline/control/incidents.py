@@ -20,9 +20,9 @@ from trunkline.impact.history.incident import Incident
 from trunkline.impact.history.summary import described
 from trunkline.impact.history.timelines import common_spans
 from trunkline.impact.problems.effects import ANY
-from trunkline.node.disabled_times import Past, past_of
-from trunkline.node.events.gaps import watched_lines
-from trunkline.node.events.incidents import IncidentRecord
+from trunkline.node.alerting.gaps import watched_lines
+from trunkline.node.alerting.incidents import IncidentRecord
+from trunkline.node.loops.disabled_times import Past, past_of
 from trunkline.node.node import Node
 from trunkline.reasons.durations import DAY
 from trunkline.reasons.reason import Reason

@@ -11,8 +11,8 @@ from trunkline.documents.config import Config
 from trunkline.documents.node_documents import BrakeRelease, CookieSecret
 from trunkline.documents.token import Token
 from trunkline.errors import NotFound
+from trunkline.node.answers.publisher import Publisher
 from trunkline.node.loops.cookie_secret import new_cookie_secret
-from trunkline.node.publisher import Publisher
 from trunkline.reasons.reason import Reason
 from trunkline.results.security import CookieStatus
 from trunkline.snapshot.braking import hold_of

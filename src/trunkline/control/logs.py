@@ -26,8 +26,8 @@ from trunkline.documents.sign_in import SIGN_IN_AUTHOR
 from trunkline.documents.team import Team
 from trunkline.documents.token import identity_ending
 from trunkline.documents.zones.zone import Zone
-from trunkline.node.events.moments import moment_entry
-from trunkline.node.store_session import StoreSession
+from trunkline.node.alerting.moments import moment_entry
+from trunkline.node.storage.store_session import StoreSession
 from trunkline.reasons.reason import Reason, read_reason
 from trunkline.reasons.titles import KINDS_OF_ADDRESSES
 from trunkline.results.answers import AnswerChange

@@ -13,8 +13,8 @@ from trunkline.health.address_status import tasks_of
 from trunkline.health.observation import Report
 from trunkline.impact.analyses import object_problems_of
 from trunkline.impact.problems.grid import GridMaker, LocationResult
-from trunkline.node.cluster_problems import with_other_nodes
 from trunkline.node.node import Node
+from trunkline.node.status.cluster_problems import with_other_nodes
 from trunkline.results.answers import Incident, Incidents
 from trunkline.results.checks import TaskState
 from trunkline.results.problem_kinds import MAX_LISTED_ADDRESSES

@@ -10,7 +10,7 @@ from trunkline.health.availability import Availability
 from trunkline.health.resolution import HostResult, Resolution
 from trunkline.health.status import Status
 from trunkline.lines.catalogue import DEFAULT, ancestors, chain
-from trunkline.node.host_lookups import HostLookups
+from trunkline.node.monitoring.host_lookups import HostLookups
 from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason, several
 from trunkline.results.hosts import ResolvedHost

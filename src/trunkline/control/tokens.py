@@ -17,7 +17,7 @@ from trunkline.documents.config import Config
 from trunkline.documents.role import Role
 from trunkline.documents.token import Token
 from trunkline.errors import Conflict, NotFound, StillReferenced, StoreUnreadable, Unauthorized
-from trunkline.node.disk.saved_state import TokenUses
+from trunkline.node.answers.saved_state import TokenUses
 from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason
 from trunkline.results.security import TokenInfo

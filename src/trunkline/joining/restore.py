@@ -9,7 +9,7 @@ from trunkline.documents.node_documents import ActiveMember
 from trunkline.documents.role import MemberRole
 from trunkline.joining.restored_node import BackupNodes, member_for, read_nodes
 from trunkline.joining.service import find_service
-from trunkline.node.disk.restore import Restored, restore
+from trunkline.node.backups.restore import Restored, restore
 from trunkline.reasons.shell import shell_arguments, shell_word
 from trunkline.runtime.image import is_in_image
 from trunkline.runtime.member_file import SavedMember
@@ -20,7 +20,7 @@ REVOKE_AGAIN = "revoke again any tokens that were revoked after the backup"
 
 
 def restore_node(backup: Path, state: Path, lines: Path | None, name: str | None) -> Restored:
-    """See `node.disk.restore.restore`. A folder that belongs to no node of the backup gets the name and the HTTPS
+    """See `node.backups.restore.restore`. A folder that belongs to no node of the backup gets the name and the HTTPS
     options of one: of the node `name`, if that is given."""
     return restore(backup, state, lines, lambda contents, origin: member_for(state, read_nodes(contents, origin), name))
 

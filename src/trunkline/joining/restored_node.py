@@ -16,7 +16,7 @@ from trunkline.documents.token import Token
 from trunkline.documents.values.ip_text import is_internal, join_host_port
 from trunkline.errors import Conflict, NotFound, StoreUnreadable
 from trunkline.joining.nodes import port_of
-from trunkline.node.disk.backup import origin_of
+from trunkline.node.backups.backup import origin_of
 from trunkline.reasons.reason import Reason
 from trunkline.runtime.addresses import machine_addresses, main_address
 from trunkline.runtime.member_file import SavedMember, read_member

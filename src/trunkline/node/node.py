@@ -36,15 +36,16 @@ from trunkline.errors import NotReady
 from trunkline.impact.problems.lost_pages import LostPages
 from trunkline.line_tables.tables import LineTables
 from trunkline.lines.table import LineTable
+from trunkline.node.answers.engine_update import EngineUpdate
+from trunkline.node.answers.publish_loop import Phase
 from trunkline.node.change_feed import ChangeFeed
 from trunkline.node.cluster import Alone, Cluster
-from trunkline.node.engine_update import EngineUpdate
 from trunkline.node.folder_token import FolderToken
 from trunkline.node.loops.loop import Loop, Trigger
 from trunkline.node.loops.runner import LoopRunner
 from trunkline.node.loops.writer import DerivedWriter
+from trunkline.node.monitoring.own_hosts import with_full_ttls
 from trunkline.node.network import Network
-from trunkline.node.own_hosts import with_full_ttls
 from trunkline.node.parts.alerting import Alerting
 from trunkline.node.parts.all_loops import all_loops
 from trunkline.node.parts.answers import Answers
@@ -53,12 +54,11 @@ from trunkline.node.parts.monitoring import Monitoring
 from trunkline.node.parts.storage import Storage
 from trunkline.node.parts.traffic import Traffic
 from trunkline.node.parts.watches import Watches
-from trunkline.node.problem_list import ProblemLister, ProblemSources
 from trunkline.node.problems import NodeProblem, Problems
-from trunkline.node.publish_loop import Phase
 from trunkline.node.query_log import write_query_log
+from trunkline.node.status.problem_list import ProblemLister, ProblemSources
+from trunkline.node.storage.store_session import SYSTEM_USER
 from trunkline.node.store_follower import StoreFollower
-from trunkline.node.store_session import SYSTEM_USER
 from trunkline.reasons.flapping import Flaps
 from trunkline.reasons.reason import Reason, several
 from trunkline.results.problem_types import NOT_PUBLISHED, ROLLOUT

@@ -14,7 +14,7 @@ from trunkline.node.parts.common import Common
 from trunkline.node.parts.storage import Storage
 from trunkline.node.parts.traffic import Traffic
 from trunkline.node.parts.watches import Watches
-from trunkline.node.store_session import StoreTask, config_reusing
+from trunkline.node.storage.store_session import StoreTask, config_reusing
 from trunkline.reasons.reason import Reason
 from trunkline.runtime.logs import log
 from trunkline.store.contract import Store

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
-from trunkline.node.problem_list import ProblemSources, own_problems
+from trunkline.node.status.problem_list import ProblemSources, own_problems
 from trunkline.reasons.reason import Reason
 from trunkline.results import problem_kinds as kinds
 from trunkline.results.nodes import Member, MemberProblem

@@ -15,7 +15,7 @@ from pydantic import TypeAdapter, ValidationError
 from trunkline.checks.agent_protocol import Reports
 from trunkline.documents.node_documents import Promotion
 from trunkline.errors import BadRequest, Conflict, NotTrunkline, TrunklineError, Unauthorized
-from trunkline.node.sent_changes import SENT_CHANGES, SentChange
+from trunkline.node.storage.sent_changes import SENT_CHANGES, SentChange
 from trunkline.reasons.reason import Reason
 from trunkline.replication.demand_messages import DEMAND_NEWS, KNOWN_DEMAND, DemandNews, KnownDemand
 from trunkline.replication.diffs import large_keys, request_with_diffs, stored_texts

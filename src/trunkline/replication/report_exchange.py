@@ -15,7 +15,7 @@ from contextlib import contextmanager
 from trunkline.checks.agent_protocol import Reports
 from trunkline.control.agents import accept_relayed
 from trunkline.health.report_delay import pause_after_message
-from trunkline.node.health_checks import News
+from trunkline.node.monitoring.health_checks import News
 from trunkline.node.node import Node
 from trunkline.replication.members import Members
 from trunkline.replication.remote_node import RemoteNode

@@ -18,8 +18,8 @@ from trunkline.health.lookup import Lookup, SerialOffset
 from trunkline.health.observation import Report, Task
 from trunkline.health.receipt import Receipt
 from trunkline.health.report_order import is_other_process
-from trunkline.node.health_checks import HealthChecks, News
-from trunkline.node.host_lookups import HostLookups
+from trunkline.node.monitoring.health_checks import HealthChecks, News
+from trunkline.node.monitoring.host_lookups import HostLookups
 from trunkline.results.checks import TaskState
 from trunkline.runtime.supervise import note_internal_error, skipped_on_error
 from trunkline.runtime.timed_event import TimedEvent

@@ -11,7 +11,7 @@ from trunkline.control.tokens import LOCAL
 from trunkline.documents.token import Token
 from trunkline.errors import Problem, StoreUnreadable
 from trunkline.node.node import Node
-from trunkline.node.unwritten_changes import Stamp, UnwrittenChange, nonce_of_write
+from trunkline.node.storage.unwritten_changes import Stamp, UnwrittenChange, nonce_of_write
 from trunkline.reasons.reason import Reason
 from trunkline.replication.members import Members
 from trunkline.results.nodes import Member

@@ -9,8 +9,8 @@ from trunkline.control.diagnostics.probe import query_self
 from trunkline.control.line_table.jobs import publish_table
 from trunkline.errors import NotReady, TrunklineError
 from trunkline.line_tables.folder import WaitingTable
+from trunkline.node.first_nodes import WaitingRevision
 from trunkline.node.node import Node
-from trunkline.node.staged_documents import WaitingRevision
 from trunkline.reasons.reason import Reason, text
 from trunkline.replication.host_check import HostCheck
 from trunkline.replication.members import Members

@@ -23,8 +23,8 @@ from trunkline.documents.node_documents import Promotion
 from trunkline.documents.sign_in import SIGN_IN_AUTHOR
 from trunkline.documents.token import Token
 from trunkline.errors import Conflict, StoreNotWritable
-from trunkline.node.disk.unwritten_file import UNWRITTEN, read_unwritten, save_unwritten
 from trunkline.node.problems import Problems
+from trunkline.node.storage.unwritten_file import UNWRITTEN, read_unwritten, save_unwritten
 from trunkline.reasons.reason import Reason
 from trunkline.replication.remote_node import RemoteNode
 from trunkline.replication.replicated_store import ReplicatedStore

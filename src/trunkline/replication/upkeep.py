@@ -8,7 +8,7 @@ from math import isfinite
 from pathlib import Path
 
 from trunkline.checks.workers.pool import WorkerPool
-from trunkline.node.disk.backup import LAST_BACKUP
+from trunkline.node.backups.backup import LAST_BACKUP
 from trunkline.results.nodes import Upkeep
 from trunkline.runtime.loop_load import LoopLoad, thread_times
 from trunkline.runtime.tls import validity

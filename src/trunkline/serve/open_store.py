@@ -10,8 +10,8 @@ from trunkline.control.internal_documents import create_internal_documents
 from trunkline.control.tokens import LOCAL, hash_of, local_name, local_secret
 from trunkline.documents.node_documents import Authority, ClusterNode
 from trunkline.errors import StoreNotWritable, StoreUnreadable, TrunklineError, Unauthorized
-from trunkline.node.disk.documents_file import DOCUMENTS
 from trunkline.node.folder_token import FolderToken
+from trunkline.node.storage.documents_file import DOCUMENTS
 from trunkline.reasons.reason import Reason
 from trunkline.replication.remote_node import RemoteNode
 from trunkline.replication.replicated_store import ReplicatedStore

@@ -16,7 +16,7 @@ from pathlib import Path
 
 from trunkline.checks.local_cause import raise_descriptor_limit
 from trunkline.engine import DnstapDestination, Engine
-from trunkline.node.disk.journal import Journal
+from trunkline.node.storage.journal import Journal
 from trunkline.runtime.memory import return_large_blocks
 from trunkline.serve.listening import (
     BACKLOG,
@@ -136,7 +136,7 @@ def _change_user(settings: Settings) -> None:
 def _finish_restore(state: Path) -> None:
     """Completes an interrupted restore, because the folder may have parts of two states, or no store."""
     if (state / "restoring").exists():
-        from trunkline.node.disk.restore import finish_restore  # slow to import
+        from trunkline.node.backups.restore import finish_restore  # slow to import
 
         finish_restore(state)
 

@@ -12,7 +12,7 @@ from trunkline.documents.contact_group import Event
 from trunkline.health.events import StatusChange, StatusRecord
 from trunkline.impact.problems.grid import GridMaker, LocationResult
 from trunkline.impact.problems.object_problems import find_effects
-from trunkline.node.problem_list import ProblemLister, ProblemSources
+from trunkline.node.status.problem_list import ProblemLister, ProblemSources
 
 
 def stop(site, addresses):

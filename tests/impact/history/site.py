@@ -20,7 +20,7 @@ from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Report
 from trunkline.impact.history.availability import availability_of
 from trunkline.impact.history.news import IncidentNews
-from trunkline.node.events.incidents import IncidentRecord
+from trunkline.node.alerting.incidents import IncidentRecord
 from trunkline.reasons.reason import text
 from trunkline.results.checks import TaskState
 from trunkline.snapshot.advance import advance, advance_health

@@ -6,7 +6,7 @@ import pytest
 
 from tests.impact.history.site import CARRIERS, START, Site, everywhere, outage
 from trunkline.client.incident_report import report_of
-from trunkline.node.events.expiry_clock import TRUSTED_AFTER
+from trunkline.node.alerting.expiry_clock import TRUSTED_AFTER
 from trunkline.reasons.durations import DAY
 
 YEAR = 366 * DAY

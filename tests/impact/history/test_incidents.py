@@ -30,7 +30,7 @@ from trunkline.errors import NotFound
 from trunkline.health.events import StatusChange, StatusRecord
 from trunkline.impact.history import tracker
 from trunkline.lines.embedded import embedded
-from trunkline.node.events.incident_entries import OPTIONAL_FIELDS
+from trunkline.node.alerting.incident_entries import OPTIONAL_FIELDS
 from trunkline.reasons.durations import DAY, duration
 
 FAILURES = {

@@ -10,7 +10,7 @@ from trunkline.documents.contact_group import Event
 from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.settings import Settings
 from trunkline.impact.load.moved_load import MovedLoad
-from trunkline.node.problem_list import ProblemLister, ProblemSources
+from trunkline.node.status.problem_list import ProblemLister, ProblemSources
 from trunkline.reasons.flapping import Flaps
 
 MOBILE = addresses_of("mobile")

@@ -9,8 +9,8 @@ from tests.support.in_process_node import DOWN, UP, NodeHarness, web
 from tests.support.memory_store import MemoryStore
 from tests.support.waiting import wait_until
 from trunkline.documents.document import Document
-from trunkline.node import store_session
 from trunkline.node.loops import writer
+from trunkline.node.storage import store_session
 from trunkline.runtime import supervise
 from trunkline.store.document_codec import edit_of
 

@@ -15,7 +15,7 @@ from trunkline.control.diagnostics.simulate import Failing, simulate
 from trunkline.documents.settings import Settings
 from trunkline.health.observation import Observation
 from trunkline.health.status import Health, Status
-from trunkline.node.disk.saved_state import status_json
+from trunkline.node.answers.saved_state import status_json
 from trunkline.reasons.reason import Reason, text
 from trunkline.store.contract import STATUS, LogEntry
 

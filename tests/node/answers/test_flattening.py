@@ -25,8 +25,8 @@ from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.settings import Brake, Settings
 from trunkline.health.lookup import Lookup
 from trunkline.health.resolution import HostResult, Resolution, Resolutions
-from trunkline.node import host_lookups
 from trunkline.node.loops.host_problems import HostProblems
+from trunkline.node.monitoring import host_lookups
 from trunkline.store.document_codec import edit_of
 
 pytestmark = pytest.mark.anyio

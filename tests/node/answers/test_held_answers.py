@@ -10,7 +10,7 @@ from tests.support.changes import plan, release_brake
 from tests.support.in_process_node import DOWN, UP, NodeHarness, SpiedEngine, healthy, two_names
 from tests.support.waiting import wait_until
 from trunkline.documents.settings import Settings
-from trunkline.node.publisher import Publisher
+from trunkline.node.answers.publisher import Publisher
 
 pytestmark = pytest.mark.anyio
 

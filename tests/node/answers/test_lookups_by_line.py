@@ -17,9 +17,9 @@ from trunkline.control.diagnostics.engine_query import client_query
 from trunkline.control.diagnostics.explain import explain
 from trunkline.documents.host import Host
 from trunkline.lines.lookup_subnets import lookup_subnets
-from trunkline.node import host_lookups
-from trunkline.node.internal_ips import unexpected_internal_ips
 from trunkline.node.loops.host_problems import HostProblems
+from trunkline.node.monitoring import host_lookups
+from trunkline.node.monitoring.internal_ips import unexpected_internal_ips
 from trunkline.runtime.destinations import Destinations
 
 pytestmark = pytest.mark.anyio

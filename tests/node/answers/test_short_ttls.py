@@ -21,8 +21,8 @@ from trunkline.documents.host import Host
 from trunkline.health.address_status import tasks_of
 from trunkline.health.observation import Task
 from trunkline.health.steadiness import Steadiness
-from trunkline.node import doubt_loop, short_ttls
-from trunkline.node.publisher import Publisher
+from trunkline.node.answers import doubt_loop, short_ttls
+from trunkline.node.answers.publisher import Publisher
 from trunkline.results.checks import TaskState
 
 pytestmark = pytest.mark.anyio

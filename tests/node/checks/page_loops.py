@@ -5,9 +5,9 @@ import asyncio
 from trunkline.alerts.alert import still_true
 from trunkline.alerts.node_alerts import node_alert
 from trunkline.documents.contact_group import Event
-from trunkline.node.events.alert_sender import ALL_NODES
-from trunkline.node.events.incidents import IncidentRecord
-from trunkline.node.events.reporter import NodeAlerts
+from trunkline.node.alerting.alert_sender import ALL_NODES
+from trunkline.node.alerting.incidents import IncidentRecord
+from trunkline.node.alerting.reporter import NodeAlerts
 from trunkline.node.loops.loop import Now
 from trunkline.node.pages.alerts import PageAlerts
 from trunkline.node.pages.ask import PageRequests

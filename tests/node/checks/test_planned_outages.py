@@ -5,7 +5,7 @@ import pytest
 from tests.support import given
 from tests.support.in_process_node import DOWN, UP, ScriptedProber
 from trunkline.health.tally import Rules, Tally
-from trunkline.node.health_checks import HealthChecks
+from trunkline.node.monitoring.health_checks import HealthChecks
 
 pytestmark = pytest.mark.anyio
 

@@ -5,7 +5,7 @@ import pytest
 from tests.support import given
 from tests.support.real_site import real_site
 from trunkline.documents.node_documents import ClusterNode
-from trunkline.node.reference_nodes import ReferenceNodes
+from trunkline.node.monitoring.reference_nodes import ReferenceNodes
 
 NODES = [ClusterNode(name=name, url=f"https://{name}.example", joined=0) for name in ("ns1", "ns2")]
 CHECKED = [given.address("a", "192.0.2.1", monitors=["web"]), given.address("b", "192.0.2.2", monitors=["web"])]

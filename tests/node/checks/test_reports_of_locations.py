@@ -15,7 +15,7 @@ from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.settings import Settings
 from trunkline.health.observation import Report, Task
 from trunkline.health.tally import Tally
-from trunkline.node.health_checks import HealthChecks
+from trunkline.node.monitoring.health_checks import HealthChecks
 from trunkline.reasons.reason import text
 from trunkline.results.checks import TaskState
 

@@ -6,7 +6,7 @@ import pytest
 
 from tests.support.given import addresses, config, domain, monitor, pool, state
 from trunkline.documents.maintenance import Maintenance
-from trunkline.node.problem_list import ProblemLister, ProblemSources
+from trunkline.node.status.problem_list import ProblemLister, ProblemSources
 
 LEAVES = "with the present health, that leaves no working server for a.example.com"
 

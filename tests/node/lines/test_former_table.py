@@ -15,7 +15,7 @@ from trunkline.lines.embedded import read_data
 from trunkline.lines.ranges import ClientClasses, ranges_of
 from trunkline.lines.table import LineTable, separate_private
 from trunkline.lines.table_file import pack_table
-from trunkline.node.disk.former_table import COPY, keep_former_table
+from trunkline.node.answers.former_table import COPY, keep_former_table
 from trunkline.snapshot.format import encode
 from trunkline.snapshot.snapshot import SnapshotChange
 

@@ -13,8 +13,8 @@ from trunkline.console.i18n import Translator
 from trunkline.console.problem_panel import _heading
 from trunkline.control.problems import ProblemReader
 from trunkline.node.loops.loop import Trigger
-from trunkline.node.problem_list import own_problems
 from trunkline.node.problems import Finding
+from trunkline.node.status.problem_list import own_problems
 from trunkline.reasons.reason import Reason, text
 from trunkline.replication.members import Members
 from trunkline.results.problem_types import WORKERS_LOST
@@ -25,8 +25,8 @@ STEPS = {
     "an outage": ("impact.problems.server_problems._Rows.of_outage", {"outage"}),
     "a drain": ("impact.problems.server_problems._Rows.of_problems", {"drain"}),
     "the row of an incident": ("impact.problems.server_problems._Rows.joined", set()),
-    "what the checks prove": ("node.problem_list.proofs_of", set()),
-    "the headline": ("node.problem_list.headline", set()),
+    "what the checks prove": ("node.status.problem_list.proofs_of", set()),
+    "the headline": ("node.status.problem_list.headline", set()),
     "a grid": ("impact.problems.grid.GridMaker.grid", set()),
 }
 """A function, and the kinds of the problems that have no description without it."""

@@ -18,27 +18,27 @@ pytestmark = pytest.mark.anyio
 NAME = "www.example.com"
 ENDPOINTS = "192.0.2.1", "192.0.2.2", "192.0.2.3"
 OBSERVERS = {
-    "statuses": "node.events.status_tracker.StatusTracker.take",
-    "events": "node.events.reporter.Reporter.take",
-    "answer_log": "node.events.reporter.log_answers",
+    "statuses": "node.alerting.status_tracker.StatusTracker.take",
+    "events": "node.alerting.reporter.Reporter.take",
+    "answer_log": "node.alerting.reporter.log_answers",
     "answer_changes": "snapshot.step.Step.changes",
-    "clocks": "node.events.clocks.ClockWatch._look",
-    "incidents": "node.events.incidents.IncidentRecord.advance",
-    "incident_news": "node.events.incidents.IncidentRecord.naming",
+    "clocks": "node.alerting.clocks.ClockWatch._look",
+    "incidents": "node.alerting.incidents.IncidentRecord.advance",
+    "incident_news": "node.alerting.incidents.IncidentRecord.naming",
     "alerts": "alerts.gate.Gate.ready",
     "alert_delays": "alerts.gate.Gate._take",
     "alert_texts": "alerts.compose.alert_message",
-    "alert_queue": "node.events.alert_sender.AlertSender.send",
-    "log_queue": "node.events.log.EventLog.add",
-    "event_log": "node.events.log.entries_of",
+    "alert_queue": "node.alerting.alert_sender.AlertSender.send",
+    "log_queue": "node.alerting.log.EventLog.add",
+    "event_log": "node.alerting.log.entries_of",
     "charts": "node.traffic.series_recorder.SeriesRecorder.sample",
     "recent_checks": "health.recent.Recent.note",
     "query_counts": "node.traffic.query_rates.QueryMeter.note_published",
-    "saved_health": "node.disk.restart_state.RestartState.record",
-    "short_ttls": "node.short_ttls.ShortTtls.added_to",
-    "saved_answers": "node.disk.restart_state.RestartState.note_published",
+    "saved_health": "node.answers.restart_state.RestartState.record",
+    "short_ttls": "node.answers.short_ttls.ShortTtls.added_to",
+    "saved_answers": "node.answers.restart_state.RestartState.note_published",
     "notifications": "node.node.Node._engine_updated",
-    "status_news": "node.publish_loop.PublishLoop.touch",
+    "status_news": "node.answers.publish_loop.PublishLoop.touch",
 }
 """By the name in the problem: a function of each observer."""
 
@@ -80,7 +80,7 @@ def problem_of(harness: NodeHarness) -> str:
 
 async def test_failover_continues_while_all_observers_fail(tmp_path, monkeypatch):
     break_observers(monkeypatch, *OBSERVERS)
-    monkeypatch.setattr("trunkline.node.events.reporter.Reporter.node_problem", broken)
+    monkeypatch.setattr("trunkline.node.alerting.reporter.Reporter.node_problem", broken)
     async with three_servers(tmp_path) as harness:
         node = harness.node
         node.monitoring.checks.listeners.append(broken)

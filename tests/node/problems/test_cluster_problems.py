@@ -8,9 +8,9 @@ from typing import Any
 import pytest
 
 from trunkline.node.cluster import NodeReport
-from trunkline.node.cluster_problems import with_other_nodes
-from trunkline.node.problem_list import ProblemSources, own_problems
 from trunkline.node.problems import NodeProblem
+from trunkline.node.status.cluster_problems import with_other_nodes
+from trunkline.node.status.problem_list import ProblemSources, own_problems
 from trunkline.reasons.reason import Reason, text
 from trunkline.replication.member_problems import MAX_PROBLEMS, MemberProblems
 from trunkline.replication.remote_node import MEMBER

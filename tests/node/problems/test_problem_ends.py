@@ -11,7 +11,7 @@ from trunkline.alerts.node_alerts import node_alert
 from trunkline.documents.contact_group import Event
 from trunkline.node.loops.active_members import SplitMembers
 from trunkline.node.loops.loop import Now
-from trunkline.node.overruled_members import Overruled
+from trunkline.node.storage.overruled_members import Overruled
 from trunkline.reasons.durations import DAY
 from trunkline.reasons.reason import Reason
 from trunkline.results.problem_types import UNREACHABLE

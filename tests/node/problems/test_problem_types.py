@@ -25,7 +25,7 @@ from trunkline.api.metrics import Metrics
 from trunkline.documents.contact_group import Channel, ContactGroup
 from trunkline.documents.settings import Settings
 from trunkline.health.demand import Demand
-from trunkline.node.events.reporter import Reporter
+from trunkline.node.alerting.reporter import Reporter
 from trunkline.node.loops.loop import Now
 from trunkline.node.loops.spill_over import SpillWatch
 from trunkline.node.node import Node

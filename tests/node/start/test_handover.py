@@ -9,8 +9,8 @@ from tests.support import given
 from tests.support.in_process_node import DOWN, NodeHarness, healthy, two_names
 from tests.support.waiting import TIMEOUT, wait_until
 from trunkline.errors import StoreUnreadable
-from trunkline.node import store_session
-from trunkline.node.disk import state_file
+from trunkline.node.answers import state_file
+from trunkline.node.storage import store_session
 from trunkline.store.document_codec import edit_of
 
 pytestmark = pytest.mark.anyio

@@ -17,7 +17,8 @@ from trunkline.health.address_status import tasks_of
 from trunkline.health.observation import Report
 from trunkline.line_tables.folder import Folder, InUse
 from trunkline.line_tables.generation import write_generation
-from trunkline.node import publish_loop, store_session
+from trunkline.node.answers import publish_loop
+from trunkline.node.storage import store_session
 from trunkline.reasons.reason import text
 from trunkline.results.checks import TaskState
 from trunkline.results.line_table import TableInfo

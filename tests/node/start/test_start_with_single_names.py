@@ -12,7 +12,7 @@ from tests.support import given
 from tests.support.in_process_node import UP, NodeHarness, web
 from tests.support.waiting import wait_until
 from trunkline.documents.node_documents import ClusterNode, LeftAddress, LeftAddresses
-from trunkline.node.disk.state_file import STATE
+from trunkline.node.answers.state_file import STATE
 from trunkline.reasons.reason import Reason
 
 pytestmark = pytest.mark.anyio

@@ -14,7 +14,7 @@ from trunkline.engine import Sample
 from trunkline.health.demand import NO_DEMAND, Demand
 from trunkline.health.given import Given
 from trunkline.health.utilisation import StatedOverload
-from trunkline.node.disk.saved_state import SavedState, rows_of, state_of
+from trunkline.node.answers.saved_state import SavedState, rows_of, state_of
 from trunkline.node.loops.loop import Now
 from trunkline.node.loops.overload import OverloadWatch
 from trunkline.node.loops.spill_over import DemandSteps, MissingDemandWatch

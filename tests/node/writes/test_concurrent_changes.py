@@ -16,7 +16,7 @@ from trunkline.control.documents import plan as planning
 from trunkline.control.documents import submit
 from trunkline.control.documents.change import ConfigChange, Draft
 from trunkline.errors import Conflict, DocumentError
-from trunkline.node import write_lock
+from trunkline.node.storage import write_lock
 from trunkline.replication.history import write_for_other
 from trunkline.replication.source import WriteRequest
 from trunkline.results.documents import ChangeKind, DocumentChange

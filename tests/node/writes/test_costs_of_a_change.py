@@ -18,7 +18,7 @@ from trunkline.documents.line import CustomLine
 from trunkline.documents.validation import check, warn
 from trunkline.errors import StillReferenced
 from trunkline.health import assignment, availability
-from trunkline.node.events import status_tracker
+from trunkline.node.alerting import status_tracker
 from trunkline.snapshot import compile as compiling
 from trunkline.snapshot import compiled_zones
 from trunkline.steering import choose

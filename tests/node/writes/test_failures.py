@@ -16,11 +16,11 @@ from trunkline.control.status import node_status
 from trunkline.control.tokens import authenticate
 from trunkline.engine import Engine
 from trunkline.errors import NotReady, StoreUnreadable, Unauthorized
-from trunkline.node import store_session
-from trunkline.node.disk import state_file as saved
-from trunkline.node.disk.journal import Journal
-from trunkline.node.disk.saved_state import SavedState
-from trunkline.node.disk.state_file import SnapshotFile
+from trunkline.node.answers import state_file as saved
+from trunkline.node.answers.saved_state import SavedState
+from trunkline.node.answers.state_file import SnapshotFile
+from trunkline.node.storage import store_session
+from trunkline.node.storage.journal import Journal
 from trunkline.runtime import threads
 from trunkline.snapshot.compile import Compiler
 from trunkline.snapshot.format import encode, whole

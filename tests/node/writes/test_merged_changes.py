@@ -9,7 +9,7 @@ import pytest
 from tests.support import given
 from trunkline.documents.config import Config
 from trunkline.documents.document import Document
-from trunkline.node.unwritten_changes import SYSTEM_USER, StoredVersion, UnwrittenChange, UnwrittenChanges
+from trunkline.node.storage.unwritten_changes import SYSTEM_USER, StoredVersion, UnwrittenChange, UnwrittenChanges
 
 KEY = ("override", "left")
 DRAIN = given.override("left", "drain")

@@ -8,10 +8,10 @@ import pytest
 from tests.support import given
 from tests.support.waiting import wait_until
 from trunkline.node.cluster import Alone
-from trunkline.node.disk.documents_file import DocumentsFile
-from trunkline.node.disk.unwritten_file import UnwrittenFile
 from trunkline.node.problems import Problems
-from trunkline.node.store_session import StoreSession
+from trunkline.node.storage.documents_file import DocumentsFile
+from trunkline.node.storage.store_session import StoreSession
+from trunkline.node.storage.unwritten_file import UnwrittenFile
 from trunkline.store.document_codec import edit_of
 from trunkline.store.sqlite.store import SqliteStore
 

@@ -26,12 +26,11 @@ from trunkline.documents.settings import Settings
 from trunkline.documents.sign_in import Rights
 from trunkline.documents.token import Token, User
 from trunkline.errors import NotReady, StoreUnreadable
-from trunkline.node import store_session
-from trunkline.node.disk import unwritten_file
-from trunkline.node.disk.unwritten_file import UNWRITTEN, UnwrittenFile, read_unwritten, save_unwritten
 from trunkline.node.node import Node
-from trunkline.node.sent_changes import as_sent, read_changes
-from trunkline.node.unwritten_changes import StoredVersion, UnwrittenChange, UnwrittenChanges
+from trunkline.node.storage import store_session, unwritten_file
+from trunkline.node.storage.sent_changes import as_sent, read_changes
+from trunkline.node.storage.unwritten_changes import StoredVersion, UnwrittenChange, UnwrittenChanges
+from trunkline.node.storage.unwritten_file import UNWRITTEN, UnwrittenFile, read_unwritten, save_unwritten
 from trunkline.replication.unwritten_messages import changes_to_send, take_changes
 from trunkline.runtime import supervise
 

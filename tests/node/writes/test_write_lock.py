@@ -10,7 +10,7 @@ from tests.support import given
 from tests.support.changes import put
 from tests.support.in_process_node import NodeHarness, healthy
 from trunkline.errors import WriteTimeout
-from trunkline.node.write_lock import WriteLock
+from trunkline.node.storage.write_lock import WriteLock
 
 pytestmark = pytest.mark.anyio
 

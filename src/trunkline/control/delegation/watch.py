@@ -27,10 +27,10 @@ from trunkline.documents.zones.keys import ZoneKeys
 from trunkline.documents.zones.move_rules import listed_nameservers
 from trunkline.documents.zones.zone import Zone
 from trunkline.health.delegation import BROKEN, DelegationState, Fault, Observation, after_check, after_check_in_use
-from trunkline.node.disk.delegations_file import DELEGATIONS, read_delegations, write_delegations
 from trunkline.node.loops.loop import Loop, Now, Outcome, Trigger
 from trunkline.node.problems import Finding
-from trunkline.node.store_session import StoreSession
+from trunkline.node.storage.delegations_file import DELEGATIONS, read_delegations, write_delegations
+from trunkline.node.storage.store_session import StoreSession
 from trunkline.reasons.reason import Reason
 from trunkline.results.status import WatchedDelegation
 from trunkline.runtime.logs import log

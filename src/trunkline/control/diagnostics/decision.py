@@ -35,7 +35,7 @@ from trunkline.health.status import Status
 from trunkline.health.tally import RECOVERING
 from trunkline.lines.catalogue import canonical
 from trunkline.lines.table import LineTable, Match
-from trunkline.node.disk.saved_state import read_status
+from trunkline.node.answers.saved_state import read_status
 from trunkline.node.node import Node
 from trunkline.policies import find_policy
 from trunkline.policies.policy import Member

@@ -9,7 +9,7 @@ from trunkline.control.diagnostics.decision import Decision, DecisionState, keys
 from trunkline.control.resolved_hosts import host_for_client
 from trunkline.documents.config import Config
 from trunkline.documents.host import Alias, Host
-from trunkline.node.host_lookups import HostLookups
+from trunkline.node.monitoring.host_lookups import HostLookups
 from trunkline.reasons.reason import Reason
 from trunkline.results.hosts import ResolvedHost
 from trunkline.steering.choice import Choice

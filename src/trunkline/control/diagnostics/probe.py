@@ -29,9 +29,9 @@ from trunkline.control.lookup import line_code, queried_name
 from trunkline.documents.config import Config
 from trunkline.errors import NotFound, NotReady
 from trunkline.lines.catalogue import DEFAULT, catalogue, find_line
+from trunkline.node.answers.publisher import Publisher
 from trunkline.node.network import Network
 from trunkline.node.node import Node
-from trunkline.node.publisher import Publisher
 from trunkline.reasons.reason import Reason, text
 from trunkline.results.diagnostics import ProbeRow
 

@@ -15,7 +15,7 @@ from contextlib import suppress
 
 from trunkline.control.dns_requests.dispatch import Dispatch
 from trunkline.engine import ConnectionRequest, Engine, Request
-from trunkline.node.store_session import StoreSession
+from trunkline.node.storage.store_session import StoreSession
 from trunkline.runtime.supervise import note_internal_error
 
 MAX_UDP_REQUESTS = 64

@@ -31,7 +31,7 @@ from trunkline.control.dns_requests.message import HEADER, after_name, error_res
 from trunkline.documents.values.dns_name import text_to_wire
 from trunkline.documents.zones.primaries import TsigKey
 from trunkline.documents.zones.zone import Zone
-from trunkline.node.store_session import StoreSession
+from trunkline.node.storage.store_session import StoreSession
 
 _ANY_CLASS_NO_TTL = b"\0\xff\0\0\0\0"
 

@@ -14,7 +14,7 @@ from trunkline.errors import Problem
 from trunkline.health.resolution import Resolution
 from trunkline.impact.changes.unresolved_hosts import hosts_by_name, may_change_hosts
 from trunkline.impact.present import Present
-from trunkline.node.host_lookups import HostLookups
+from trunkline.node.monitoring.host_lookups import HostLookups
 from trunkline.reasons.reason import Reason
 
 LOOKUP_TIMEOUT = 6.0

@@ -23,7 +23,7 @@ from trunkline.documents.silence import Silence
 from trunkline.documents.zones.secondary_zone import with_stored_records
 from trunkline.errors import NotFound
 from trunkline.node.node import Node
-from trunkline.node.store_session import StoreSession
+from trunkline.node.storage.store_session import StoreSession
 from trunkline.reasons.reason import Reason
 from trunkline.store.contract import Revision, Store
 from trunkline.store.document_codec import config_of

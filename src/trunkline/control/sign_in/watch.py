@@ -9,7 +9,7 @@ from trunkline.documents.sign_in import SignIn
 from trunkline.errors import NotReady
 from trunkline.node.loops.loop import Loop, Now, Outcome, Trigger
 from trunkline.node.problems import Finding
-from trunkline.node.store_session import StoreSession
+from trunkline.node.storage.store_session import StoreSession
 from trunkline.reasons.reason import Reason, reason_of
 from trunkline.results.problem_types import SIGN_IN
 from trunkline.runtime.destinations import Destinations

@@ -26,10 +26,10 @@ from trunkline.documents.values.dns_name import text_to_wire
 from trunkline.documents.zones.serial import SERIALS, copied_revisions, is_newer, published_serial
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import CannotProbe, NotReady
-from trunkline.node.host_lookups import HostLookups
 from trunkline.node.loops.loop import DerivedChange, Loop, Now, Outcome
+from trunkline.node.monitoring.host_lookups import HostLookups
 from trunkline.node.problems import Finding
-from trunkline.node.store_session import StoreSession
+from trunkline.node.storage.store_session import StoreSession
 from trunkline.reasons.reason import Reason, several
 from trunkline.results.problem_types import COPIES_OUTDATED
 from trunkline.runtime.logs import log

@@ -12,13 +12,13 @@ from trunkline.documents.active_members import active_member
 from trunkline.documents.config import Config
 from trunkline.documents.document import Document
 from trunkline.documents.node_documents import ActiveMember
+from trunkline.node.answers.publisher import MAX_WAIT_FOR_WRITER, Publisher
 from trunkline.node.loops.loop import DerivedChange, Loop, Now, Outcome, Trigger
-from trunkline.node.overruled_members import Overruled
+from trunkline.node.loops.standbys import Standbys
 from trunkline.node.problems import Finding
-from trunkline.node.publisher import MAX_WAIT_FOR_WRITER, Publisher
-from trunkline.node.standbys import Standbys
-from trunkline.node.store_session import StoreSession
-from trunkline.node.unwritten_changes import lead_of
+from trunkline.node.storage.overruled_members import Overruled
+from trunkline.node.storage.store_session import StoreSession
+from trunkline.node.storage.unwritten_changes import lead_of
 from trunkline.reasons.reason import Reason
 from trunkline.results.problem_types import MEMBERS_APART, MEMBERS_SPLIT
 from trunkline.runtime.threads import wait_for_operations

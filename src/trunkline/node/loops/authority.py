@@ -8,7 +8,7 @@ from trunkline.authority import KeyPair, endorse, make_authority
 from trunkline.documents.node_documents import Authority
 from trunkline.errors import TrunklineError
 from trunkline.node.loops.loop import DerivedChange, Loop, Now, Outcome, Trigger
-from trunkline.node.store_session import StoreSession
+from trunkline.node.storage.store_session import StoreSession
 from trunkline.reasons.reason import Reason
 from trunkline.runtime.trusted_authority import TrustedAuthority
 

@@ -20,7 +20,7 @@ from trunkline.engine import Sample
 from trunkline.errors import StoreUnreadable
 from trunkline.impact.name_counts import names_of
 from trunkline.impact.typed_names import typed_name
-from trunkline.node.disabled_times import past_of
+from trunkline.node.loops.disabled_times import past_of
 from trunkline.node.loops.loop import WATCH_CPU_SHARE, Loop, Now, Outcome
 from trunkline.node.loops.sampling import possible_keys
 from trunkline.node.problems import Finding

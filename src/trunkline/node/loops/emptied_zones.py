@@ -15,7 +15,7 @@ from trunkline.documents.node_documents import EmptiedZone
 from trunkline.documents.zones.zone import RecordSet, Zone
 from trunkline.node.loops.loop import DerivedChange, Now, Outcome, StoreLoop, Trigger
 from trunkline.node.problems import Finding
-from trunkline.node.store_session import StoreSession
+from trunkline.node.storage.store_session import StoreSession
 from trunkline.reasons.reason import Reason
 from trunkline.results.problem_types import ZONE_EMPTIED
 from trunkline.runtime.threads import in_background

@@ -12,8 +12,8 @@ from trunkline.documents.pool import Address
 from trunkline.health.host_status import why_without_ips
 from trunkline.health.lookup import Lookup
 from trunkline.lines.catalogue import LARGE_CARRIERS
-from trunkline.node.host_lookups import HostLookups
 from trunkline.node.loops.loop import WATCH_CPU_SHARE, Loop, Now, Outcome
+from trunkline.node.monitoring.host_lookups import HostLookups
 from trunkline.node.problems import Finding, Objects
 from trunkline.reasons.reason import Reason
 from trunkline.results.problem_types import (

@@ -10,9 +10,9 @@ from trunkline.documents.config import Config
 from trunkline.documents.node_documents import FoundLines
 from trunkline.lines.catalogue import DEFAULT
 from trunkline.lines.table import LineTable
+from trunkline.node.answers.publisher import Publisher
 from trunkline.node.loops.loop import DerivedChange, Loop, Now, Outcome
-from trunkline.node.publisher import Publisher
-from trunkline.node.store_session import StoreSession
+from trunkline.node.storage.store_session import StoreSession
 from trunkline.reasons.reason import Reason
 from trunkline.runtime.addresses import machine_addresses
 

@@ -19,7 +19,7 @@ from typing import ClassVar, NamedTuple
 from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
 from trunkline.node.problems import Finding
-from trunkline.node.store_session import SYSTEM_USER, StoreSession
+from trunkline.node.storage.store_session import SYSTEM_USER, StoreSession
 from trunkline.reasons.reason import Reason
 
 STEP_TIMEOUT = 300.0

@@ -12,7 +12,7 @@ from trunkline.documents.maintenance import Maintenance
 from trunkline.documents.pool import Override
 from trunkline.documents.silence import Silence
 from trunkline.node.loops.loop import DerivedChange, Loop, Now, Outcome, Trigger
-from trunkline.node.store_session import StoreSession
+from trunkline.node.storage.store_session import StoreSession
 from trunkline.reasons.reason import Reason
 
 

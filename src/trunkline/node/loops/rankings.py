@@ -15,8 +15,8 @@ from trunkline.health.by_line import ByLine, locations_by_line
 from trunkline.health.health_state import HealthState, ReportsByTask
 from trunkline.health.status import Status
 from trunkline.lines.catalogue import chain
+from trunkline.node.answers.publisher import Publisher
 from trunkline.node.loops.loop import DerivedChange, Loop, Now, Outcome
-from trunkline.node.publisher import Publisher
 from trunkline.reasons.reason import Reason
 from trunkline.runtime.threads import in_background
 from trunkline.steering.ranking import Gain, Ranker, ranked_lists

@@ -6,7 +6,7 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from trunkline.node.loops.loop import Now, Outcome, StoreLoop
-from trunkline.node.store_session import StoreSession
+from trunkline.node.storage.store_session import StoreSession
 from trunkline.store.contract import ALERT, DELIVERY, INCIDENT, MOMENT, STATUS, SWITCH, TABLE
 
 DAY = 86_400.0

@@ -12,7 +12,7 @@ from functools import partial
 from trunkline.documents.config import Config
 from trunkline.documents.zones.serial import corrections
 from trunkline.node.loops.loop import DerivedChange, Now, Outcome, StoreLoop, Trigger
-from trunkline.node.store_session import StoreSession
+from trunkline.node.storage.store_session import StoreSession
 from trunkline.reasons.reason import Reason
 from trunkline.runtime.threads import off_loop
 

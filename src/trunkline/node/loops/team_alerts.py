@@ -14,7 +14,7 @@ from trunkline.alerts.node_alerts import TeamNews
 from trunkline.alerts.recipients import Concern, concerns_of
 from trunkline.documents.config import Config, Key
 from trunkline.documents.contact_group import Event
-from trunkline.node.events.reporter import PROBLEM_DELAY
+from trunkline.node.alerting.reporter import PROBLEM_DELAY
 from trunkline.node.loops.loop import WATCH_CPU_SHARE, Loop, Now, Outcome
 from trunkline.node.problems import NodeProblem
 

@@ -9,8 +9,8 @@ from dataclasses import dataclass, replace
 from trunkline.documents.config import Config, Key
 from trunkline.errors import Conflict, StoreUnreadable
 from trunkline.node.loops.loop import DerivedChange
-from trunkline.node.staged_documents import StagedDocuments
-from trunkline.node.store_session import StoreSession
+from trunkline.node.storage.staged_documents import StagedDocuments
+from trunkline.node.storage.store_session import StoreSession
 from trunkline.runtime.audit import AUDIT_LOG, Entry
 from trunkline.runtime.logs import log
 from trunkline.store.contract import Edit

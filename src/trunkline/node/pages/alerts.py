@@ -30,9 +30,9 @@ from trunkline.impact.problems.effects import MAX_IN_SENTENCE
 from trunkline.impact.problems.lost_pages import FailingPage, LostPage, LostPages, common_cause, may_lack_page
 from trunkline.impact.problems.server_problems import first_names
 from trunkline.impact.typed_names import typed_name
-from trunkline.node.events.alert_sender import ALL_NODES
-from trunkline.node.events.incidents import IncidentRecord
-from trunkline.node.events.reporter import PROBLEM_DELAY, Reporter
+from trunkline.node.alerting.alert_sender import ALL_NODES
+from trunkline.node.alerting.incidents import IncidentRecord
+from trunkline.node.alerting.reporter import PROBLEM_DELAY, Reporter
 from trunkline.node.loops.loop import Loop, Now, Outcome
 from trunkline.node.pages.messages import PageMessages
 from trunkline.node.pages.record import PageRecord

@@ -13,8 +13,8 @@ from trunkline.health.web.name_faults import OF_FAILED_CHECK, NameFault, NameFau
 from trunkline.health.web.response import Response
 from trunkline.health.web.shared_names import acceptance_times, guessed_names
 from trunkline.health.web.visits import find_visits
-from trunkline.node.disk.name_faults_file import SavedFault, SavedFaults, read_name_faults, write_name_faults
 from trunkline.node.loops.loop import Now
+from trunkline.node.pages.name_faults_file import SavedFault, SavedFaults, read_name_faults, write_name_faults
 from trunkline.results.problem_types import ProblemType
 from trunkline.runtime.threads import off_loop
 from trunkline.snapshot.state import EngineState

@@ -14,9 +14,9 @@ from trunkline.health.web.fault_ends import FaultEnds
 from trunkline.health.web.name_faults import FAULT_TYPES, OF_FAILED_CHECK
 from trunkline.impact.problems.avoided_pages import stored_failures_of
 from trunkline.impact.problems.lost_pages import FailingPage, LostPages, find_lost_pages
-from trunkline.node.disk.name_faults_file import SavedFault
-from trunkline.node.events.reporter import PROBLEM_DELAY
+from trunkline.node.alerting.reporter import PROBLEM_DELAY
 from trunkline.node.loops.loop import Loop, Now, Outcome, Trigger
+from trunkline.node.pages.name_faults_file import SavedFault
 from trunkline.node.pages.record import PageRecord
 from trunkline.node.pages.wording import critical_finding, failover_findings, finding_of
 from trunkline.node.problems import Finding, NodeProblem

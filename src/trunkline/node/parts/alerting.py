@@ -12,11 +12,9 @@ from trunkline.alerts.attempt import Send
 from trunkline.alerts.delivery import Delivery
 from trunkline.alerts.node_alerts import TeamNews
 from trunkline.documents.contact_group import Event
-from trunkline.node.disk.journal import last_written
-from trunkline.node.disk.state_file import STATE
-from trunkline.node.events.alert_situation import live_situation
-from trunkline.node.events.incidents import IncidentRecord
-from trunkline.node.events.reporter import Reporter
+from trunkline.node.alerting.incidents import IncidentRecord
+from trunkline.node.alerting.reporter import Reporter
+from trunkline.node.answers.state_file import STATE
 from trunkline.node.loops.installation_id import key_scopes
 from trunkline.node.pages.alerts import PageAlerts
 from trunkline.node.parts.answers import Answers
@@ -25,9 +23,11 @@ from trunkline.node.parts.monitoring import Monitoring
 from trunkline.node.parts.storage import Storage
 from trunkline.node.parts.traffic import Traffic
 from trunkline.node.parts.watches import Watches
-from trunkline.node.problem_list import ProblemLister, ProblemSources
 from trunkline.node.problems import NodeProblem
-from trunkline.node.remaining_problem import remaining_problems
+from trunkline.node.status.alert_situation import live_situation
+from trunkline.node.status.problem_list import ProblemLister, ProblemSources
+from trunkline.node.status.remaining_problem import remaining_problems
+from trunkline.node.storage.journal import last_written
 from trunkline.node.traffic.series_recorder import SERIES
 from trunkline.reasons.reason import UNNAMED
 from trunkline.results.logs import DeliveryResult

@@ -5,17 +5,17 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from trunkline.documents.config import Config
-from trunkline.node.disk.restart_state import RestartState
-from trunkline.node.disk.state_file import HealthChange
-from trunkline.node.doubt_loop import DoubtLoop
-from trunkline.node.engine_update import EngineUpdate
+from trunkline.node.answers.doubt_loop import DoubtLoop
+from trunkline.node.answers.engine_update import EngineUpdate
+from trunkline.node.answers.publish_loop import PublishLoop
+from trunkline.node.answers.publisher import Publisher
+from trunkline.node.answers.restart_state import RestartState
+from trunkline.node.answers.revisions import Revisions
+from trunkline.node.answers.state_file import HealthChange
 from trunkline.node.parts.common import Common
 from trunkline.node.parts.monitoring import Monitoring
 from trunkline.node.parts.storage import Storage
 from trunkline.node.parts.traffic import Traffic
-from trunkline.node.publish_loop import PublishLoop
-from trunkline.node.publisher import Publisher
-from trunkline.node.revisions import Revisions
 from trunkline.reasons.reason import Reason
 from trunkline.results.problem_types import BRAKE
 from trunkline.snapshot.braking import hold_of

@@ -6,9 +6,9 @@ from collections.abc import Callable
 
 from trunkline.checks.host_query import Resolve
 from trunkline.checks.prober import Prober
-from trunkline.node.health_checks import HealthChecks
-from trunkline.node.host_lookups import HostLookups
-from trunkline.node.own_hosts import OwnAnswer
+from trunkline.node.monitoring.health_checks import HealthChecks
+from trunkline.node.monitoring.host_lookups import HostLookups
+from trunkline.node.monitoring.own_hosts import OwnAnswer
 from trunkline.node.parts.common import Common
 
 

@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Awaitable, Callable
 
 from trunkline.documents.config import Config
-from trunkline.node.disk.documents_file import DOCUMENTS, DocumentsFile
-from trunkline.node.disk.unwritten_file import UNWRITTEN, UnwrittenFile
 from trunkline.node.parts.common import Common
-from trunkline.node.staged_documents import StagedDocuments
-from trunkline.node.store_session import Follower, StoreSession
-from trunkline.node.write_lock import WriteLock
+from trunkline.node.storage.documents_file import DOCUMENTS, DocumentsFile
+from trunkline.node.storage.staged_documents import StagedDocuments
+from trunkline.node.storage.store_session import Follower, StoreSession
+from trunkline.node.storage.unwritten_file import UNWRITTEN, UnwrittenFile
+from trunkline.node.storage.write_lock import WriteLock
 from trunkline.store.contract import Store
 
 

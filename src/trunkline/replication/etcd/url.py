@@ -13,9 +13,9 @@ from typing import Self
 from trunkline.documents.node_documents import KeptSerial, SerialSkip
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import Conflict
-from trunkline.node.disk.backup import take_lines_of_backup
-from trunkline.node.disk.state_file import is_backup
-from trunkline.node.store_session import SYSTEM_USER
+from trunkline.node.answers.state_file import is_backup
+from trunkline.node.backups.backup import take_lines_of_backup
+from trunkline.node.storage.store_session import SYSTEM_USER
 from trunkline.reasons.reason import Reason
 from trunkline.replication.etcd.client import EtcdClient
 from trunkline.replication.etcd.log import EtcdLog

@@ -18,7 +18,7 @@ from trunkline.documents.zones.keys import ZoneKeys
 from trunkline.documents.zones.zone import Zone
 from trunkline.node.loops.loop import DerivedChange, Now, Outcome, StoreLoop, Trigger
 from trunkline.node.problems import Finding
-from trunkline.node.store_session import StoreSession
+from trunkline.node.storage.store_session import StoreSession
 from trunkline.reasons.reason import Reason
 from trunkline.results.problem_types import MOVE_BROKEN, MOVE_FAULTY
 

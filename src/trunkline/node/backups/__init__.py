@@ -1,0 +1,1 @@
+"""Saves the state folder of a node in one file, and restores it."""

@@ -1,0 +1,1 @@
+"""Checks servers and looks up flattened hosts, and collects the results of all locations."""

@@ -1,0 +1,1 @@
+"""Says what is wrong now, for the status and for alerts."""
