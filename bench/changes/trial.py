@@ -19,7 +19,7 @@ from support.node import WAIT_TIMEOUT, Node, wait_for
 
 from trunkline.client import read_documents
 from trunkline.client.harm import refusing_harm, without_trial
-from trunkline.control.documents.trial import MAX_REQUESTS, MAX_SECONDS
+from trunkline.control.writes.trial import MAX_REQUESTS, MAX_SECONDS
 from trunkline.documents.document import Document
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.pool import Address, Override

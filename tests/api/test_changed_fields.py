@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from tests.support.given import address, records, zone
-from trunkline.control.documents.differences import changed_fields
+from trunkline.control.writes.differences import changed_fields
 from trunkline.documents.document import Document
 
 WWW = records("www", "A", "192.0.2.1")

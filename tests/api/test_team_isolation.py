@@ -22,8 +22,8 @@ from tests.api.two_teams import SECRET, TwoTeams, two_teams
 from tests.support.waiting import TIMEOUT
 from trunkline.alerts.alert import Alert
 from trunkline.alerts.delivery import Delivery
-from trunkline.control.documents import prepare, submit
 from trunkline.control.teams.names import NameRights
+from trunkline.control.writes import prepare, submit
 from trunkline.documents.config import Config
 
 pytestmark = [pytest.mark.anyio, pytest.mark.slow]

@@ -4,7 +4,7 @@ import pytest
 
 from tests.support import given
 from trunkline.checks.agent_protocol import encode_assignments
-from trunkline.control.documents.safe_checks import only_connecting
+from trunkline.control.writes.safe_checks import only_connecting
 from trunkline.documents.monitors.known_ports import POSTGRES, REDIS, SMTP
 from trunkline.documents.monitors.requests import TcpReply
 from trunkline.documents.monitors.tcp import TcpMonitor

@@ -8,10 +8,10 @@ import pytest
 from tests.support import given
 from trunkline.client import sections_of
 from trunkline.client.harm import refusing_harm
-from trunkline.control.documents import hand_changes
-from trunkline.control.documents.change import ConfigChange, Draft
-from trunkline.control.documents.prepare import PreparedChange, with_origin
+from trunkline.control.change import ConfigChange, Draft
 from trunkline.control.roles import Principal
+from trunkline.control.writes import hand_changes
+from trunkline.control.writes.prepare import PreparedChange, with_origin
 from trunkline.documents.node_documents import ClusterNode, NodeSchema
 from trunkline.documents.role import Role
 from trunkline.documents.team import Team

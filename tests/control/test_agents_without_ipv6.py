@@ -3,7 +3,7 @@
 import pytest
 
 from tests.support import given
-from trunkline.control.documents.warnings import warn_of_ipv6
+from trunkline.control.writes.warnings import warn_of_ipv6
 from trunkline.documents.monitors.monitor import Location
 from trunkline.health.observation import Report, Task
 from trunkline.reasons.reason import Reason, text

@@ -8,8 +8,8 @@ from types import SimpleNamespace
 import pytest
 
 from tests.support import given
-from trunkline.control.documents.server_comparison import compare_servers
 from trunkline.control.server_status import server_statuses
+from trunkline.control.writes.server_comparison import compare_servers
 from trunkline.documents.config import Config
 from trunkline.impact.history.exposure import caught_users
 

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import pytest
 
-from trunkline.control.documents.apply import apply, delete
-from trunkline.control.documents.change import ConfigChange
-from trunkline.control.documents.rename import rename
+from trunkline.control.change import ConfigChange
 from trunkline.control.invitations import admit, invite, keys_of_member
+from trunkline.control.operations.apply import apply, delete
+from trunkline.control.operations.rename import rename
 from trunkline.control.tokens import create_token, hash_of, revoke_token
 from trunkline.documents.config import Config
 from trunkline.documents.invitation import Invitation

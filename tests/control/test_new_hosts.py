@@ -8,7 +8,7 @@ from tests.support.changes import apply, plan
 from tests.support.in_process_node import NodeHarness
 from tests.support.waiting import wait_until
 from trunkline.checks import lookup_scheduler
-from trunkline.control.documents import new_hosts, submit
+from trunkline.control.writes import new_hosts, submit
 from trunkline.errors import NotReady
 from trunkline.replication import rollout
 from trunkline.replication.host_check import HostCheck

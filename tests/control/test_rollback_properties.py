@@ -19,8 +19,8 @@ from tests.support.changes import apply, delete, put, rollback
 from tests.support.in_process_node import NodeHarness, NodeWithoutLoops
 from tests.support.marks import runs
 from tests.support.memory_store import MemoryStore
-from trunkline.control.documents.prune import belongs_in_file
-from trunkline.control.documents.rollback import config_at, revision_at
+from trunkline.control.operations.prune import belongs_in_file
+from trunkline.control.operations.rollback import config_at, revision_at
 from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
 from trunkline.documents.node_documents import ActiveMember

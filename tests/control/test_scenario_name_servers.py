@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from tests.support import given
-from trunkline.control.documents.scenario import with_name_servers
+from trunkline.control.operations.scenario import with_name_servers
 from trunkline.results.nodes import DnsListener, Member, NodeRole
 from trunkline.scenarios.presets import read_scenario
 

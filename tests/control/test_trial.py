@@ -12,10 +12,10 @@ from tests.support.changes import apply, plan, request
 from tests.support.in_process_node import NodeHarness, NodeWithoutLoops
 from tests.support.virtual_loop import VirtualLoop
 from tests.support.waiting import TIMEOUT, wait_until
-from trunkline.control.documents import apply as applying
-from trunkline.control.documents import plan as planning
-from trunkline.control.documents import trial
-from trunkline.control.documents.change import Consent
+from trunkline.control.change import Consent
+from trunkline.control.operations import apply as applying
+from trunkline.control.writes import plan as planning
+from trunkline.control.writes import trial
 from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.pool import Override
 from trunkline.documents.role import Role

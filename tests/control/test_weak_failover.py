@@ -9,7 +9,7 @@ from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 from cryptography.hazmat.primitives.serialization import Encoding
 
 from tests.support import given
-from trunkline.control.documents.warnings import find_warnings
+from trunkline.control.writes.warnings import find_warnings
 from trunkline.documents.document import Document
 from trunkline.results.documents import DocumentChange
 

@@ -9,7 +9,7 @@ import pytest
 from dns.rdatatype import RdataType
 
 from tests.support import given
-from trunkline.control.documents.differences import changed_fields
+from trunkline.control.writes.differences import changed_fields
 from trunkline.documents.editing.differences import field_changes
 from trunkline.documents.reading.read import read_data
 from trunkline.documents.reading.secrecy import HIDDEN

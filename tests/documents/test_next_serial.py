@@ -13,8 +13,8 @@ from hypothesis import strategies as st
 
 from tests.support.given import address, domain, pool, records, zone
 from tests.support.marks import LONG_RUN
-from trunkline.control.documents.change import Draft
-from trunkline.control.documents.prepare import PreparedChange, with_serials
+from trunkline.control.change import Draft
+from trunkline.control.writes.prepare import PreparedChange, with_serials
 from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
 from trunkline.documents.node_documents import Promotion, SerialSkip

@@ -5,7 +5,7 @@ from unittest.mock import patch
 
 import pytest
 
-from trunkline.control.documents.safe_checks import whole_check
+from trunkline.control.writes.safe_checks import whole_check
 from trunkline.documents.monitors.http import HttpMonitor
 from trunkline.documents.monitors.monitor import GUARDED_FIELDS, PROTOCOLS, Monitor
 from trunkline.documents.reading.secrecy import HARMLESS, SECRET, Secrecy

@@ -24,7 +24,7 @@ from tests.support.forked_worker import fork_workers
 from tests.support.normal_priority import keep_priority
 from tests.support.process_end import end_of
 from trunkline.__main__ import main
-from trunkline.control.documents import submit, trial
+from trunkline.control.writes import submit, trial
 from trunkline.lines import embedded
 
 TRIAL_SECONDS = 20.0

@@ -5,7 +5,7 @@ import pytest
 from tests.previews.judge_answers import judge_answers
 from tests.previews.judge_harm import judge_harm
 from tests.previews.story import Story
-from trunkline.control.documents import submit
+from trunkline.control.writes import submit
 
 pytestmark = pytest.mark.slow
 

@@ -9,7 +9,7 @@ import trunkline
 
 SOURCE = Path(trunkline.__file__).parent
 
-SUBMIT = "control/documents/submit.py"
+SUBMIT = "control/writes/submit.py"
 
 OTHER_WRITERS = {
     "control/internal_documents.py": "creates the first token, before there is a node",

@@ -14,9 +14,9 @@ from tests.support import given
 from tests.support.changes import apply, request
 from tests.support.etcd_process import running_etcd
 from tests.support.in_process_node import NodeHarness, healthy
-from trunkline.control.documents import apply as applying
-from trunkline.control.documents.change import Consent
-from trunkline.control.documents.undrain import undrain
+from trunkline.control.change import Consent
+from trunkline.control.operations import apply as applying
+from trunkline.control.operations.undrain import undrain
 from trunkline.documents.document import Document
 from trunkline.documents.drains.undrain import Undrain
 from trunkline.errors import HarmRefused

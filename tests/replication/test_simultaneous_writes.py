@@ -19,10 +19,10 @@ from tests.support.changes import apply, delete, put, rename, request, rollback,
 from tests.support.etcd_process import running_etcd
 from tests.support.in_process_node import two_names
 from tests.support.store_primary import join_etcd
-from trunkline.control.documents import apply as simple_changes
-from trunkline.control.documents import submit
-from trunkline.control.documents.bulk import edit_access_domains
-from trunkline.control.documents.new_problems import check_again
+from trunkline.control.operations import apply as simple_changes
+from trunkline.control.operations.bulk import edit_access_domains
+from trunkline.control.writes import submit
+from trunkline.control.writes.new_problems import check_again
 from trunkline.documents.document import Document
 from trunkline.documents.editing.bulk_edit import BulkEdit
 from trunkline.errors import Conflict, DocumentError, StillReferenced, StoreUnreadable

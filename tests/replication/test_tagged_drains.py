@@ -8,8 +8,8 @@ import pytest
 
 from tests.replication.two_writers import with_primary
 from tests.support.changes import put, request
-from trunkline.control.documents import submit
-from trunkline.control.documents.undrain import undrain
+from trunkline.control.operations.undrain import undrain
+from trunkline.control.writes import submit
 from trunkline.documents.drains.undrain import Undrain
 from trunkline.documents.pool import Override
 

@@ -10,7 +10,7 @@ from tests.support import given
 from trunkline.alerts.compose import alerts_for
 from trunkline.alerts.gate import MAX_WAIT, Gate
 from trunkline.alerts.impacts import Situation
-from trunkline.control.documents.plan import _warn_of_fallbacks
+from trunkline.control.writes.plan import _warn_of_fallbacks
 from trunkline.documents.config import Config
 from trunkline.documents.document import Document
 from trunkline.documents.host import Host

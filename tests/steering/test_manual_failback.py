@@ -5,10 +5,10 @@ from dataclasses import dataclass
 import pytest
 
 from tests.support import given
-from trunkline.control.documents.apply import apply
-from trunkline.control.documents.fail_back import fail_back
-from trunkline.control.documents.prepare import prepare
+from trunkline.control.operations.apply import apply
+from trunkline.control.operations.fail_back import fail_back
 from trunkline.control.roles import Principal
+from trunkline.control.writes.prepare import prepare
 from trunkline.documents.active_members import lists_on_standby, moved_to
 from trunkline.documents.capacity import wants_spill_over
 from trunkline.documents.config import Config

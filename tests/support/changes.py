@@ -6,13 +6,13 @@ from dataclasses import replace
 
 from tests.support.given import ANN
 from trunkline.control import dnssec, internal_documents, tokens
-from trunkline.control.documents import apply as applying
-from trunkline.control.documents import plan as planning
-from trunkline.control.documents import rename as renaming
-from trunkline.control.documents import rollback as restoring
-from trunkline.control.documents import undo as undoing
-from trunkline.control.documents.change import NO_PRECONDITION, Precondition
-from trunkline.control.documents.submit import submit
+from trunkline.control.change import NO_PRECONDITION, Precondition
+from trunkline.control.operations import apply as applying
+from trunkline.control.operations import rename as renaming
+from trunkline.control.operations import rollback as restoring
+from trunkline.control.operations import undo as undoing
+from trunkline.control.writes import plan as planning
+from trunkline.control.writes.submit import submit
 from trunkline.documents.role import Role
 
 
@@ -61,7 +61,7 @@ async def plan_rollback(node, revision):
 
 
 async def plan_rename(node, key, new):
-    return await planning.plan_rename(node, key, new, ANN)
+    return await renaming.plan_rename(node, key, new, ANN)
 
 
 async def create_token(node, name, **fields):

@@ -14,8 +14,8 @@ SHORT_LIMITS = (
     "trunkline.cli.kinds.COMPLETION_TIMEOUT",
     "trunkline.control.diagnostics.probe.SELF_QUERY_TIMEOUT",
     "trunkline.control.doctor.QUICK_SEARCH_SECONDS",
-    "trunkline.control.documents.submit.ORDERED_TIMEOUT",
-    "trunkline.control.documents.submit.URGENT_TIMEOUT",
+    "trunkline.control.writes.submit.ORDERED_TIMEOUT",
+    "trunkline.control.writes.submit.URGENT_TIMEOUT",
 )
 
 PATIENT_COMPLETION = f"import trunkline.cli.kinds; trunkline.cli.kinds.COMPLETION_TIMEOUT = {LONG_LIMIT}"

@@ -16,10 +16,10 @@ from trunkline.api.filters import AccessDomainFilter, StatusFilter
 from trunkline.api.mentions import Mentions
 from trunkline.api.router import JSON, V1Router
 from trunkline.api.status import selected_keys
-from trunkline.control.documents.bulk import edit_access_domains, require_access_domains
-from trunkline.control.documents.change import ConfigChange, Precondition
-from trunkline.control.documents.plan import plan
+from trunkline.control.change import ConfigChange, Precondition
+from trunkline.control.operations.bulk import edit_access_domains, require_access_domains
 from trunkline.control.roles import OPERATORS, VIEWERS
+from trunkline.control.writes.plan import plan
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.documents.editing.bulk_edit import BulkEdit

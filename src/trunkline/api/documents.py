@@ -25,17 +25,17 @@ from trunkline.api.change_request import Writing, as_file, wants_trial
 from trunkline.api.document_sections import read_sections
 from trunkline.api.resources import Resource, WithUnused, shown_to
 from trunkline.api.router import JSON, Revision, V1Router, schema_reference
-from trunkline.control.documents.apply import apply, delete, parse_large_zones
-from trunkline.control.documents.change import ConfigChange, Precondition
-from trunkline.control.documents.plan import plan, plan_rename
-from trunkline.control.documents.prepare import prepare
-from trunkline.control.documents.rename import rename
-from trunkline.control.documents.rollback import rollback
-from trunkline.control.documents.undo import undo
+from trunkline.control.change import ConfigChange, Precondition
+from trunkline.control.operations.apply import apply, delete, parse_large_zones
+from trunkline.control.operations.rename import plan_rename, rename
+from trunkline.control.operations.rollback import rollback
+from trunkline.control.operations.undo import undo
 from trunkline.control.price import price_of_address, price_of_change
 from trunkline.control.roles import OPERATORS, VIEWERS, Principal, readable_keys, readers
 from trunkline.control.teams.rights import require_member
 from trunkline.control.teams.scope import Scope
+from trunkline.control.writes.plan import plan
+from trunkline.control.writes.prepare import prepare
 from trunkline.documents.config import Config
 from trunkline.documents.kind_names import SECTION_OF
 from trunkline.documents.kinds import SECTIONS

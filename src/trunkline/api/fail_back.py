@@ -10,9 +10,9 @@ from trunkline.api.access import Caller, ThisNode
 from trunkline.api.bodies import respond_in_parts
 from trunkline.api.change_request import Writing, wants_trial
 from trunkline.api.router import V1Router
-from trunkline.control.documents.fail_back import fail_back
-from trunkline.control.documents.plan import plan
+from trunkline.control.operations.fail_back import fail_back
 from trunkline.control.roles import OPERATORS, VIEWERS
+from trunkline.control.writes.plan import plan
 from trunkline.results.documents import ApplyResult, Plan
 
 router = V1Router("operations")

@@ -20,10 +20,10 @@ from trunkline.api.nodes import members_of
 from trunkline.api.router import JSON, LateRoute, Schemas, V1Router, request_body
 from trunkline.authority import key_hash
 from trunkline.control.authority import ensure_authority
-from trunkline.control.documents.submit import catch_up, submit
 from trunkline.control.invitations import admit, find_invitation, invite, require_invitation, similar_name
 from trunkline.control.roles import ADMINS, Principal
 from trunkline.control.tokens import hash_of
+from trunkline.control.writes.submit import catch_up, submit
 from trunkline.documents.config import Config
 from trunkline.documents.document import NAME, LineReference, Part
 from trunkline.documents.invitation import Hash, Invitation

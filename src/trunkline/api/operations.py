@@ -13,12 +13,12 @@ from trunkline.api.access import Caller, ThisNode
 from trunkline.api.bodies import read_json
 from trunkline.api.change_request import Writing
 from trunkline.api.router import JSON, V1Router, schema_reference
-from trunkline.control.documents.apply import apply
-from trunkline.control.documents.prepare import prepare
 from trunkline.control.internal_documents import cookie_status, release_brake, rotate_cookie_secret
+from trunkline.control.operations.apply import apply
 from trunkline.control.roles import ADMINS, OPERATORS, VIEWERS
 from trunkline.control.status import brake_status
 from trunkline.control.teams.rights import require_owned
+from trunkline.control.writes.prepare import prepare
 from trunkline.documents.contact_group import ContactGroup
 from trunkline.documents.reading.read import read_document
 from trunkline.errors import NotFound

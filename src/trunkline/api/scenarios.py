@@ -16,21 +16,21 @@ from trunkline.api.change_request import Writing, wants_trial
 from trunkline.api.documents import Documents
 from trunkline.api.nodes import members_of
 from trunkline.api.router import JSON, V1Router
-from trunkline.control.documents.differences import document_changes
-from trunkline.control.documents.plan import try_change
-from trunkline.control.documents.prepare import key_of, prepare
-from trunkline.control.documents.scenario import (
+from trunkline.control.operations.scenario import (
     notes,
     records_to_add,
     remaining_steps,
     set_up,
     with_name_servers,
 )
-from trunkline.control.documents.scenario_names import fitted
-from trunkline.control.documents.trial import Trial
-from trunkline.control.documents.warnings import find_warnings
+from trunkline.control.operations.scenario_names import fitted
 from trunkline.control.price import price_of_change
 from trunkline.control.roles import VIEWERS
+from trunkline.control.writes.differences import document_changes
+from trunkline.control.writes.plan import try_change
+from trunkline.control.writes.prepare import key_of, prepare
+from trunkline.control.writes.trial import Trial
+from trunkline.control.writes.warnings import find_warnings
 from trunkline.documents.config import Config
 from trunkline.documents.document import Document
 from trunkline.documents.kind_names import SECTION_OF

@@ -13,18 +13,18 @@ from trunkline.api.access import Caller, ThisNode
 from trunkline.api.bodies import encode, json_response, read_json, respond_in_parts
 from trunkline.api.change_request import Writing, wants_trial
 from trunkline.api.router import JSON, V1Router
-from trunkline.control.documents.add_server import add_server
-from trunkline.control.documents.change import ConfigChange
-from trunkline.control.documents.plan import plan
-from trunkline.control.documents.retire_site import retire_site
-from trunkline.control.documents.servers import change_server, remove_server, with_present_share
+from trunkline.control.change import ConfigChange
 from trunkline.control.lookup import find_server
 from trunkline.control.object_status import address
+from trunkline.control.operations.add_server import add_server
+from trunkline.control.operations.retire_site import retire_site
+from trunkline.control.operations.servers import change_server, remove_server, with_present_share
 from trunkline.control.roles import OPERATORS, VIEWERS
 from trunkline.control.server_groups import server_groups
 from trunkline.control.server_status import server_statuses
 from trunkline.control.site_servers import site_servers
 from trunkline.control.traffic import present_loads
+from trunkline.control.writes.plan import plan
 from trunkline.documents.document import Name, Part
 from trunkline.documents.editing.server_requests import SERVER, AddServer, ChangeServer, RemoveServer, RetireSite
 from trunkline.documents.reading.read import read_document

@@ -12,12 +12,12 @@ from trunkline.api.access import Caller, ThisNode
 from trunkline.api.bodies import read_json, respond_in_parts
 from trunkline.api.change_request import Writing, wants_trial
 from trunkline.api.router import JSON, V1Router
-from trunkline.control.documents.change import ConfigChange
-from trunkline.control.documents.plan import plan
-from trunkline.control.documents.prepare import prepare
-from trunkline.control.documents.sharing import failing_addresses, share, unshare
+from trunkline.control.change import ConfigChange
+from trunkline.control.operations.sharing import failing_addresses, share, unshare
 from trunkline.control.price import price_of_change
 from trunkline.control.roles import OPERATORS, VIEWERS
+from trunkline.control.writes.plan import plan
+from trunkline.control.writes.prepare import prepare
 from trunkline.documents.editing.sharing import Share, Unshare
 from trunkline.documents.reading.read import read_document
 from trunkline.node.node import Node

@@ -18,9 +18,9 @@ from trunkline.api.change_request import Writing
 from trunkline.api.errors import client_address
 from trunkline.api.nodes import members_of
 from trunkline.api.router import JSON, Schemas, V1Router, allowed_routes
-from trunkline.control.documents.submit import ORDERED_TIMEOUT, catch_up
 from trunkline.control.roles import ADMINS, ALL, VIEWERS, writable_kinds
 from trunkline.control.tokens import create_token, has_secret, list_tokens, new_secret, revoke_token, tokens_named
+from trunkline.control.writes.submit import ORDERED_TIMEOUT, catch_up
 from trunkline.documents.config import Config
 from trunkline.documents.document import Name, Part
 from trunkline.documents.reading.read import read_document

@@ -10,10 +10,10 @@ from trunkline.api.access import Caller, ThisNode
 from trunkline.api.bodies import read_json, respond_in_parts
 from trunkline.api.change_request import Writing, wants_trial
 from trunkline.api.router import JSON, V1Router
-from trunkline.control.documents.change import ConfigChange
-from trunkline.control.documents.plan import plan
-from trunkline.control.documents.undrain import undrain
+from trunkline.control.change import ConfigChange
+from trunkline.control.operations.undrain import undrain
 from trunkline.control.roles import OPERATORS, VIEWERS, Principal
+from trunkline.control.writes.plan import plan
 from trunkline.documents.drains.undrain import Undrain
 from trunkline.documents.reading.read import read_document
 from trunkline.results.documents import ApplyResult, Plan

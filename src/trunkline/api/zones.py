@@ -16,12 +16,12 @@ from trunkline.control.delegation.moves.check import check_move
 from trunkline.control.delegation.parent_zone import hosted_zone
 from trunkline.control.dns_client import DnsClient, Overrides
 from trunkline.control.dnssec import check_parent, retire_old_key, roll_key, signing_status
-from trunkline.control.documents.apply import delete_dynamic_records
-from trunkline.control.documents.plan import plan
 from trunkline.control.lookup import read_parameter
+from trunkline.control.operations.apply import delete_dynamic_records
 from trunkline.control.roles import OPERATORS, VIEWERS, Principal
 from trunkline.control.teams.rights import require_owned
 from trunkline.control.transfers.fetch import retransfer
+from trunkline.control.writes.plan import plan
 from trunkline.documents.config import Config
 from trunkline.documents.values.ip_text import read_address
 from trunkline.documents.zones.keys import ZoneKeys

@@ -5,9 +5,9 @@ from __future__ import annotations
 import time
 
 from trunkline.authority import key_hash
-from trunkline.control.documents.change import ConfigChange, Draft
-from trunkline.control.documents.submit import submit
+from trunkline.control.change import ConfigChange, Draft
 from trunkline.control.roles import Principal
+from trunkline.control.writes.submit import submit
 from trunkline.documents.config import Config
 from trunkline.documents.node_documents import Authority
 from trunkline.errors import NotFound, StoreUnreadable

@@ -8,11 +8,11 @@ from typing import NamedTuple
 
 import dns.rdataset
 
+from trunkline.control.change import ConfigChange, Draft
 from trunkline.control.delegation import parent_zone
 from trunkline.control.delegation.check import delegated_elsewhere
 from trunkline.control.delegation.moves.check import check_move
 from trunkline.control.dns_client import Lookup
-from trunkline.control.documents.change import ConfigChange, Draft
 from trunkline.documents.config import Config
 from trunkline.documents.values.dns_name import text_to_wire
 from trunkline.documents.zones.keys import ZoneKeys

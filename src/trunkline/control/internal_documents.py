@@ -5,7 +5,7 @@ from __future__ import annotations
 
 import time
 
-from trunkline.control.documents.change import ConfigChange, Draft
+from trunkline.control.change import ConfigChange, Draft
 from trunkline.control.tokens import LOCAL, missing_token
 from trunkline.documents.config import Config
 from trunkline.documents.node_documents import BrakeRelease, CookieSecret

@@ -11,9 +11,9 @@ from collections.abc import Sequence
 from dataclasses import replace
 from difflib import get_close_matches
 
-from trunkline.control.documents.change import ConfigChange, Draft
-from trunkline.control.documents.new_problems import find_new_problems
+from trunkline.control.change import ConfigChange, Draft
 from trunkline.control.tokens import hash_of, local_name
+from trunkline.control.writes.new_problems import find_new_problems
 from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
 from trunkline.documents.invitation import TOKEN_PREFIX, Invitation, token_name

@@ -230,3 +230,15 @@ def _used_objects(config: Config, key: Key) -> Iterator[Key]:
     elif isinstance(document, Address):
         yield from (("monitor", ref.monitor) for ref in document.monitors)
         yield "override", document.name
+
+
+def pools_using(addresses: Iterable[str], config: Config) -> list[Pool]:
+    """The pools with any of these addresses, by name."""
+    names = {pool for address in addresses for pool in config.pools_of_address.get(address, ())}
+    return [config.pools[name] for name in sorted(names)]
+
+
+def domains_using(pools: Iterable[str], config: Config) -> list[AccessDomain]:
+    """The access domains with any of these pools, by key."""
+    keys = {key for pool in pools for key in config.domains_of_pool.get(pool, ())}
+    return [config.access_domains[key] for key in sorted(keys)]

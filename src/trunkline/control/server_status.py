@@ -9,7 +9,7 @@ from dataclasses import replace
 from functools import cache
 from itertools import chain, islice
 
-from trunkline.control.documents.servers import domains_using, pools_using
+from trunkline.control.lookup import domains_using, pools_using
 from trunkline.documents.config import Config
 from trunkline.documents.drains.drain_tags import given_tag
 from trunkline.documents.pool import Pool

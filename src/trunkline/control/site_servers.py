@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
-from trunkline.control.documents.servers import listing
+from trunkline.control.listing import listing
 from trunkline.control.lookup import read_parameter
 from trunkline.documents.config import Config
 from trunkline.documents.sites import find_site

@@ -11,7 +11,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from pathlib import Path
 
-from trunkline.control.documents.change import ConfigChange, Draft
+from trunkline.control.change import ConfigChange, Draft
 from trunkline.control.roles import Principal
 from trunkline.documents.config import Config
 from trunkline.documents.role import Role

@@ -8,7 +8,7 @@ from dataclasses import replace
 from functools import partial
 from weakref import WeakKeyDictionary
 
-from trunkline.control.documents.new_problems import check_again, work_for
+from trunkline.control.writes.new_problems import check_again, work_for
 from trunkline.documents.node_documents import Promotion
 from trunkline.errors import Conflict
 from trunkline.node.node import Node

@@ -6,7 +6,7 @@ import asyncio
 from collections.abc import Iterable
 from contextlib import suppress
 
-from trunkline.control.documents.rollback import config_at
+from trunkline.control.operations.rollback import config_at
 from trunkline.documents.config import Config
 from trunkline.errors import NotFound, NotReady, StoreUnreadable
 from trunkline.impact.changes.unresolved_hosts import new_uses, unresolved_hosts

@@ -9,7 +9,7 @@ from dataclasses import replace
 from functools import partial
 from typing import NamedTuple
 
-from trunkline.control.documents.new_problems import work_for
+from trunkline.control.writes.new_problems import work_for
 from trunkline.documents.config import Key
 from trunkline.errors import Conflict, StoreNotWritable
 from trunkline.reasons.reason import Reason, reason_of

@@ -16,7 +16,7 @@ from contextlib import AbstractAsyncContextManager, asynccontextmanager
 from typing import Protocol
 
 from trunkline import errors
-from trunkline.control.documents.new_problems import work_for
+from trunkline.control.writes.new_problems import work_for
 from trunkline.reasons.reason import Reason, reason_of
 from trunkline.replication.local_copy import DISK_NOT_WRITABLE_CODE, LocalCopy
 from trunkline.replication.source import Source, WriteRequest

@@ -19,7 +19,7 @@ from trunkline.control.diagnostics.engine_query import query_engine
 from trunkline.control.diagnostics.explain import explain
 from trunkline.control.diagnostics.simulate import Failing, simulate
 from trunkline.control.dns_requests.transfer import Copies
-from trunkline.control.documents import new_hosts
+from trunkline.control.writes import new_hosts
 from trunkline.documents.host import Host
 from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.settings import Brake, Settings

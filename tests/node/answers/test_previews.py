@@ -14,10 +14,10 @@ from tests.node.previewed_node import CARRIERS, FEATURES, NEW_SERVER, SERVERS, P
 from tests.support import given
 from tests.support.changes import apply, plan, release_brake, request
 from tests.support.given import ANN
+from trunkline.control.change import ConfigChange
 from trunkline.control.diagnostics.simulate import Failing, simulate
-from trunkline.control.documents import apply as applying
-from trunkline.control.documents import plan as planning
-from trunkline.control.documents.change import ConfigChange
+from trunkline.control.operations import apply as applying
+from trunkline.control.writes import plan as planning
 from trunkline.documents.maintenance import Maintenance
 from trunkline.documents.monitors.monitor import Location
 from trunkline.results.checks import TaskState

@@ -12,7 +12,7 @@ from tests.support import given
 from tests.support.changes import apply, delete, put
 from tests.support.in_process_node import NodeHarness, healthy
 from tests.support.waiting import wait_until
-from trunkline.control.documents import submit
+from trunkline.control.writes import submit
 from trunkline.documents.pool import Override
 from trunkline.errors import StoreUnreadable
 from trunkline.store.document_codec import edit_of

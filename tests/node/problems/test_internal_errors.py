@@ -101,7 +101,7 @@ async def write(harness: NodeHarness, *documents: Any) -> bool:
 async def test_unpublishable_documents_stop_nothing_and_can_be_corrected(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("trunkline.control.documents.submit.PUBLISH_TIMEOUT", 0.05)
+    monkeypatch.setattr("trunkline.control.writes.submit.PUBLISH_TIMEOUT", 0.05)
     async with healthy(picky(tmp_path)) as harness:
         assert not await write(harness, with_text("a"))
         await wait_until(lambda: "revision 2 cannot be used because of an internal error" in harness.node.because)

@@ -12,9 +12,9 @@ from tests.support import given
 from tests.support.changes import create_token, put, request
 from tests.support.in_process_node import NodeHarness, healthy
 from tests.support.waiting import wait_until
-from trunkline.control.documents import plan as planning
-from trunkline.control.documents import submit
-from trunkline.control.documents.change import ConfigChange, Draft
+from trunkline.control.change import ConfigChange, Draft
+from trunkline.control.writes import plan as planning
+from trunkline.control.writes import submit
 from trunkline.errors import Conflict, DocumentError
 from trunkline.node.storage import write_lock
 from trunkline.replication.history import write_for_other

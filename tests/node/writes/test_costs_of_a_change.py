@@ -12,7 +12,7 @@ import pytest
 from tests.support import given
 from tests.support.changes import delete, put
 from tests.support.in_process_node import UP, NodeHarness, web
-from trunkline.control.documents import differences
+from trunkline.control.writes import differences
 from trunkline.documents.document import Document
 from trunkline.documents.line import CustomLine
 from trunkline.documents.validation import check, warn

@@ -13,7 +13,7 @@ from tests.support import given
 from tests.support.changes import apply, delete, put, request
 from tests.support.in_process_node import UP, NodeHarness, healthy
 from tests.support.waiting import wait_until
-from trunkline.control.documents import apply as applying
+from trunkline.control.operations import apply as applying
 from trunkline.errors import Conflict, NotFound, Problem
 from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason

@@ -12,8 +12,8 @@ from tests.support import given
 from tests.support.changes import create_token, plan_rollback, put, rollback
 from tests.support.in_process_node import DOWN, NodeHarness, healthy
 from tests.support.waiting import wait_until
-from trunkline.control.documents.rollback import config_at
 from trunkline.control.logs import history
+from trunkline.control.operations.rollback import config_at
 from trunkline.documents.node_documents import ActiveMember
 from trunkline.errors import Conflict, DocumentError, NotFound
 from trunkline.results.documents import ChangeKind, DocumentChange

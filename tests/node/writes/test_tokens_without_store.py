@@ -17,9 +17,9 @@ from tests.support import given
 from tests.support.changes import request
 from tests.support.in_process_node import NodeHarness
 from tests.support.waiting import TIMEOUT, wait_until
-from trunkline.control.documents import submit
 from trunkline.control.sign_in import user_tokens
 from trunkline.control.tokens import create_token, hash_of, revoke_token
+from trunkline.control.writes import submit
 from trunkline.documents.config import Config
 from trunkline.documents.role import Role
 from trunkline.documents.settings import Settings

@@ -13,8 +13,8 @@ from trunkline.control.diagnostics.decision import (
 )
 from trunkline.control.diagnostics.engine_query import normalize_query
 from trunkline.control.diagnostics.flattened import lookups_behind
-from trunkline.control.documents.rollback import config_at, revision_at
 from trunkline.control.lookup import queried_name, read_parameter
+from trunkline.control.operations.rollback import config_at, revision_at
 from trunkline.documents.values.ip_text import read_address
 from trunkline.lines.custom_lines import apply_custom_lines
 from trunkline.lines.table import Match

@@ -7,10 +7,10 @@ from collections import defaultdict
 from collections.abc import Collection, Iterator, Mapping, Sequence
 
 from trunkline.control.diagnostics.engine_query import normalize_query
-from trunkline.control.documents.site_pools import pools_by_site
-from trunkline.control.documents.standby_pools import own_addresses
 from trunkline.control.lookup import find_key
+from trunkline.control.operations.standby_pools import own_addresses
 from trunkline.control.present import present_without_queries
+from trunkline.control.writes.site_pools import pools_by_site
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.documents.line_summary import origin_of, summarise_clients, summarise_lines

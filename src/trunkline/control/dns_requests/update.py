@@ -19,13 +19,13 @@ from dns.rdataclass import RdataClass
 from dns.rdatatype import RdataType
 from dns.update import UpdateMessage
 
+from trunkline.control.change import ConfigChange, Draft
 from trunkline.control.dns_requests.changed_records import ChangedRecords, Served, check_prerequisites
 from trunkline.control.dns_requests.message import error_response, zone_of
 from trunkline.control.dns_requests.tsig import NotAccepted, Signature, verify
 from trunkline.control.dns_requests.update_message import UpdateRefused, read_update
-from trunkline.control.documents.change import ConfigChange, Draft
-from trunkline.control.documents.submit import PUBLISH_TIMEOUT, submit
 from trunkline.control.roles import Principal
+from trunkline.control.writes.submit import PUBLISH_TIMEOUT, submit
 from trunkline.documents.config import Config
 from trunkline.documents.role import Role
 from trunkline.documents.values.dns_name import text_to_wire, to_text

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import time
 
-from trunkline.control.documents.change import ConfigChange, Draft
-from trunkline.control.documents.submit import submit
+from trunkline.control.change import ConfigChange, Draft
 from trunkline.control.roles import Principal
+from trunkline.control.writes.submit import submit
 from trunkline.documents.config import Config
 from trunkline.documents.role import Role
 from trunkline.documents.sign_in import SIGN_IN_AUTHOR, Rights

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator
 
-from trunkline.control.documents.record_changes import record_differences
+from trunkline.control.record_changes import record_differences
 from trunkline.control.roles import first_titles
 from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document

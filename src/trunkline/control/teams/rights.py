@@ -7,7 +7,7 @@ from collections.abc import Collection, Iterable, Iterator
 from itertools import islice
 
 from trunkline.alerts.channels import may_read_files
-from trunkline.control.documents.record_changes import record_differences
+from trunkline.control.record_changes import record_differences
 from trunkline.control.roles import MAX_NAMED_OBJECTS, Principal, is_owned, is_zone_of_others
 from trunkline.control.teams.names import ForeignName, NameRights
 from trunkline.documents.access_domain import AccessDomain

@@ -7,11 +7,11 @@ from collections.abc import Iterable, Iterator
 
 from dns.rdatatype import RdataType
 
+from trunkline.control.change import ConfigChange, Draft
 from trunkline.control.dns_client import DnsClient
-from trunkline.control.documents.change import ConfigChange, Draft
-from trunkline.control.documents.submit import submit
 from trunkline.control.roles import Principal
 from trunkline.control.transfers.exchange import Primary, TransferFailed, serial_at, transfer
+from trunkline.control.writes.submit import submit
 from trunkline.documents.config import Config
 from trunkline.documents.role import Role
 from trunkline.documents.zones.secondary_zone import with_records

@@ -1,1 +1,1 @@
-"""The trial of a change: what to ask servers, and what their responses mean. `control/documents/trial.py` asks."""
+"""The trial of a change: what to ask servers, and what their responses mean. `control/writes/trial.py` asks."""

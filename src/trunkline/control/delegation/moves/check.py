@@ -7,12 +7,12 @@ import time
 from collections.abc import Collection, Iterable, Iterator
 from typing import NamedTuple
 
+from trunkline.control.change import ConfigChange, Draft
 from trunkline.control.delegation import parent_zone
 from trunkline.control.delegation.moves.observation import observe
 from trunkline.control.delegation.moves.situation import Situation, names_of
 from trunkline.control.delegation.moves.steps import Timing, advance, is_exchanged, next_step
 from trunkline.control.dns_client import Lookup
-from trunkline.control.documents.change import ConfigChange, Draft
 from trunkline.documents.config import Config
 from trunkline.documents.zones.keys import ZoneKeys
 from trunkline.documents.zones.move import MoveProgress, progress_of
