@@ -1,7 +1,5 @@
 """Runs a benchmark by its name, or lists all benchmarks: `make measure BENCH=zone OPTIONS="--records 1000"`."""
 
-from __future__ import annotations
-
 import os
 import shlex
 import subprocess

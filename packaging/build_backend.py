@@ -3,8 +3,6 @@
 An editable installation keeps the version of the source, because its code changes without a build.
 """
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

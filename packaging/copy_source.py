@@ -4,8 +4,6 @@ A package index shows README.md outside the repository, so the copy's links are 
 URL. Without a URL the copy has only their texts.
 """
 
-from __future__ import annotations
-
 import re
 import shutil
 import subprocess

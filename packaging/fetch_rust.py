@@ -5,8 +5,6 @@ It comes from Rust's server or a mirror, as archives with known checksums. If th
 of conda-forge fetches and verifies it. FOLDER/bin gets the commands, and the caller puts it first on PATH.
 """
 
-from __future__ import annotations
-
 import hashlib
 import os
 import platform

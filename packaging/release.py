@@ -5,8 +5,6 @@ commits the version of the builds that follow. `python release.py --notes` print
 source.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -9,8 +9,6 @@ commit, so that package managers take a newer build as an upgrade, and the relea
     helm      0.2.0-dev.20261222214222.gb46a6fc3    also a valid label and image tag, which a plus sign is not
 """
 
-from __future__ import annotations
-
 import base64
 import hashlib
 import io

@@ -4,8 +4,6 @@
 vulnerabilities, and 2 if the database cannot be reached.
 """
 
-from __future__ import annotations
-
 import re
 import sys
 import tomllib

@@ -9,8 +9,6 @@ With any of these options, nothing is downloaded, and layers without a file are 
 same bytes. A table that fails the safety checks of an import is not written without --force.
 """
 
-from __future__ import annotations
-
 import argparse
 import gzip
 import hashlib

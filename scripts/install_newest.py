@@ -3,8 +3,6 @@
 It changes the environment of the Python that runs it. pip reports the bounds that are exceeded, but succeeds.
 """
 
-from __future__ import annotations
-
 import subprocess
 import sys
 import tomllib

@@ -4,8 +4,6 @@ carrier. The servers can fail for single carriers.
 All agents connect from this machine, so each sends its carrier in a header.
 """
 
-from __future__ import annotations
-
 import os
 import random
 import signal

@@ -1,7 +1,5 @@
 """The limits for the reference: those of a field or an option, and the page with all others."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Iterator
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The JSON Schema of configuration files, for editors. Unlike that of the API, it has the short forms."""
 
-from __future__ import annotations
-
 import json
 
 from pydantic.json_schema import GenerateJsonSchema, JsonSchemaValue

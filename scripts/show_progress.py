@@ -3,8 +3,6 @@
 A terminal gets one line that changes, a log a line now and then. If the command fails, the end of its output follows.
 """
 
-from __future__ import annotations
-
 import re
 import subprocess
 import sys

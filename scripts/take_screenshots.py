@@ -4,8 +4,6 @@ They are written to build/screenshots. Those for the docs, taken while clients s
 docs/pictures; --docs takes only these. --failures takes only Home, during the named faults.
 """
 
-from __future__ import annotations
-
 import argparse
 import itertools
 import random

@@ -3,8 +3,6 @@
 FILE is `land-50m.json` of the npm package world-atlas, which has the coasts of Natural Earth as TopoJSON.
 """
 
-from __future__ import annotations
-
 import json
 import math
 import sys

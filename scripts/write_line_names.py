@@ -1,7 +1,5 @@
 """Writes the names of all lines to a CSV file, from which documents read them. `make docs` runs it."""
 
-from __future__ import annotations
-
 import csv
 import io
 from pathlib import Path

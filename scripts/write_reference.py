@@ -1,7 +1,5 @@
 """Writes docs/reference from the code: configuration, API routes, commands, lines, reasons, limits and imports."""
 
-from __future__ import annotations
-
 import csv
 import io
 import json

@@ -1,7 +1,5 @@
 """Writes examples/scenarios: the documents that each preset scenario creates."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

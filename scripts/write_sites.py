@@ -7,8 +7,6 @@ that table, so add places to site_aliases.csv. A state there has the coordinates
 Existing coordinates never change, because nodes of different builds must give the same answers.
 """
 
-from __future__ import annotations
-
 import csv
 import json
 import sys

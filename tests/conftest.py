@@ -1,7 +1,5 @@
 """Settings for all tests: which are slow, in which order they run, and how Hypothesis and asyncio run them."""
 
-from __future__ import annotations
-
 import gc
 import logging
 import os

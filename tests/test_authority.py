@@ -1,7 +1,5 @@
 """Members verify the certificates that an installation's authority signs, with OpenSSL's strict rules."""
 
-from __future__ import annotations
-
 import ssl
 import time
 from pathlib import Path

@@ -4,8 +4,6 @@ The argument is the commit whose chart is upgraded. There is no kubelet, so pods
 only in new network and PID namespaces, whose end also stops the control plane.
 """
 
-from __future__ import annotations
-
 import base64
 import json
 import os

@@ -3,8 +3,6 @@
 For each size of zone, a new node gets the updates. Then the API reads changes of all ages, and undoes an old one.
 """
 
-from __future__ import annotations
-
 import argparse
 import random
 import sqlite3

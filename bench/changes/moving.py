@@ -4,8 +4,6 @@ PowerDNS answers by line and by weight with Lua records. Some of its answers dif
 fails unless `trunkline compare` finds exactly these, within 15 minutes.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import shutil

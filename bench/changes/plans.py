@@ -3,8 +3,6 @@
 Both nodes run at once, and make each plan in turn. It fails if a median ratio exceeds 1.2.
 """
 
-from __future__ import annotations
-
 import argparse
 import statistics
 import tempfile

@@ -3,8 +3,6 @@
 It fails if the plan waits a quarter longer than the trial's bound, or if the drain waits for the trial.
 """
 
-from __future__ import annotations
-
 import argparse
 import socket
 import tempfile

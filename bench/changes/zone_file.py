@@ -3,8 +3,6 @@
 It fails if an answer is wrong. The figures depend on the machine and are only printed.
 """
 
-from __future__ import annotations
-
 import argparse
 import sys
 import tempfile

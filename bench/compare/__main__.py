@@ -1,7 +1,5 @@
 """`python -m compare`: compares trunkline with other servers, and prints tables."""
 
-from __future__ import annotations
-
 import argparse
 import signal
 import sys

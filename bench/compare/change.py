@@ -1,7 +1,5 @@
 """Measures the time from the change of an address to the first answer with it."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Iterable
 from concurrent.futures import ThreadPoolExecutor

@@ -1,7 +1,5 @@
 """Formats tables as plain text that is also valid Markdown."""
 
-from __future__ import annotations
-
 import statistics
 from collections.abc import Sequence
 

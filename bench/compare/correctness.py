@@ -1,7 +1,5 @@
 """Checks the answers and scopes of twenty thousand queries against the expected ones."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 

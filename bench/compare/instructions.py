@@ -1,7 +1,5 @@
 """Counts user-mode instructions per query with valgrind. Other load on the machine does not affect them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Runs the load generator of `bench/load`."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 from collections.abc import Iterable

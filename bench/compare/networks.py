@@ -1,7 +1,5 @@
 """Ten thousand generated networks of three carriers, and the expected line and scope for each client."""
 
-from __future__ import annotations
-
 import random
 from bisect import bisect_left, bisect_right, insort
 from collections.abc import Iterator, Mapping, Sequence

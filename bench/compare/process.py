@@ -1,7 +1,5 @@
 """Runs a server in its own process on one core, and measures it."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import time

@@ -1,7 +1,5 @@
 """Measures the engine's part of a change: one name is published to a snapshot of all names."""
 
-from __future__ import annotations
-
 from ipaddress import IPv4Address
 from pathlib import Path
 

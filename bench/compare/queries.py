@@ -1,7 +1,5 @@
 """Sends one or many queries to a server on this machine, and parses the responses."""
 
-from __future__ import annotations
-
 import socket
 import struct
 import time

@@ -1,7 +1,5 @@
 """Formats the results as tables: speed, correctness, memory, start and changes."""
 
-from __future__ import annotations
-
 import statistics
 from collections.abc import Iterator, Sequence
 from dataclasses import asdict, dataclass

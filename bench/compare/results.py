@@ -1,7 +1,5 @@
 """The results of a comparison."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 
 from compare.correctness import Correctness

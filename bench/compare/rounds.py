@@ -1,7 +1,5 @@
 """Measures all servers in each round, one after the other, so that other load on the machine affects all of them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 
 from compare.load import Blast, Load, blast

@@ -1,7 +1,5 @@
 """Runs a whole comparison: prepare and start servers, check answers, measure load and changes, count instructions."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import ExitStack
 from dataclasses import dataclass, field

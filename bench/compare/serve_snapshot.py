@@ -4,8 +4,6 @@ Python waits in one system call until SIGTERM, so it executes instructions only 
 number in every run.
 """
 
-from __future__ import annotations
-
 import signal
 import sys
 from pathlib import Path

@@ -4,8 +4,6 @@ All names share 20 sites, which serve 30 lines. The clients of the failing site 
 It fails if spill-over takes too many times as long.
 """
 
-from __future__ import annotations
-
 import argparse
 import asyncio
 import gc

@@ -1,7 +1,5 @@
 """The names that every server serves, their address for each line, and 65,536 queries of each type."""
 
-from __future__ import annotations
-
 import random
 import struct
 from collections.abc import Iterator, Sequence

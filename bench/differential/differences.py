@@ -3,8 +3,6 @@
 Each rule removes one difference from a pair of responses.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass, replace
 

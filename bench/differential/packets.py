@@ -4,8 +4,6 @@ It has its own parser, because a run parses millions of messages. Each is parsed
 MalformedMessage.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import NamedTuple
 

@@ -4,8 +4,6 @@ The last message of a batch is a simple query (`LAST_QUERY`). A server handles a
 answers that one, the missing responses will not come, and there is no need to wait for a timeout.
 """
 
-from __future__ import annotations
-
 import socket
 from collections.abc import Sequence
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Random queries as bytes: for names that exist and that do not; normal, unusual and malformed ones."""
 
-from __future__ import annotations
-
 import random
 from dataclasses import dataclass, replace
 

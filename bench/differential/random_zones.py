@@ -1,7 +1,5 @@
 """Random zone files with aliases, wildcards, DNAMEs, delegations, empty non-terminals, loops and many types."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Iterator
 

@@ -6,8 +6,6 @@ differences with their reasons; any other is printed, and the exit code is 1.
     make measure BENCH=differential OPTIONS="--questions 1000000 --seed 1"
 """
 
-from __future__ import annotations
-
 import argparse
 import random
 import sys

@@ -4,8 +4,6 @@ These access domains give all clients the same answer, the one in the zone file,
 Their names have other records in the engine's zone, which must not be returned.
 """
 
-from __future__ import annotations
-
 import random
 from array import array
 from dataclasses import dataclass, replace

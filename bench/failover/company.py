@@ -3,8 +3,6 @@
 All processes share this machine, so it should be idle. Needs root, nginx, nft, curl and openssl.
 """
 
-from __future__ import annotations
-
 import argparse
 import asyncio
 import sys

@@ -1,7 +1,5 @@
 """The installation of the guide Going live, in a network of its own: three web servers, two nodes and some agents."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

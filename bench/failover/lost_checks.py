@@ -4,8 +4,6 @@ Three locations, one on each carrier, check 100 healthy servers. Checks are lost
 at their timeout. The monitor is that of a scenario. With 1 % of independent losses, the run fails above its LIMITS.
 """
 
-from __future__ import annotations
-
 import argparse
 import random
 from collections import Counter

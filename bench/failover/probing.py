@@ -4,8 +4,6 @@ It fails if checks were left out or an address was reported as down. The figures
 printed. The servers run on another core.
 """
 
-from __future__ import annotations
-
 import asyncio
 import os
 import resource

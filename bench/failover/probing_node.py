@@ -1,7 +1,5 @@
 """A node in this process that checks many addresses, and the servers that it checks in another."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import subprocess

@@ -1,7 +1,5 @@
 """One small HTTP server on every loopback address, pinned to a core: `probing_servers.py CORE`."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import sys

@@ -4,8 +4,6 @@ Each name has its own server on each of three carriers, and the monitor of `scen
 or --groups, the node reads the reports of stand-ins, which need little CPU time. That shows the node's own limit.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import os

@@ -5,8 +5,6 @@ node asks it through several real resolvers. The benchmark fails if the database
 if too few get their own server although the node reports no problem.
 """
 
-from __future__ import annotations
-
 import argparse
 import shutil
 import subprocess

@@ -5,8 +5,6 @@ milliseconds to Washington, Frankfurt, Singapore, San Jose, Tokyo, Sao Paulo, Sy
 San Francisco. `ip` is only sent as a client subnet. The cities must include Tokyo, Osaka, Sydney and Melbourne.
 """
 
-from __future__ import annotations
-
 import argparse
 import csv
 import subprocess

@@ -1,7 +1,5 @@
 """The share of the three large carriers' IPv4 addresses whose province the built-in line table knows."""
 
-from __future__ import annotations
-
 from trunkline.lines.catalogue import LARGE_CARRIERS
 from trunkline.lines.embedded import with_provinces
 from trunkline.lines.province_shares import carrier_shares

@@ -1,7 +1,5 @@
 """A node with a server at each of several sites, for the benchmark of the policy proximity."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager

@@ -5,8 +5,6 @@ Python client or the console, but not the browser. A small write comes first, so
 ten times the names cost more than 13 times as much, or if a drain changes the answers later than after 3 s.
 """
 
-from __future__ import annotations
-
 import argparse
 import re
 import sys

@@ -1,7 +1,5 @@
 """A node with many names on three servers, on which the operations are measured."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 import time

@@ -1,7 +1,5 @@
 """The everyday operations, by command, API and console."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Callable
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Runs the benchmarks of the page Performance, saves their figures, and writes the page. Needs an idle machine."""
 
-from __future__ import annotations
-
 import argparse
 import sys
 import time

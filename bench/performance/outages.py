@@ -1,7 +1,5 @@
 """Saves the runs of `make outages`, and sums them up for the pages."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace

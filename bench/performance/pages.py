@@ -1,7 +1,5 @@
 """Fills the templates of the page Performance and of sections of other pages with the figures, in both languages."""
 
-from __future__ import annotations
-
 import re
 import sys
 from collections.abc import Mapping

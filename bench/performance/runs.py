@@ -1,7 +1,5 @@
 """Runs the benchmarks of the page, and saves their figures together with the conditions."""
 
-from __future__ import annotations
-
 import os
 import platform
 import subprocess

@@ -4,8 +4,6 @@ An engine in this process and knotd answer on loopback ports with one thread eac
 so that other processes affect them little.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import os

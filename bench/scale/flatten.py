@@ -5,8 +5,6 @@ takes more lookups than the rate limit allows in one TTL. The benchmark fails if
 makes a revision.
 """
 
-from __future__ import annotations
-
 import argparse
 import statistics
 import sys

@@ -6,8 +6,6 @@ has sent one card with its grid. This program reports the results of the checks 
 themselves take no time.
 """
 
-from __future__ import annotations
-
 import argparse
 import sys
 import threading

@@ -4,8 +4,6 @@ The month is made from one real failure, whose log entries are repeated. Failove
 with `--old`, an earlier trunkline.
 """
 
-from __future__ import annotations
-
 import argparse
 import asyncio
 import statistics

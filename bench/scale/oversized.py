@@ -4,8 +4,6 @@ Commands and the node run with 2 GiB of address space, as under `ulimit -v`. The
 start, and what the node does for it.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import shlex

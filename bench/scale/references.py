@@ -4,8 +4,6 @@ Each shape is measured at a tenth of its size and at its full size, so a ratio a
 than the configuration. It fails if an answer is wrong. The figures depend on the machine and are only printed.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import subprocess

@@ -1,7 +1,5 @@
 """What names with the policy proximity cost a node: beside names by carrier, with many sets of sites, with states."""
 
-from __future__ import annotations
-
 import random
 import statistics
 import subprocess

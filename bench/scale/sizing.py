@@ -3,8 +3,6 @@
 It fails if an answer is wrong, or if the node leaves out checks. The figures depend on the machine.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import statistics

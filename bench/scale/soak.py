@@ -4,8 +4,6 @@ Each second brings a dynamic update, a change of an address, and visits of the l
 and recover, and a browser has Home open. The third and the last quarter of the run are compared.
 """
 
-from __future__ import annotations
-
 import argparse
 import sys
 import tempfile

@@ -4,8 +4,6 @@ Every site has a line, a location and a capacity, health is judged by line, and 
 search takes more than 10 s, or 30 s with spill-over, or misses the overloads that the capacities imply.
 """
 
-from __future__ import annotations
-
 import argparse
 import random
 import sys

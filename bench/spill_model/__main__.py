@@ -1,7 +1,5 @@
 """Tries all 210 single and double failures of 20 sites. Fails if one of them breaks a limit."""
 
-from __future__ import annotations
-
 import argparse
 import sys
 from itertools import combinations

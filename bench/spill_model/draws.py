@@ -1,7 +1,5 @@
 """Tries failovers with 10 and with 36 large resolvers, 200 of each kind. Fails if the results break a limit."""
 
-from __future__ import annotations
-
 import argparse
 import sys
 from collections.abc import Sequence

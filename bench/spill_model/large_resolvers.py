@@ -1,7 +1,5 @@
 """A failover of a few resolvers of very unequal size that send no client subnets, so that each is one network."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict, deque
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Lets time pass in a world: resolvers ask, the pacer measures, and the compiler decides."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict, deque
 from collections.abc import Collection, Mapping, Sequence
 from copy import copy

@@ -1,7 +1,5 @@
 """Lets sites fail, and judges what follows."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Collection
 from typing import NamedTuple

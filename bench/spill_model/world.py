@@ -1,7 +1,5 @@
 """Twenty sites that serve thirty lines, and the resolvers on these lines."""
 
-from __future__ import annotations
-
 from array import array
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass

@@ -4,8 +4,6 @@ Both builds take turns against one node with the tutorial, and have their byte c
 `--instructions`: that count does not depend on the load.
 """
 
-from __future__ import annotations
-
 import argparse
 import os
 import re

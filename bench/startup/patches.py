@@ -4,8 +4,6 @@ Both take turns. CPU time and peak memory are medians. On a busy machine, CPU ti
 gain: `--instructions` then gives figures that do not depend on the load.
 """
 
-from __future__ import annotations
-
 import argparse
 import compileall
 import shutil

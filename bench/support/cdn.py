@@ -3,8 +3,6 @@
 Messages are read and written by hand, so that the server keeps up with thousands of lookups at once.
 """
 
-from __future__ import annotations
-
 import socket
 import struct
 import threading

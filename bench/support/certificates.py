@@ -1,7 +1,5 @@
 """Certificates for web servers, as a public authority issues them."""
 
-from __future__ import annotations
-
 import shlex
 import subprocess
 from pathlib import Path

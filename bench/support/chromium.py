@@ -1,7 +1,5 @@
 """Finds Chromium for benchmarks and screenshots."""
 
-from __future__ import annotations
-
 import shutil
 
 WINDOWLESS = "chromium-headless-shell"

@@ -1,7 +1,5 @@
 """Sends many queries over one UDP socket. It builds messages itself, so as to need less CPU than the server."""
 
-from __future__ import annotations
-
 import socket
 import struct
 from collections.abc import Iterable, Mapping

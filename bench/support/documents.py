@@ -1,7 +1,5 @@
 """The zone, names and clients that the configurations of several benchmarks have."""
 
-from __future__ import annotations
-
 CARRIERS = ("mobile", "telecom", "unicom")
 CLIENTS = {"mobile": "221.130.33.52", "telecom": "202.96.128.86", "unicom": "123.123.123.123", "default": "8.8.8.8"}
 """A resolver in each carrier's network, and one in none of them."""

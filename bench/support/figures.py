@@ -1,7 +1,5 @@
 """Passes the figures of a benchmark to `make performance`, which writes them into the manual."""
 
-from __future__ import annotations
-
 import json
 import os
 from pathlib import Path

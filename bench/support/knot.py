@@ -1,7 +1,5 @@
 """Runs Knot DNS on loopback, to compare its answers."""
 
-from __future__ import annotations
-
 import shutil
 import socket
 import subprocess

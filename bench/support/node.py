@@ -1,7 +1,5 @@
 """A node in its own process, and a web server for it to check: what several benchmarks need."""
 
-from __future__ import annotations
-
 import json
 import resource
 import signal

@@ -1,7 +1,5 @@
 """Starts the console of a node and a browser, each in its own process, and opens pages."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 import threading

@@ -3,8 +3,6 @@
 They have no names, so they disappear with the last process that uses them.
 """
 
-from __future__ import annotations
-
 import ctypes
 import os
 import shutil

@@ -4,8 +4,6 @@ Each line of its input is a list of local addresses that answer 503, or `?`. It 
 requests so far.
 """
 
-from __future__ import annotations
-
 import asyncio
 import sys
 from collections import Counter

@@ -4,8 +4,6 @@ Each server has a pair of its own. The load generator sends and receives through
 first `knotd` in PATH.
 """
 
-from __future__ import annotations
-
 import argparse
 import asyncio
 import json

@@ -1,7 +1,5 @@
 """The servers of the comparison at the server's end of a veth pair, through sockets and through AF_XDP."""
 
-from __future__ import annotations
-
 from compare.servers.echo import Echo
 from compare.servers.knot import Knot
 from compare.servers.server import NotServing

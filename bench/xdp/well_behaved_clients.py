@@ -1,7 +1,5 @@
 """Well-behaved clients, each with its own address and a low, steady query rate, which record how they are answered."""
 
-from __future__ import annotations
-
 import asyncio
 import socket
 import time

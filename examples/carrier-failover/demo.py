@@ -1,7 +1,5 @@
 """Runs the tutorial on free ports and checks every answer: failures, recovery, disabling the access domain."""
 
-from __future__ import annotations
-
 import signal
 import socket
 import sys

@@ -1,7 +1,5 @@
 """Machines at a backbone, in network namespaces. No packet leaves them, and they end with this process."""
 
-from __future__ import annotations
-
 import ctypes
 import os
 import shutil

@@ -1,7 +1,5 @@
 """Shows who gets which server while you cut paths between three carriers and their servers."""
 
-from __future__ import annotations
-
 import os
 import select
 import signal

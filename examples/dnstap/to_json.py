@@ -3,8 +3,6 @@
 The usual readers do not show the field `extra`, which has the line. Files whose names end in .gz are decompressed.
 """
 
-from __future__ import annotations
-
 import gzip
 import json
 import signal

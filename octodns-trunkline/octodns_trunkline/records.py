@@ -4,8 +4,6 @@ trunkline stores records as they were typed, with names that may be relative. Fo
 also those that lack the final dot.
 """
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

@@ -4,8 +4,6 @@ The two machines are namespaces, each with its own engine and storage. So they r
 containers of this machine stay untouched. Needs root, ip, dig and curl, and of Python only the standard library.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -3,8 +3,6 @@
 Needs the folder examples/carrier-failover in PYTHONPATH.
 """
 
-from __future__ import annotations
-
 import os
 import signal
 import subprocess

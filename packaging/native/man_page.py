@@ -1,7 +1,5 @@
 """Writes the man page trunkline(1) from the commands: `python man_page.py FILE`."""
 
-from __future__ import annotations
-
 import re
 import sys
 from collections.abc import Iterator

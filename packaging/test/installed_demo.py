@@ -3,8 +3,6 @@
 `installed_demo.py PROGRAM SECONDS` needs only the standard library and dig. demo.sh starts it.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import signal

@@ -4,8 +4,6 @@
 without Python, the upgrade during queries, a clean stop, a removal.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import shlex

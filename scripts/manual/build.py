@@ -1,7 +1,5 @@
 """Runs the generator once for each language, so that each has its own menu and search index."""
 
-from __future__ import annotations
-
 import json
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """The menu of the site. It is read from the page of contents, so there is no second list to maintain."""
 
-from __future__ import annotations
-
 import re
 
 from manual.pages import CONTENTS, README, Language, linked_source, markdown, site_path, translation

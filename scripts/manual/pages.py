@@ -4,8 +4,6 @@ A *source* is the path of a file or folder in the repository. A page has the sam
 known by its English source. Where a translation is missing, the Chinese site has the English text.
 """
 
-from __future__ import annotations
-
 import os
 import re
 from dataclasses import dataclass

@@ -8,8 +8,6 @@ authority endorses its successor, so a member that knows only the former one can
 `cryptography` is imported late: it is large, and a member that only verifies does not need it.
 """
 
-from __future__ import annotations
-
 import hashlib
 import secrets
 import ssl

@@ -6,8 +6,6 @@ A steered name is one whose answer depends on the client: an enabled access doma
 in their zone.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace

@@ -31,8 +31,6 @@ Each interface translates these errors in one module: `api/errors.py` to HTTP st
 codes.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass

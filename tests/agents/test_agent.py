@@ -1,7 +1,5 @@
 """The loops of an agent, against a simulated node."""
 
-from __future__ import annotations
-
 import asyncio
 import queue
 from collections.abc import AsyncIterator

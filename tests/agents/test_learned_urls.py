@@ -1,7 +1,5 @@
 """An agent sends its token only over connections that are as protected as those it was given."""
 
-from __future__ import annotations
-
 import pytest
 
 from trunkline.agents.learned_urls import UrlRules

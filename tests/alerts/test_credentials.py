@@ -1,7 +1,5 @@
 """The password that is sent is the one in the URL, or the URL is refused with the right spelling."""
 
-from __future__ import annotations
-
 import string
 from urllib.parse import quote
 

@@ -1,7 +1,5 @@
 """Channels that fail, and contacts that get no alerts, are problems."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

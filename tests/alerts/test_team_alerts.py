@@ -1,7 +1,5 @@
 """Which alerts reach a team, and that no team takes an alert away from others."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """From changes of health and overrides to the messages that channels receive, with the time as an argument."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 from unittest.mock import patch

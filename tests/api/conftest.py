@@ -1,7 +1,5 @@
 """One node for all tests of this folder. Before each test it is emptied, or gets the documents of the tutorial."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack
 

@@ -3,8 +3,6 @@
 What is fuzzed makes up monitors and endpoints: a prober of its own sees to it that no check leaves this machine.
 """
 
-from __future__ import annotations
-
 import asyncio
 import socket
 import threading

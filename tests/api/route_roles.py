@@ -1,7 +1,5 @@
 """The roles of each route, read without building the route. test_openapi.py compares them with the description."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import cache
 

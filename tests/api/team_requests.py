@@ -1,7 +1,5 @@
 """Random requests of the team a, for the node of `two_teams`."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from random import Random
 from typing import Any

@@ -1,7 +1,5 @@
 """What happens on the node of `two_teams` between the random requests: daily work, handovers and failures."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import replace
 from random import Random

@@ -1,7 +1,5 @@
 """The log of refused requests: what it says, and that nobody can fill it."""
 
-from __future__ import annotations
-
 from structlog.testing import capture_logs
 
 from trunkline.api.errors import AccessLog

@@ -1,7 +1,5 @@
 """Routes for agents: assignments with long polling, and reports."""
 
-from __future__ import annotations
-
 import threading
 import time
 from dataclasses import replace

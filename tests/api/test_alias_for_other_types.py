@@ -1,7 +1,5 @@
 """`explain` and `probe` for types that are answered by the CNAME of an access domain of type A or AAAA."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.support.given import address, domain, pool, records, zone

@@ -1,7 +1,5 @@
 """Changed answers are grouped by cause, line, answers and moment."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

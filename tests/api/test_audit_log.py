@@ -1,7 +1,5 @@
 """One JSON line for each change and login, also if it is refused."""
 
-from __future__ import annotations
-
 import json
 import re
 import time

@@ -1,7 +1,5 @@
 """Invalid requests are refused with a status, a field and a remedy, and change nothing."""
 
-from __future__ import annotations
-
 import socket
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Many access domains are found and changed at once."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

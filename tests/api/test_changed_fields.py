@@ -1,7 +1,5 @@
 """The summary of a document's changes: its fields, and the record sets of a zone."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.support.given import address, records, zone

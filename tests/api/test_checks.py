@@ -1,7 +1,5 @@
 """The last results of health checks, over HTTP."""
 
-from __future__ import annotations
-
 import socket
 import time
 

@@ -1,7 +1,5 @@
 """The Python client: it raises the node's errors, and recognizes servers that are no node."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import socket

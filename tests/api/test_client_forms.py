@@ -1,7 +1,5 @@
 """Results of the Python client are typed values and JSON at once, and its methods keep the names of all releases."""
 
-from __future__ import annotations
-
 import copy
 import dataclasses
 import doctest

@@ -1,7 +1,5 @@
 """Idle HTTP connections are closed, also to accept new ones."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import AsyncIterator

@@ -1,7 +1,5 @@
 """The API with a line table that is damaged on disk."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import httpx

@@ -1,7 +1,5 @@
 """The status of access domains that answer with a name of a hosted zone."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

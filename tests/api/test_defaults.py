@@ -1,7 +1,5 @@
 """What a user leaves out gets the same value by every way in, and every protection can be switched off."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import httpx

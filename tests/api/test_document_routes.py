@@ -1,7 +1,5 @@
 """Routes for single documents: create, read, change, delete, with conditions."""
 
-from __future__ import annotations
-
 import time
 from typing import Any
 

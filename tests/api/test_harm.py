@@ -1,7 +1,5 @@
 """The names that a change takes off the air, in plans and in the results of writes, compared with real answers."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial

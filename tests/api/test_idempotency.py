@@ -1,7 +1,5 @@
 """Idempotency keys: repeated requests are executed once, also after a restart."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """The token in the state folder: kept once created, and readable only for its owner."""
 
-from __future__ import annotations
-
 import stat
 from pathlib import Path
 

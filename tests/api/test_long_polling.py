@@ -1,7 +1,5 @@
 """Long polling for changes, as the console uses it."""
 
-from __future__ import annotations
-
 import socket
 import threading
 

@@ -1,7 +1,5 @@
 """Documents and lines are found by address, in any spelling, and without a type."""
 
-from __future__ import annotations
-
 import httpx
 import pytest
 

@@ -1,7 +1,5 @@
 """The search in lists of statuses by what their rows say."""
 
-from __future__ import annotations
-
 import httpx
 
 from tests.support.given import address, domain, monitor, override, pool, zone

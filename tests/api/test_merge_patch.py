@@ -1,7 +1,5 @@
 """JSON merge patch: the examples of RFC 7396 appendix A, and general properties."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Monitors over HTTP, each with the fields of its protocol."""
 
-from __future__ import annotations
-
 import httpx
 
 from tests.support.given import monitor

@@ -1,7 +1,5 @@
 """Which servers a client accepts, and that a certificate is renewed while requests are sent."""
 
-from __future__ import annotations
-
 import ssl
 import time
 from collections.abc import Callable, Iterator

@@ -3,8 +3,6 @@
 Building it takes seconds, so all quick tests that need it are in this file, which runs in one process.
 """
 
-from __future__ import annotations
-
 import asyncio
 import threading
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """Overrides: author and start time, expiry, and the end of a drain."""
 
-from __future__ import annotations
-
 import time
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Lists: pages in order of key, filters, and ETags."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 from typing import Any

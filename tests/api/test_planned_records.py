@@ -1,7 +1,5 @@
 """Plans say which records of zones change."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

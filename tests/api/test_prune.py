@@ -1,7 +1,5 @@
 """Pruning deletes documents that are not sent, but never all of them."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable
 from typing import Any

@@ -1,7 +1,5 @@
 """Which name servers a node queries for the four routes that look at a zone's parent."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress

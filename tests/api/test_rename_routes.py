@@ -1,7 +1,5 @@
 """Renaming over HTTP: plan, one write with all references, history, roles and conditions."""
 
-from __future__ import annotations
-
 import httpx
 import pytest
 

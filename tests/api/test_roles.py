@@ -1,7 +1,5 @@
 """Roles: which may use each route, and that refused requests change nothing."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from contextlib import ExitStack
 from dataclasses import replace

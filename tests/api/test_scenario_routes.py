@@ -1,7 +1,5 @@
 """Routes for preset scenarios: list, dry run, set up with one request."""
 
-from __future__ import annotations
-
 import re
 
 import httpx

@@ -3,8 +3,6 @@
 `make fuzz-api` sends more, and other requests each time.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator
 

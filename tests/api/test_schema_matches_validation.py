@@ -1,7 +1,5 @@
 """Where validation accepts more than the schema, and the common error format."""
 
-from __future__ import annotations
-
 import socket
 
 import httpx

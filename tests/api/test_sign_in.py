@@ -1,7 +1,5 @@
 """The settings for sign-in, and its routes with a real provider but without a browser."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

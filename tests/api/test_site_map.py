@@ -1,7 +1,5 @@
 """The API says who gets which site."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.support.given import address, domain, override, pool, zone

@@ -1,7 +1,5 @@
 """Each team keeps its own file, and plans its work beside that of the others."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 from pathlib import Path
 from typing import Any

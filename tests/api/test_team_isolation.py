@@ -6,8 +6,6 @@ or former secret of the other team, and the alerts about a server reach its team
 `TEAM_REQUESTS=10000 pytest tests/api/test_team_isolation.py -k random` sends more requests.
 """
 
-from __future__ import annotations
-
 import os
 from collections import Counter
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Every route that is not a GET, as an operator of the team a: none changes what the team does not own."""
 
-from __future__ import annotations
-
 import time
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """Authentication: missing, unknown, expired and revoked tokens."""
 
-from __future__ import annotations
-
 import re
 import time
 

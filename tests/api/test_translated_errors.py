@@ -1,7 +1,5 @@
 """Errors of a node reach the client with their codes, so the console shows them in the user's language."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

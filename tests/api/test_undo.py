@@ -1,7 +1,5 @@
 """Undo takes back one revision, keeps later ones, and refuses what conflicts with them."""
 
-from __future__ import annotations
-
 import time
 
 import pytest

@@ -1,7 +1,5 @@
 """A node with the real API and engine in this process, on which the names of the teams a and b are entangled."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The load generator, built once, and an engine for each test."""
 
-from __future__ import annotations
-
 import subprocess
 from collections.abc import Iterator
 from pathlib import Path

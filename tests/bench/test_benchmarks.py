@@ -1,7 +1,5 @@
 """`make measure` runs benchmarks by their names."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The whole comparison with few names, one round, and trunkline and the echo alone."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Which replies count as wrong, and how replies are parsed."""
 
-from __future__ import annotations
-
 from ipaddress import IPv4Address
 
 import dns.edns

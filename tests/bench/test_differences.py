@@ -1,7 +1,5 @@
 """Each known difference from Knot is recognised, and nothing else is accepted."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """A short run of the comparison with Knot, where it is installed."""
 
-from __future__ import annotations
-
 import pytest
 from differential.run import compare
 from support.knot import HOW_TO_INSTALL, is_installed

@@ -1,7 +1,5 @@
 """The load generator with its echo and an engine: its counts, its checks, and which addresses it refuses."""
 
-from __future__ import annotations
-
 import json
 import os
 import socket

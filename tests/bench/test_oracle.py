@@ -1,7 +1,5 @@
 """The expected lines and scopes, compared with a simple calculation that visits every address."""
 
-from __future__ import annotations
-
 import random
 from ipaddress import IPv4Address
 

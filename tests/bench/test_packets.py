@@ -1,7 +1,5 @@
 """The parser of responses for the comparison with Knot."""
 
-from __future__ import annotations
-
 import dns.edns
 import dns.flags
 import dns.message

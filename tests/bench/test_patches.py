@@ -1,7 +1,5 @@
 """The benchmark can still switch off each patch of a library."""
 
-from __future__ import annotations
-
 import ast
 
 import pytest

@@ -1,7 +1,5 @@
 """The page Performance and the README's figures are those that `make performance` has measured."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 

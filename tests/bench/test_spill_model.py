@@ -1,7 +1,5 @@
 """A sample of `make measure BENCH=spill-model` and `BENCH=spill-resolvers`."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from random import Random
 

@@ -1,7 +1,5 @@
 """Real databases and a mail server on their usual ports. Each wants a password, and can begin to refuse its clients."""
 
-from __future__ import annotations
-
 import shlex
 import shutil
 import signal

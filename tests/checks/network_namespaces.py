@@ -1,7 +1,5 @@
 """Runs programs in a network that a test sets up."""
 
-from __future__ import annotations
-
 import ctypes
 import os
 import subprocess

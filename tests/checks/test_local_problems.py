@@ -1,7 +1,5 @@
 """Problems of the checking machine never count against a server."""
 
-from __future__ import annotations
-
 import asyncio
 import errno
 import socket

@@ -1,7 +1,5 @@
 """Responses that arrive while the checking process is paused count."""
 
-from __future__ import annotations
-
 import asyncio
 import ssl
 import time

@@ -1,7 +1,5 @@
 """Pauses of the checking process never count against a server, and do not hide a server that hangs."""
 
-from __future__ import annotations
-
 import asyncio
 import signal
 import sys

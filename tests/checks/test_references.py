@@ -1,7 +1,5 @@
 """References: how they are displayed, and how rarely they are probed."""
 
-from __future__ import annotations
-
 import asyncio
 from contextlib import nullcontext
 from time import monotonic

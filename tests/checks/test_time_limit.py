@@ -1,7 +1,5 @@
 """Only time in which the event loop ran counts towards a timeout. These tests use a simulated clock."""
 
-from __future__ import annotations
-
 import asyncio
 import socket
 from collections.abc import Coroutine

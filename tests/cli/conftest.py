@@ -1,7 +1,5 @@
 """The command line with one real node, which is empty at the start of each test."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from pathlib import Path
 

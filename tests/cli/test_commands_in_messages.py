@@ -1,7 +1,5 @@
 """Each command that a message, a help text or a page of the console suggests exists, with its options."""
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Completion in the shell, with names from the running node."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

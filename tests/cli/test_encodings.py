@@ -1,7 +1,5 @@
 """Each kind of file gives the same result in each supported encoding, and is never misread in silence."""
 
-from __future__ import annotations
-
 import codecs
 from collections.abc import Callable
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Every exit code, each with commands that end with it."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Documents from files and folders: which files are read, in which format, and the lines in error messages."""
 
-from __future__ import annotations
-
 import io
 import json
 import os

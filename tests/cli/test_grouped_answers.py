@@ -1,7 +1,5 @@
 """Access domains whose answers change in the same way are one row in the terminal; `--all` and `--json` list each."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 from pathlib import Path

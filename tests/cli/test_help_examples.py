@@ -1,7 +1,5 @@
 """The help of a command begins with what it does, has an example, and names values in plain words."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import Any

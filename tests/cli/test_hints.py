@@ -1,7 +1,5 @@
 """Suggested commands work as printed, and names with spaces need no quotes."""
 
-from __future__ import annotations
-
 import shlex
 import sys
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Everyday commands and a Tab load no slow library that they do not need. `make measure BENCH=commands` times them."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """`trunkline check` on files as operators have them: accepted, or refused with a line and the way out."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

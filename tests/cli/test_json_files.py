@@ -1,7 +1,5 @@
 """Mistakes in JSON files are reported with file and line, and a folder may have other files beside them."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

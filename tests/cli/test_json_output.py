@@ -1,7 +1,5 @@
 """With --json, every command prints JSON and nothing else to standard output."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """Files that no node accepts are refused at once, with the limit and what to do."""
 
-from __future__ import annotations
-
 from http.client import HTTPConnection
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Commands find the node of their state folder, send its token nowhere else, and report what they wait for."""
 
-from __future__ import annotations
-
 import fcntl
 import socket
 import threading

@@ -1,7 +1,5 @@
 """A file may have the plain URL of a webhook. The node stores an Apprise URL, which older nodes can use too."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from tests.cli.conftest import Run

@@ -1,7 +1,5 @@
 """The command as a process: serve and check, which need no node, and errors at the start."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -1,7 +1,5 @@
 """What the reviewer of a pull request reads, with a token that cannot write."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Passwords and tokens in URLs, and a token in place of a file, are not repeated in errors."""
 
-from __future__ import annotations
-
 import pytest
 import typer
 

@@ -1,7 +1,5 @@
 """Commands and the client use the first of several nodes that responds."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import httpx

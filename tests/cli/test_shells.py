@@ -1,7 +1,5 @@
 """Names stay text in real shells, when they are completed with Tab and when a printed command is pasted."""
 
-from __future__ import annotations
-
 import os
 import pty
 import select

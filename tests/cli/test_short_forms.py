@@ -1,7 +1,5 @@
 """What an operator in a hurry types: `log` and `undo` alone, `--state down`, an IP address; and times with zones."""
 
-from __future__ import annotations
-
 import json
 import re
 import time

@@ -1,7 +1,5 @@
 """Commands find documents by what people call them, and show names as people read them."""
 
-from __future__ import annotations
-
 from tests.cli.conftest import Run
 from tests.support.given import address, domain, pool, zone
 from trunkline.client import Client

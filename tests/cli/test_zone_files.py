@@ -1,7 +1,5 @@
 """Zone files on the command line: what they leave as it is, what is skipped, and what they may include."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

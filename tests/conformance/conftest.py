@@ -1,7 +1,5 @@
 """Tests that send queries run twice: through sockets on loopback, and through AF_XDP over a veth pair."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 

@@ -1,7 +1,5 @@
 """The zones and steered names of the tests in this folder."""
 
-from __future__ import annotations
-
 from tests.support.hosting import FAILURE, answer, group, names, steered, zone
 from trunkline.snapshot.snapshot import Draw, ServerOptions
 

@@ -1,7 +1,5 @@
 """Signs zones, and checks responses from them with dnspython's validator."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import dns.dnssec

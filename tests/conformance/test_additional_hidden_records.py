@@ -1,7 +1,5 @@
 """Records that a direct query would not return are not added to the additional section either."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import pytest

@@ -1,7 +1,5 @@
 """A record appears once in a section, however many records name its owner (RFC 2181 section 5)."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import pytest

@@ -1,7 +1,5 @@
 """CNAME chains inside the hosted zones, to and through steered names (RFC 1034 section 3.6.2, RFC 6604)."""
 
-from __future__ import annotations
-
 import dns.message
 import dns.rcode
 import pytest

@@ -1,8 +1,6 @@
 """DNS cookies, which prove that a client uses its own address (RFC 7873, RFC 9018). The clock is the engine's own
 here; expiry is tested in Rust."""
 
-from __future__ import annotations
-
 import dns.edns
 import dns.message
 import dns.rcode

@@ -1,7 +1,5 @@
 """Zone cuts: referrals, glue, DS, and a child zone that is hosted too (RFC 1034 section 4.2, 4035, 9471)."""
 
-from __future__ import annotations
-
 import dns.rcode
 import pytest
 

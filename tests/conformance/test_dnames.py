@@ -1,7 +1,5 @@
 """A DNAME redirects all names below its owner (RFC 6672)."""
 
-from __future__ import annotations
-
 import dns.rcode
 import pytest
 

@@ -1,7 +1,5 @@
 """Signed zones: what clients with the flag DO get. Every signature and proof is checked with dnspython."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Callable, Iterable
 from dataclasses import replace

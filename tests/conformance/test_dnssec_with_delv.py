@@ -1,7 +1,5 @@
 """`delv`, the validator of BIND, follows the chain of trust from a key of example.com, and queries only this engine."""
 
-from __future__ import annotations
-
 import base64
 import shutil
 import subprocess

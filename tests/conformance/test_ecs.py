@@ -1,7 +1,5 @@
 """EDNS client subnet: which address decides the answer, and for which prefix it is valid (RFC 7871)."""
 
-from __future__ import annotations
-
 import struct
 
 import dns.edns

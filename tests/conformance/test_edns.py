@@ -1,7 +1,5 @@
 """EDNS(0): OPT in, OPT out (RFC 6891)."""
 
-from __future__ import annotations
-
 import dns.edns
 import dns.flags
 import dns.message

@@ -1,7 +1,5 @@
 """An answer that is NODATA on purpose: it hides the zone's records, and is cached no longer than the name's TTL."""
 
-from __future__ import annotations
-
 import dns.message
 import dns.rcode
 import pytest

@@ -1,7 +1,5 @@
 """Extended DNS errors: why there is no answer (RFC 8914)."""
 
-from __future__ import annotations
-
 import dns.edns
 import dns.message
 import dns.opcode

@@ -1,8 +1,6 @@
 """Answers that do not fit: complete sets or none (RFC 2181 section 9), and at most fifty steered records, in
 rotation."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 from ipaddress import ip_address

@@ -1,7 +1,5 @@
 """Messages that violate the protocol get no response, or a short and correct error."""
 
-from __future__ import annotations
-
 import dns.exception
 import dns.message
 import dns.opcode

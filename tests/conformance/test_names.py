@@ -1,7 +1,5 @@
 """Name lookup: case, existence, and steered names that override zone records (RFC 1034, 1035, 4343)."""
 
-from __future__ import annotations
-
 import dns.flags
 import dns.message
 import dns.rcode

@@ -1,7 +1,5 @@
 """Negative answers: NXDOMAIN, NODATA, and their TTL (RFC 2308, 8020, 4592)."""
 
-from __future__ import annotations
-
 import dns.message
 import dns.rcode
 import dns.rdatatype

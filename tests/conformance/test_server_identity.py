@@ -1,7 +1,5 @@
 """What a server discloses about itself: NSID (RFC 5001), CHAOS names (RFC 4892), idle timeout (RFC 7828)."""
 
-from __future__ import annotations
-
 import dns.edns
 import dns.message
 import dns.rcode

@@ -1,7 +1,5 @@
 """SERVFAIL as an answer: only for the configured clients, over UDP and TCP, also at the end of a chain (RFC 6604)."""
 
-from __future__ import annotations
-
 import dns.message
 import dns.rcode
 import pytest

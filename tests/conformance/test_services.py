@@ -1,7 +1,5 @@
 """Additional records: addresses of named hosts, and targets of service aliases (RFC 9460 section 4.1)."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import dns.name

@@ -1,7 +1,5 @@
 """Access domains of type CNAME, and pools of domain names, over sockets (RFC 1034, 2181)."""
 
-from __future__ import annotations
-
 import dns.rcode
 import pytest
 

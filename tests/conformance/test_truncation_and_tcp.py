@@ -1,7 +1,5 @@
 """Truncation, and TCP connections (RFC 2181 section 9, RFC 7766)."""
 
-from __future__ import annotations
-
 import contextlib
 import socket
 import struct

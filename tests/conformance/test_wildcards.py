@@ -1,7 +1,5 @@
 """Wildcards of the zone and steered ones (RFC 4592)."""
 
-from __future__ import annotations
-
 import dns.rcode
 import pytest
 

@@ -1,7 +1,5 @@
 """The example of RFC 4592 section 2.2.1, with the result that it gives for each query."""
 
-from __future__ import annotations
-
 import dns.message
 import dns.rcode
 import pytest

@@ -1,7 +1,5 @@
 """Records of every type, from the zone file to wire format, byte for byte (RFC 1035, RFC 3597)."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import dns.message

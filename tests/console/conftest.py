@@ -1,7 +1,5 @@
 """A browser, and the console of the tutorial's node: skipped with the way to install it where there is no Chromium."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable, Iterator
 from typing import Any

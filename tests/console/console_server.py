@@ -1,7 +1,5 @@
 """The console as a process, and the login."""
 
-from __future__ import annotations
-
 import json
 import os
 import signal

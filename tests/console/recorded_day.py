@@ -1,7 +1,5 @@
 """Numbers of the last 24 hours for the tutorial's node, as if it had run for that long."""
 
-from __future__ import annotations
-
 import time
 from pathlib import Path
 

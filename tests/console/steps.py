@@ -1,7 +1,5 @@
 """What a user does and sees on several pages of the console."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The list of access domains: filters, order, and changes of many with few clicks."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import pytest

@@ -1,7 +1,5 @@
 """The names of addresses in answers, if several have the same endpoint."""
 
-from __future__ import annotations
-
 from trunkline.client import Json
 from trunkline.console.console_state import ConsoleState, stored_documents
 from trunkline.console.diagnostics.query_form import names_by_endpoint

@@ -1,7 +1,5 @@
 """The console and the API behind a real nginx, with the example's file."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import httpx

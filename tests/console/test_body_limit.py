@@ -1,7 +1,5 @@
 """The console itself refuses a body that is too large, whatever the browser checks."""
 
-from __future__ import annotations
-
 from contextlib import closing
 from http.client import HTTPConnection
 from itertools import chain, repeat

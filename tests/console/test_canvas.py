@@ -1,7 +1,5 @@
 """The canvas of an access domain while servers fail and documents change."""
 
-from __future__ import annotations
-
 import re
 
 from playwright.sync_api import expect

@@ -1,7 +1,5 @@
 """Charts over time."""
 
-from __future__ import annotations
-
 import re
 from datetime import datetime
 from typing import Any

@@ -1,7 +1,5 @@
 """Internal errors of buttons are shown to the user and logged."""
 
-from __future__ import annotations
-
 import logging
 from pathlib import Path
 from unittest.mock import patch

@@ -1,7 +1,5 @@
 """The console process: started, restarted and ended with the node, and errors at its start."""
 
-from __future__ import annotations
-
 import os
 import re
 import signal

@@ -1,7 +1,5 @@
 """The page Alert contacts: from a pasted URL to a delivered alert."""
 
-from __future__ import annotations
-
 import json
 import threading
 from collections.abc import Iterator

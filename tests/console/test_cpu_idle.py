@@ -1,7 +1,5 @@
 """The update interval of pages depends on the idle time of the machine."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

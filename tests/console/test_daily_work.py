@@ -1,7 +1,5 @@
 """Daily work, in both languages: search, pick, correct mistakes, take servers out and put them back."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 from datetime import datetime

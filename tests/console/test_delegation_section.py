@@ -1,7 +1,5 @@
 """The watch of a delegation is switched on in the console, and its result is shown there and on the command line."""
 
-from __future__ import annotations
-
 import json
 
 from playwright.sync_api import expect

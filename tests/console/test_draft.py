@@ -1,7 +1,5 @@
 """Drafts: the order of members, and conflicts with changes of others."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Changes on the canvas: drafted, previewed, applied and undone."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """The page Events in both languages: what it says after a failure or a drain, its search, and its times."""
 
-from __future__ import annotations
-
 import re
 from datetime import datetime
 from zoneinfo import ZoneInfo

@@ -1,7 +1,5 @@
 """Every page with two hundred access domains while a server is down: what it shows, its width, no axe findings."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """The views that explain answers and simulate failures, and their diagrams."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 from typing import Any

@@ -1,7 +1,5 @@
 """The feed of the node's state for pages: subscriptions, what is read when, and an unreachable node."""
 
-from __future__ import annotations
-
 import asyncio
 import gc
 import threading

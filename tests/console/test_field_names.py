@@ -1,7 +1,5 @@
 """Changed fields in Chinese: in previews, the bar of a draft and the history."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import Any

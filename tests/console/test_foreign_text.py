@@ -1,7 +1,5 @@
 """What pages show of others: marks of text direction in users' text, and the credit for the line table."""
 
-from __future__ import annotations
-
 from playwright.sync_api import expect
 
 from tests.console.conftest import Open

@@ -1,7 +1,5 @@
 """The forms of access domains, pools, addresses and monitors."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Changes that take names off the air, their undo, and bulk changes in Events, in both languages."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

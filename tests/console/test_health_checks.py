@@ -1,7 +1,5 @@
 """The cells, filters and latencies of the health grid."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import UTC
 

@@ -1,7 +1,5 @@
 """The configuration on the page Events: changes of each write, undo and rollback."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

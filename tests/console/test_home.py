@@ -1,7 +1,5 @@
 """What Home shows at first sight: the problems that are not folded, the strip of a server, and the recent changes."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 

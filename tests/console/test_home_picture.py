@@ -1,7 +1,5 @@
 """An open Home page on a phone: a quiet day, a dead server as a card with a grid, its drain, and an unsteady one."""
 
-from __future__ import annotations
-
 import re
 import socket
 from types import SimpleNamespace

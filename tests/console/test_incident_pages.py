@@ -1,7 +1,5 @@
 """After a total outage, the pages of incidents, the name's page and the command say who was affected."""
 
-from __future__ import annotations
-
 import csv
 import re
 from collections.abc import Iterator

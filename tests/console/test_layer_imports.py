@@ -1,7 +1,5 @@
 """Importing a file into the line table in the browser: preview, apply, rollback and removal."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 from pathlib import Path

@@ -1,7 +1,5 @@
 """When the page Lines reads the line table again."""
 
-from __future__ import annotations
-
 from types import SimpleNamespace
 from typing import Any
 

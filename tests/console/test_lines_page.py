@@ -1,7 +1,5 @@
 """The page of lines: lookup of an address, and a custom line that applies to its clients at once."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 from typing import Any

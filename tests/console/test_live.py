@@ -1,7 +1,5 @@
 """Every page shows the age of its data and the worst problem."""
 
-from __future__ import annotations
-
 import re
 import signal
 from dataclasses import replace

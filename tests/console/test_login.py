@@ -1,7 +1,5 @@
 """Login and logout, sessions, language and time zone."""
 
-from __future__ import annotations
-
 from zoneinfo import ZoneInfo
 
 import httpx

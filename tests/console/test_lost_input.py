@@ -1,7 +1,5 @@
 """Input that is lost with the connection is sent again."""
 
-from __future__ import annotations
-
 from playwright.sync_api import expect
 
 from tests.console.conftest import Open

@@ -1,7 +1,5 @@
 """Generated markup escapes the texts of users."""
 
-from __future__ import annotations
-
 from html.parser import HTMLParser
 
 from hypothesis import given

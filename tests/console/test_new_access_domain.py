@@ -1,7 +1,5 @@
 """New access domain: the tutorial on an empty node, mistakes, and an access domain with pools of one's own."""
 
-from __future__ import annotations
-
 import re
 import shlex
 import shutil

@@ -1,7 +1,5 @@
 """The lists and pages of pools, addresses and monitors, while servers fail and operators act."""
 
-from __future__ import annotations
-
 import re
 
 from playwright.sync_api import Locator, Page, expect

@@ -1,7 +1,5 @@
 """Rows, references and settings of pools, addresses and monitors, and the search for all objects."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """The console takes the permissions of a role from the node."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """Small things that must be plain in both languages: searches, suggestions, conflicts and names."""
 
-from __future__ import annotations
-
 from playwright.sync_api import expect
 
 from tests.console.conftest import Open

@@ -1,7 +1,5 @@
 """The prerendered content of a page, before the framework has drawn it."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

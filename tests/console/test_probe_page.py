@@ -1,7 +1,5 @@
 """The probe: the answer of every line over the DNS port, and changed answers."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 from typing import Any

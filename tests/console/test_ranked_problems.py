@@ -1,7 +1,5 @@
 """Ten kinds of problems at once on a real node: Home, `status`, the API, the metrics and alerts agree."""
 
-from __future__ import annotations
-
 import re
 import socket
 from collections.abc import Iterator

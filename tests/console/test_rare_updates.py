@@ -1,7 +1,5 @@
 """A console with rare updates, as on a busy machine, shows the user's own changes at once."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

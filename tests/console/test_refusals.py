@@ -1,7 +1,5 @@
 """Errors and warnings of the node are translated completely."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Drafts are saved until they are applied or discarded, also over a restart of the console."""
 
-from __future__ import annotations
-
 import json
 import re
 from pathlib import Path

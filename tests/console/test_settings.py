@@ -1,7 +1,5 @@
 """The settings page: tokens, locations and node settings, by keyboard and mouse."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Names that share pools: pasted lists, IPv6 that is added later, and the changes between shared and own checks."""
 
-from __future__ import annotations
-
 import pytest
 from playwright.sync_api import expect
 

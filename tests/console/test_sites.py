@@ -1,7 +1,5 @@
 """A name by distance is set up, extended and reduced with forms, and its page says what DNS answers."""
 
-from __future__ import annotations
-
 import re
 
 from playwright.sync_api import Page, expect

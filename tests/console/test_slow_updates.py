@@ -1,7 +1,5 @@
 """Clicks and typing count although the browser does not have the result of the previous action yet."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """The state that pages show for a line, an address or a location is what the node does."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Planned work in the Drain dialog, silences, and the page of an address, in both languages."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

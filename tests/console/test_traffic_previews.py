@@ -1,7 +1,5 @@
 """Queries per second by address and pool in the console and on the command line, from real queries."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import Any

@@ -1,7 +1,5 @@
 """Every text of the console has a Chinese translation with the same values."""
 
-from __future__ import annotations
-
 import ast
 import importlib
 import pkgutil

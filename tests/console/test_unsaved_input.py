@@ -1,7 +1,5 @@
 """The browser asks before a page with unsaved input is left."""
 
-from __future__ import annotations
-
 from playwright.sync_api import Dialog, Page, expect
 
 from tests.console.conftest import Open

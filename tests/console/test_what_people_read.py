@@ -1,7 +1,5 @@
 """Both main scenarios with a failed server: pages, previews, alerts and commands have one name for each machine."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 import shlex

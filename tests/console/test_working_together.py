@@ -1,7 +1,5 @@
 """Nobody's change is lost: in browsers, checked by DNS queries, and in random sequences without a browser."""
 
-from __future__ import annotations
-
 import json
 import re
 import subprocess

@@ -1,7 +1,5 @@
 """Drafts of zones, before they are applied."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """Previews of zones and the bar of a draft say what will happen, in both languages."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

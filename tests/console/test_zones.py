@@ -1,7 +1,5 @@
 """Editing zones: by keyboard, by file, concurrently, and without losing input."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """What a user does with forms and the preview of a change, in either language."""
 
-from __future__ import annotations
-
 import pytest
 from playwright.sync_api import Locator, Page, expect
 

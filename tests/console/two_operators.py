@@ -7,8 +7,6 @@ are shown, and then insist on their change. The pipeline applies a file. After e
 must be one that the actor meant to change, and an operator in the console must have seen the value that is gone.
 """
 
-from __future__ import annotations
-
 import asyncio
 import itertools
 import json

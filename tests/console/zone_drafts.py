@@ -1,7 +1,5 @@
 """A small zone, and drafts of it."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from trunkline.console.drafts.zone import ZoneDraft

@@ -1,7 +1,5 @@
 """A node in this process that answers DNS over real sockets, also what Python answers."""
 
-from __future__ import annotations
-
 import asyncio
 import socket
 from collections.abc import AsyncIterator

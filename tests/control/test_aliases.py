@@ -1,7 +1,5 @@
 """`doctor` follows the names that users type through the name servers of their provider, for each carrier."""
 
-from __future__ import annotations
-
 import dns.edns
 import dns.rdatatype
 import pytest

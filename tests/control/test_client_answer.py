@@ -1,7 +1,5 @@
 """`explain`, `probe` and `compare` describe what the engine of a running node answers."""
 
-from __future__ import annotations
-
 import time
 from collections import Counter
 from collections.abc import AsyncIterator, Iterable

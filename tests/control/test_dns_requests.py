@@ -1,7 +1,5 @@
 """Messages that are not queries reach the part that answers them, over real sockets."""
 
-from __future__ import annotations
-
 import asyncio
 import socket
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Tools change records of a zone by signed updates: what they may change, what clients and operators learn."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator, Callable
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Which ID tokens are accepted, and what is read from them."""
 
-from __future__ import annotations
-
 import base64
 import hmac
 import json

@@ -1,7 +1,5 @@
 """The rules of invitations: who may use one, what it creates, and what the removal of a member revokes."""
 
-from __future__ import annotations
-
 import pytest
 
 from trunkline.control.change import ConfigChange

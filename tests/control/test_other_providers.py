@@ -1,7 +1,5 @@
 """Sign-in with a server on loopback that behaves as various identity providers do."""
 
-from __future__ import annotations
-
 import base64
 import json
 import threading

@@ -1,7 +1,5 @@
 """Properties of random sequences of writes: idempotency, past revisions and rollbacks."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator, Callable, Mapping
 from contextlib import asynccontextmanager

@@ -1,7 +1,5 @@
 """A scenario makes the nodes the name servers of a new zone, and says when it does not use given ones."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.support import given

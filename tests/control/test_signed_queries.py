@@ -1,7 +1,5 @@
 """Responses to signed queries are those to unsigned ones, with a signature (RFC 8945)."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Sequence
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The impact of another line table: which access domains give other answers, and to how many clients."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from tests.support import given

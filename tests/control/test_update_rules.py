@@ -1,8 +1,6 @@
 """What RFC 2136 says about each record of an update: it is written, ignored without stopping the others, or refuses the
 whole message. BIND does the same."""
 
-from __future__ import annotations
-
 import random
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """The number of access domains of each zone."""
 
-from __future__ import annotations
-
 from tests.support.given import config, domain, zone
 from trunkline.control.status import domains_by_zone
 

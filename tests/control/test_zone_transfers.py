@@ -1,7 +1,5 @@
 """Other name servers transfer zones: dnspython reads what the node sends."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator, Sequence
 from contextlib import asynccontextmanager
 from pathlib import Path

@@ -1,7 +1,5 @@
 """A zone with records of every type."""
 
-from __future__ import annotations
-
 ZOO = {
     "A": "192.0.2.1",
     "AAAA": "2001:db8::1",

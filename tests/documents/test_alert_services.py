@@ -1,7 +1,5 @@
 """What the pages of alert services show becomes a channel that Apprise accepts, and is shown without its secrets."""
 
-from __future__ import annotations
-
 import re
 from urllib.parse import quote
 

@@ -1,7 +1,5 @@
 """Where chains of CNAME records end. Each name is looked up once."""
 
-from __future__ import annotations
-
 from collections import Counter
 
 import hypothesis

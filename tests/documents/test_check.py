@@ -1,7 +1,5 @@
 """Rules between documents."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """All documents at one revision, and what a change among them reaches."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.support.given import address, addresses, config, domain, monitor, override, pool, zone

@@ -1,7 +1,5 @@
 """Loops of CNAME records are found exactly, and each name is looked up once."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable
 

@@ -1,7 +1,5 @@
 """Text in the encodings and with the punctuation that editors and input methods leave."""
 
-from __future__ import annotations
-
 import codecs
 
 import pytest

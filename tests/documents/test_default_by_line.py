@@ -1,7 +1,5 @@
 """When health by line begins in an installation that has no settings."""
 
-from __future__ import annotations
-
 import pytest
 
 from trunkline.documents.config import Config

@@ -1,7 +1,5 @@
 """Names in their one spelling."""
 
-from __future__ import annotations
-
 import random
 
 import dns.exception

@@ -1,7 +1,5 @@
 """Zones whose records tools may change: who may change which, and what documents then keep."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import dns.name

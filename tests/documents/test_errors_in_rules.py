@@ -1,7 +1,5 @@
 """An internal error in one document is reported by its name, and hides nothing about the others."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

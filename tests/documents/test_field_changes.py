@@ -1,7 +1,5 @@
 """What differs between two states of a document: each field before and after, also in lists, and never a secret."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

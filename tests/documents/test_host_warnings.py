@@ -1,7 +1,5 @@
 """Warnings about records whose host is an alias, and about records that lead clients past an access domain."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Indexes that are updated from one config to the next equal new ones."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given as for_all
 from hypothesis import strategies as st

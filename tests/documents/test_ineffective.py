@@ -1,7 +1,5 @@
 """Warnings about settings that have no effect because of another setting."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """An invitation survives being pasted, and a damaged one is refused with its cause."""
 
-from __future__ import annotations
-
 import textwrap
 from dataclasses import replace
 

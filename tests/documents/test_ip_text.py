@@ -1,7 +1,5 @@
 """Addresses and networks in their one spelling, and what to write for what is none."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.support import given

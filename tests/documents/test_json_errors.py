@@ -1,7 +1,5 @@
 """Mistakes in JSON are named as such, with their line, although documents are read as YAML."""
 
-from __future__ import annotations
-
 import pytest
 
 from trunkline.api.bodies import parse_json

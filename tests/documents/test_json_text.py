@@ -1,7 +1,5 @@
 """Files with valid JSON take the JSON parser, with the results and the lines that the YAML reader would give."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

@@ -1,7 +1,5 @@
 """Access domains that differ only in the name are read quickly, with the same result and the same messages."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Callable, Iterable
 

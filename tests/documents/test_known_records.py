@@ -1,7 +1,5 @@
 """Records of a large zone that were parsed before are not parsed again, with the same result."""
 
-from __future__ import annotations
-
 from dns.name import Name
 from hypothesis import given
 from hypothesis import strategies as st

@@ -1,7 +1,5 @@
 """Sorting in steps gives the same list as sorted()."""
 
-from __future__ import annotations
-
 import random
 
 import pytest

@@ -1,7 +1,5 @@
 """Limits for references between documents, which settings can raise."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.support.given import KNOWN_LINES, address, addresses, config, domain, limits, monitor, pool, problems, zone

@@ -1,7 +1,5 @@
 """The locations of a monitor must exist."""
 
-from __future__ import annotations
-
 from tests.support.given import config, monitor, problems
 from trunkline.documents.monitors.monitor import Location
 

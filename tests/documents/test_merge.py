@@ -1,7 +1,5 @@
 """The merge of two versions of a document that were made from a third."""
 
-from __future__ import annotations
-
 import random
 
 import pytest

@@ -1,7 +1,5 @@
 """Monitors: one model for each protocol, each with its own fields, and the same few for all."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 from types import GenericAlias

@@ -1,7 +1,5 @@
 """The field `move` of a zone: pasted keys, errors, warnings, and what the zone publishes."""
 
-from __future__ import annotations
-
 from base64 import b64encode
 from typing import Any
 

@@ -1,7 +1,5 @@
 """New fields are left out of JSON while they have their default."""
 
-from __future__ import annotations
-
 import json
 from importlib.resources import files
 

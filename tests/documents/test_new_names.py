@@ -1,7 +1,5 @@
 """Names that new documents may not have, but stored ones may."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.support import given

@@ -1,7 +1,5 @@
 """The serial of a zone never decreases, and no two versions of its records have the same one."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 from itertools import count

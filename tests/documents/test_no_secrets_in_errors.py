@@ -1,7 +1,5 @@
 """Messages about invalid documents never show a secret, whatever is wrong with it and wherever it was written."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 from typing import Any

@@ -1,7 +1,5 @@
 """Characters that nobody sees or typed are reported with their place, and those of real texts are not."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.support.given import records, zone

@@ -1,7 +1,5 @@
 """Errors in a single document: each with file, line, field and remedy."""
 
-from __future__ import annotations
-
 from textwrap import dedent
 
 import pytest

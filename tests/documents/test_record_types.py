@@ -1,7 +1,5 @@
 """Addresses, domain names and CNAMEs: which pools each record type allows, and where a CNAME may be."""
 
-from __future__ import annotations
-
 from ipaddress import ip_address
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Renaming a document updates all references to it and nothing else."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.support.given import active_member, address, domain, last_good, monitor, override, pool

@@ -1,7 +1,5 @@
 """Which parts of documents are secret, and what their placeholders stand for when a document is written."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Keys of signed zones: their records, and what is due when."""
 
-from __future__ import annotations
-
 import dns.dnssec
 import dns.name
 import dns.rdata

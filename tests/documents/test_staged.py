@@ -1,7 +1,5 @@
 """Staged rollout: what is answered by while some changes wait, and others take effect at once."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.support.given import active_member, address, config, domain, monitor, override, pool

@@ -1,7 +1,5 @@
 """Texts have a limit, which their descriptions name, and which does not apply to stored documents."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from typing import Any, get_args

@@ -1,7 +1,5 @@
 """Messages for invalid values say what to write, without terms of the validator."""
 
-from __future__ import annotations
-
 import re
 from typing import Annotated, Any, Literal
 

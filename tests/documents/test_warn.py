@@ -1,7 +1,5 @@
 """Warnings for valid documents, each with field and remedy, and none for common configurations."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import hypothesis

@@ -1,7 +1,5 @@
 """Broken YAML: the line, the character that it breaks at, and what to write instead."""
 
-from __future__ import annotations
-
 import pytest
 
 from trunkline.documents.reading.yaml_text import read_yaml

@@ -1,7 +1,5 @@
 """YAML without implicit types, deep nesting or expanding aliases."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 
 import pytest

@@ -1,7 +1,5 @@
 """Zone files as other servers and registrars export them: unmodified, with a warning for what only those understand."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.support.given import records as record_set

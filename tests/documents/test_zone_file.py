@@ -1,7 +1,5 @@
 """Reading and writing of zone files."""
 
-from __future__ import annotations
-
 import dns.name
 import dns.zone
 import pytest

@@ -3,8 +3,6 @@
 TRUNKLINE_ZONE_FILES=2000 compares so many generated files; the usual run compares 200.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

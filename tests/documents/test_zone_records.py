@@ -1,7 +1,5 @@
 """Valid records of a zone, and the errors for invalid ones."""
 
-from __future__ import annotations
-
 import dns.name
 import pytest
 from dns.rdatatype import from_text

@@ -1,7 +1,5 @@
 """The serial of a zone with secondary servers increases with everything that its copies contain."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 import pytest

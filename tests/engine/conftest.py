@@ -1,7 +1,5 @@
 """An engine for each test."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import pytest

@@ -1,7 +1,5 @@
 """The expected answers by policy and fallback, for addresses of one type of which none is disabled."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 

@@ -1,7 +1,5 @@
 """The expected lines of a client, found by a search through all networks, without tables, classes, views and plans."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from ipaddress import ip_network

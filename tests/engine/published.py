@@ -1,7 +1,5 @@
 """An engine with the answers for documents and failing addresses, published as a node does, without its loops."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 from typing import Any

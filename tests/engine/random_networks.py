@@ -1,7 +1,5 @@
 """Random client networks and access domains, for the test of subnet scopes."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from ipaddress import ip_address, summarize_address_range

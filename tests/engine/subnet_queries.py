@@ -1,7 +1,5 @@
 """Queries with a client subnet, encoded and decoded here: dnspython would take most of the time."""
 
-from __future__ import annotations
-
 import socket
 import struct
 from collections.abc import Iterator, Sequence

@@ -1,7 +1,5 @@
 """The engine answers exactly what steering chose, for random documents and health."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import product
 

@@ -1,8 +1,6 @@
 """How many connections there may be, and what ends one. When one is overdue is tested in Rust, where times are
 arguments."""
 
-from __future__ import annotations
-
 import socket
 
 import dns.message

@@ -1,7 +1,5 @@
 """dnstap with real receivers and readers. The encoding, the ring and the repair of files are tested in Rust."""
 
-from __future__ import annotations
-
 import errno
 import fcntl
 import json

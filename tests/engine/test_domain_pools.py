@@ -1,7 +1,5 @@
 """Pools of domain names: one CNAME in each answer, by rotation or weight, never with addresses."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable
 

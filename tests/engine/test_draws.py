@@ -1,7 +1,5 @@
 """The members that one query gets: all, all rotated by one, or one by weight."""
 
-from __future__ import annotations
-
 from collections import Counter
 
 import dns.message

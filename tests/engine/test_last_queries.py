@@ -1,8 +1,6 @@
 """What has come before the stop is answered, over both transports; and sockets go from engine to engine with what waits
 in them."""
 
-from __future__ import annotations
-
 import socket
 from collections.abc import Iterator
 

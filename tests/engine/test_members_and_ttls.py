@@ -1,7 +1,5 @@
 """From a choice to the response: members with several records, and answers with their own TTL."""
 
-from __future__ import annotations
-
 from collections import Counter
 from dataclasses import replace
 

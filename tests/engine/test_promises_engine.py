@@ -1,7 +1,5 @@
 """The documented behaviour of steering, from documents and failing checks to the engine's responses."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """At a proxy address, the PROXY header names the client. The format of headers is tested in Rust."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import socket

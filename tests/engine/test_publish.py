@@ -1,7 +1,5 @@
 """Publishing whole snapshots and changes; invalid ones are refused and have no effect."""
 
-from __future__ import annotations
-
 import dns.message
 import dns.rcode
 import pytest

@@ -1,7 +1,5 @@
 """Queries are counted by access domain, and by the line of the client that it has configured."""
 
-from __future__ import annotations
-
 import socket
 from collections import Counter
 from collections.abc import Iterator

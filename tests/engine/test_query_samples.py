@@ -1,7 +1,5 @@
 """Samples of queries: their fields, how many are taken, and when none is."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterator
 

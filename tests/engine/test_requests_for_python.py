@@ -1,7 +1,5 @@
 """What the engine leaves to Python: requests, and responses that have to be signed. A flood of them stays bounded."""
 
-from __future__ import annotations
-
 import socket
 
 import dns.flags

@@ -1,8 +1,6 @@
 """Responses to a network above its rate limit, over sockets. Queries wait in the socket until the engine starts, so
 that it gets all of them at once."""
 
-from __future__ import annotations
-
 import socket
 import time
 from collections import Counter

@@ -1,7 +1,5 @@
 """Sockets and threads: binding, starting, stopping, counting."""
 
-from __future__ import annotations
-
 import contextlib
 import errno
 import os

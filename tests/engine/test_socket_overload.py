@@ -1,7 +1,5 @@
 """More queries than a UDP socket can hold: the losses are counted, and the responses to a flood are left out."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import socket

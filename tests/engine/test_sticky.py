@@ -1,7 +1,5 @@
 """Sticky answers, from documents to the engine's responses."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 from ipaddress import IPv4Address, ip_address

@@ -5,8 +5,6 @@ All addresses within a scope get the same answer, whichever servers fail. No sho
 try the same members. TRUNKLINE_SCOPE=SEED/WORLDS selects other random documents.
 """
 
-from __future__ import annotations
-
 import os
 from bisect import bisect_left, bisect_right
 from collections import Counter, defaultdict

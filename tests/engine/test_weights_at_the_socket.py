@@ -1,7 +1,5 @@
 """Weights over UDP and TCP: each answer has one pool, in proportion."""
 
-from __future__ import annotations
-
 import socket
 import struct
 from collections.abc import Callable, Iterator, Sequence

@@ -1,7 +1,5 @@
 """The settings for the answer when nothing is available, from documents to the engine's responses."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """AF_XDP: which frames the engine takes from an interface, and what it sends back."""
 
-from __future__ import annotations
-
 import fcntl
 import os
 import socket

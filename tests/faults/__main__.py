@@ -1,7 +1,5 @@
 """Runs each fault in its own namespaces, several at a time, and prints a table. Exit code 1 if trunkline failed."""
 
-from __future__ import annotations
-
 import argparse
 import importlib
 import json

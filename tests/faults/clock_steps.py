@@ -1,7 +1,5 @@
 """The machine's clock is set forward and back; the monotonic clock continues, as on a real machine."""
 
-from __future__ import annotations
-
 from tests.faults.testbed.clock import Clock, library
 from tests.faults.testbed.fault import Fault
 from tests.faults.testbed.testbed import Testbed

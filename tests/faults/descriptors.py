@@ -1,7 +1,5 @@
 """The process has no file descriptor left: first because of many clients, then because of its limit."""
 
-from __future__ import annotations
-
 import itertools
 import resource
 import socket

@@ -1,7 +1,5 @@
 """The disk with the state folder is full while servers fail, and is freed again."""
 
-from __future__ import annotations
-
 from tests.faults.testbed.fault import Fault
 from tests.faults.testbed.machine import fill, mount_small_disk
 from tests.faults.testbed.testbed import Testbed

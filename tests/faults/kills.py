@@ -1,7 +1,5 @@
 """The process is killed at the moment of a failover, and restarted."""
 
-from __future__ import annotations
-
 from time import monotonic, sleep
 
 from tests.faults.testbed.fault import Fault

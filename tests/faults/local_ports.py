@@ -1,7 +1,5 @@
 """The machine has no local port left, so that no connection can be opened."""
 
-from __future__ import annotations
-
 import socket
 from contextlib import ExitStack
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The node may not ping, as in many containers, and a server that is checked that way dies."""
 
-from __future__ import annotations
-
 from tests.faults.testbed.fault import Fault
 from tests.faults.testbed.machine import has
 from tests.faults.testbed.testbed import Testbed

@@ -1,7 +1,5 @@
 """The node's own network is interrupted: all servers seem to be down, but none of them is."""
 
-from __future__ import annotations
-
 from tests.faults.testbed.documents import CLIENTS
 from tests.faults.testbed.fault import Fault
 from tests.faults.testbed.machine import has

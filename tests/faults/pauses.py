@@ -1,7 +1,5 @@
 """The process is stopped repeatedly, as on an overloaded machine."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Iterator
 from contextlib import contextmanager

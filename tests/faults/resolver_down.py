@@ -1,7 +1,5 @@
 """The resolver that the node uses for its servers' names does not respond."""
 
-from __future__ import annotations
-
 import socket
 import threading
 from contextlib import suppress

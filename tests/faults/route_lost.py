@@ -1,7 +1,5 @@
 """The node loses its route to one site, and still reaches the others."""
 
-from __future__ import annotations
-
 from tests.faults.network_cut import SERVERS, connect
 from tests.faults.testbed.fault import Fault
 from tests.faults.testbed.machine import has

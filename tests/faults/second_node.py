@@ -1,7 +1,5 @@
 """A second node is started on a state folder that is in use, and then the first one ends."""
 
-from __future__ import annotations
-
 from tests.faults.testbed.fault import Fault
 from tests.faults.testbed.testbed import Testbed
 

@@ -1,7 +1,5 @@
 """The content of the store is overwritten while the node runs."""
 
-from __future__ import annotations
-
 from tests.faults.testbed.fault import Fault
 from tests.faults.testbed.testbed import Testbed
 

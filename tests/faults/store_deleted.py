@@ -1,7 +1,5 @@
 """The files of the store are deleted while the node runs."""
 
-from __future__ import annotations
-
 from tests.faults.testbed.fault import Fault
 from tests.faults.testbed.testbed import Testbed
 

@@ -1,7 +1,5 @@
 """Another program holds SQLite's lock on the store for a while."""
 
-from __future__ import annotations
-
 import sqlite3
 from contextlib import closing
 

@@ -1,7 +1,5 @@
 """The file system of the store becomes read-only, as Linux does after a disk error."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from tests.faults.testbed.fault import Fault

@@ -1,7 +1,5 @@
 """Tests the comparison of answers with the real server state, which all faults depend on."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.faults.testbed.judge import (

@@ -1,7 +1,5 @@
 """The store cannot be read when the node starts."""
 
-from __future__ import annotations
-
 import shutil
 
 from tests.faults.testbed.fault import Fault

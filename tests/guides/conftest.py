@@ -1,7 +1,5 @@
 """The machine on which the commands of the guides run."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import pytest

@@ -1,7 +1,5 @@
 """Finds warnings of harm in the output of a command."""
 
-from __future__ import annotations
-
 import re
 
 from trunkline.reasons.texts.harm import TEXTS

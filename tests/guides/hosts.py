@@ -1,7 +1,5 @@
 """Several hosts on a machine, each with its own network namespace, address, state folder and services."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from contextlib import contextmanager

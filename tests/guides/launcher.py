@@ -3,8 +3,6 @@
 Loading the modules takes most of a command's time, so they are loaded once. `forward.py` is the other end.
 """
 
-from __future__ import annotations
-
 import ctypes
 import gc
 import json

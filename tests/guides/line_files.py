@@ -1,7 +1,5 @@
 """The databases that the page about lines imports, made from the built-in table so that they pass the safety checks."""
 
-from __future__ import annotations
-
 import gzip
 from collections.abc import Iterator
 from ipaddress import IPv4Address, summarize_address_range

@@ -1,7 +1,5 @@
 """The recipe "All nodes are lost" of Backup and upgrades."""
 
-from __future__ import annotations
-
 import re
 
 from tests.guides.hosts import Hosts

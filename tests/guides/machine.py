@@ -3,8 +3,6 @@
 The addresses that the guides name are local there, and nothing else is reachable. All its processes end with it.
 """
 
-from __future__ import annotations
-
 import os
 import shlex
 import shutil

@@ -1,7 +1,5 @@
 """The commands of the guides that need something that a test does not have, and what is checked instead."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from tests.guides.pages import PAGES, Page

@@ -1,7 +1,5 @@
 """The commands of a page with their shown output, and the files that it shows."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from pathlib import Path

@@ -1,7 +1,5 @@
 """A reader of one page, who pastes its commands in order and compares their output."""
 
-from __future__ import annotations
-
 import os
 import re
 import time

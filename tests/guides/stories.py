@@ -1,7 +1,5 @@
 """What a reader has and does beside the commands of each page. Commands that a story leaves are pasted after it."""
 
-from __future__ import annotations
-
 import json
 import re
 import shlex

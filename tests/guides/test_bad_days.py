@@ -1,7 +1,5 @@
 """The recipes for lost nodes and new addresses, word for word, on hosts with their own addresses."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterator
 from pathlib import Path

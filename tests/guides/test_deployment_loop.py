@@ -1,7 +1,5 @@
 """The loop of the guide on drains, with nginx on five servers, users who keep answers for their TTL, and a webhook."""
 
-from __future__ import annotations
-
 import asyncio
 import http.client
 import subprocess

@@ -2,8 +2,6 @@
 it. `pytest tests/guides -s -k PAGE` shows the terminal. tests/project/test_docs.py checks that the Chinese pages have
 the same blocks."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

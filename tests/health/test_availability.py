@@ -1,7 +1,5 @@
 """Which addresses, pools and access domains are available, and why."""
 
-from __future__ import annotations
-
 from collections import Counter
 from typing import Any
 

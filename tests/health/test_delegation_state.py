@@ -1,7 +1,5 @@
 """When repeated checks of a delegation become a problem, and when that ends."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

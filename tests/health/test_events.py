@@ -1,7 +1,5 @@
 """Which changes of status cause an alert, its text and its recipients."""
 
-from __future__ import annotations
-
 from itertools import product
 
 import pytest

@@ -1,7 +1,5 @@
 """From reports to verdicts, and to the addresses whose status may change."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from tests.support import given

@@ -1,7 +1,5 @@
 """The last checks: in order, bounded, each once."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st

@@ -1,7 +1,5 @@
 """Which reports and lookups are news, although their times drift on the way."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """Consecutive failures make a task abnormal, consecutive successes make it ok."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st

@@ -1,7 +1,5 @@
 """One verdict from the reports of several locations."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

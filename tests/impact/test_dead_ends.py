@@ -1,7 +1,5 @@
 """Access domains whose CNAME records lead to a hosted name without an address."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 

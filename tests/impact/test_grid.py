@@ -1,7 +1,5 @@
 """One incident is one problem, and its grid says who is hurt, why, and what they get now."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 from itertools import cycle
 

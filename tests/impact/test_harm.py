@@ -1,7 +1,5 @@
 """What the preview of a change says about wildcards, dead servers, tied lists and the settings of zones."""
 
-from __future__ import annotations
-
 import time
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The names that a change makes worse off."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """The outage that planned maintenance announces."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.support.given import address, config, domain, pool, state, zone

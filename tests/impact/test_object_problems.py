@@ -1,7 +1,5 @@
 """Incidents: what is wrong now by cause, and what clients get because of it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Weak points and incidents choose answers without compiling them. They must get the answers of `advance`."""
 
-from __future__ import annotations
-
 from random import Random
 
 import pytest

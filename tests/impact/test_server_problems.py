@@ -1,7 +1,5 @@
 """Outages, incidents and flapping as rows of the list of problems: one row for each cause, the worst first."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from typing import Any
 

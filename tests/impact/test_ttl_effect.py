@@ -1,7 +1,5 @@
 """What a plan says of the loads after a change of `ttl`."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

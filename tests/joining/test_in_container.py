@@ -1,7 +1,5 @@
 """Commands in the container image. `make test-containers` runs them in real containers."""
 
-from __future__ import annotations
-
 import asyncio
 from pathlib import Path
 from unittest.mock import Mock

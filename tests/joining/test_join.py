@@ -1,7 +1,5 @@
 """`trunkline join` against a real node: what it refuses, what it leaves when it is killed, and what it starts."""
 
-from __future__ import annotations
-
 import json
 import os
 import pwd

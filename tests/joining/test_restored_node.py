@@ -1,7 +1,5 @@
 """Which node of a backup a folder becomes, and that its token opens that node."""
 
-from __future__ import annotations
-
 from ipaddress import ip_address
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Line tables on disk: reading back, damaged files, deletion."""
 
-from __future__ import annotations
-
 import os
 import weakref
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The worker process for line table jobs: results, and files on disk."""
 
-from __future__ import annotations
-
 import json
 import os
 import signal

@@ -1,7 +1,5 @@
 """Line tables whose layers all describe the same network."""
 
-from __future__ import annotations
-
 from trunkline.lines.compose import compose
 from trunkline.lines.layer import Facts, build_layer
 from trunkline.lines.networks import parse_network

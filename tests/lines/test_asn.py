@@ -1,7 +1,5 @@
 """Custom lines by AS number: their networks, and their precedence."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Literal
 

@@ -1,7 +1,5 @@
 """The script that makes the embedded table, on files of a few rows."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The tree of lines."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

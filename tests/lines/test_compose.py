@@ -1,7 +1,5 @@
 """Layers combined to a table: each field comes from the highest layer that has it."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from ipaddress import ip_address

@@ -1,7 +1,5 @@
 """How much each line covers, and how much is unknown."""
 
-from __future__ import annotations
-
 from ipaddress import IPv4Address, ip_network, summarize_address_range
 
 from hypothesis import given, settings

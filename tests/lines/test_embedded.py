@@ -1,7 +1,5 @@
 """The table in the package."""
 
-from __future__ import annotations
-
 from hashlib import sha256
 from importlib.resources import files
 from pathlib import Path

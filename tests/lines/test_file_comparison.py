@@ -1,7 +1,5 @@
 """The comparison of a file with the line table: how addresses are counted."""
 
-from __future__ import annotations
-
 import pytest
 from pydantic_core import to_jsonable_python
 

@@ -1,7 +1,5 @@
 """Line tables that are refused without --force, because too much would change."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 import pytest

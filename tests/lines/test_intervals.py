@@ -1,7 +1,5 @@
 """Overlapping ranges are flattened; compared with a search for each address."""
 
-from __future__ import annotations
-
 from itertools import pairwise
 
 from hypothesis import given, settings

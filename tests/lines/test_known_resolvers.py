@@ -1,7 +1,5 @@
 """Resolvers whose carrier is publicly known, against tables."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.support.line_table import table

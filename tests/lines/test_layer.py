@@ -1,7 +1,5 @@
 """Rows of any order become ranges without holes."""
 
-from __future__ import annotations
-
 from ipaddress import ip_address
 
 import pytest

@@ -1,7 +1,5 @@
 """Lines are known by the names that commands and pages show."""
 
-from __future__ import annotations
-
 import importlib.util
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """From facts about an address to the lines that match it."""
 
-from __future__ import annotations
-
 import pytest
 
 from trunkline.lines.catalogue import Category, catalogue, read_rows

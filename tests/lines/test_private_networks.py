@@ -1,7 +1,5 @@
 """Private addresses have a class of their own, unless a line contains them."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.support.line_table import table

@@ -1,7 +1,5 @@
 """The lines of states: their names, people and networks."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.lines.one_network import best_line, table_of

@@ -1,7 +1,5 @@
 """Lookups in small line tables, with and without custom lines."""
 
-from __future__ import annotations
-
 from ipaddress import IPv4Address, ip_address, ip_network
 
 import pytest

@@ -1,7 +1,5 @@
 """The clients whose lines change with another line table."""
 
-from __future__ import annotations
-
 from collections import Counter
 from ipaddress import ip_network
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """Layers and tables as files, and back."""
 
-from __future__ import annotations
-
 import lzma
 import sys
 import zlib

@@ -1,7 +1,5 @@
 """Lines without clients: the manifest lists them, and documents that use them cause a warning."""
 
-from __future__ import annotations
-
 from tests.support.given import address, domain, pool
 from tests.support.line_table import table
 from trunkline.documents.config import Config

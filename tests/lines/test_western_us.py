@@ -1,7 +1,5 @@
 """The line of the western states, from the layers and from imported files."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

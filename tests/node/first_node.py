@@ -1,7 +1,5 @@
 """The queries of several nodes as one of them knows them, with an injected clock."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from types import SimpleNamespace
 

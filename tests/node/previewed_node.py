@@ -1,7 +1,5 @@
 """A node on which any of the features that shape answers can be switched on, and whose failures a test decides."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import AsyncIterator, Collection, Iterable
 from contextlib import asynccontextmanager

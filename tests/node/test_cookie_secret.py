@@ -1,7 +1,5 @@
 """The secret of DNS cookies: rotated by an operator or by age, effective immediately, and never disclosed."""
 
-from __future__ import annotations
-
 import time
 from pathlib import Path
 

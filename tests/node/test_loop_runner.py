@@ -1,7 +1,5 @@
 """The runner of the loops that derive state: when it takes a step, and what it does with outcomes and errors."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager

@@ -1,7 +1,5 @@
 """Which access domains have series of their own in the metrics."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

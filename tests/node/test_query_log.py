@@ -1,7 +1,5 @@
 """Query log lines: always printable, and JSON in both log formats."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 

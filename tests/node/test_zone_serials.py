@@ -1,7 +1,5 @@
 """A node corrects serials that decrease by the writes of others, or because writes are lost."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

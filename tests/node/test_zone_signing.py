@@ -1,7 +1,5 @@
 """The keys of signed zones: created by the node, replaced on request, never disclosed, and not rolled back."""
 
-from __future__ import annotations
-
 import time
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Policies are the modules of their package: adding one takes a single new file."""
 
-from __future__ import annotations
-
 import ast
 import sys
 from collections.abc import Iterator

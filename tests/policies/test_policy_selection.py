@@ -1,7 +1,5 @@
 """Which members each policy selects from a list, and the reason that it gives."""
 
-from __future__ import annotations
-
 import pytest
 
 from trunkline.lines.catalogue import ancestors

@@ -1,7 +1,5 @@
 """Random changes, each as the request for its preview and the request that makes it."""
 
-from __future__ import annotations
-
 import json
 from copy import deepcopy
 from random import Random

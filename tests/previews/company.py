@@ -1,7 +1,5 @@
 """The names and servers of a small company, and random documents for them, in the JSON of the API."""
 
-from __future__ import annotations
-
 from random import Random
 from typing import Any
 

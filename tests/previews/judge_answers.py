@@ -1,7 +1,5 @@
 """Compares a preview with the answers before and after its write: all that it says happens, and the reverse."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from tests.previews.company import CHILD, CLIENTS, PARENT, VERSIONS, WILDCARDS, Json, is_within, lines_of

@@ -1,7 +1,5 @@
 """Compares the harm in a preview with what users lose: no loss is untold, and no alarm is false."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from tests.previews.company import CHILD, CLIENTS, PARENT, VERSIONS, Json

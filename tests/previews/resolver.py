@@ -1,7 +1,5 @@
 """Asks a node for all names of the company, from each line, and validates its signatures."""
 
-from __future__ import annotations
-
 import socket
 from collections import Counter
 from collections.abc import Iterable

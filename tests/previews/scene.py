@@ -1,7 +1,5 @@
 """All that the judge knows at one moment: what DNS answers, what operators have written, and which servers are dead."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 from functools import cached_property

@@ -1,7 +1,5 @@
 """A node in this process, with its store, loops, API and DNS port. Only the results of its checks are made up."""
 
-from __future__ import annotations
-
 import asyncio
 import socket
 import time

@@ -1,7 +1,5 @@
 """One story: an operator previews and makes random changes on a new node, while servers die and recover."""
 
-from __future__ import annotations
-
 import asyncio
 from collections import Counter
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """The alert rules for Prometheus."""
 
-from __future__ import annotations
-
 import re
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """`make audit` with a database of vulnerabilities on this machine."""
 
-from __future__ import annotations
-
 import importlib.util
 import json
 import re

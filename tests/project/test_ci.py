@@ -1,7 +1,5 @@
 """`.ci/run` runs its stages and reports each failure, and the public workflows run all of them."""
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

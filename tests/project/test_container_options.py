@@ -1,7 +1,5 @@
 """The options of nodes in compose.yaml and in the Helm chart exist."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

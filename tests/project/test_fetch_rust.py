@@ -1,7 +1,5 @@
 """`make install` fetches Rust only where it is missing or too old, and names a remedy if it cannot."""
 
-from __future__ import annotations
-
 import hashlib
 import io
 import platform

@@ -1,7 +1,5 @@
 """The published schema accepts the files that trunkline reads, and marks misspelled fields."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The Helm chart without a cluster: what it creates is valid, and its commands run as in a pod that has only IPv6."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import os

@@ -1,8 +1,6 @@
 """A string that is a statement of its own has no effect. It is usually the second half of a message whose parentheses
 are missing, and linters take it for documentation."""
 
-from __future__ import annotations
-
 import ast
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The versions of builds, their order for package managers, and `make release` in a small copy of the repository."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """The tables in which the guides give examples of a rule show what the code does."""
 
-from __future__ import annotations
-
 import re
 import time
 from collections.abc import Collection

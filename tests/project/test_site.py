@@ -1,7 +1,5 @@
 """The site of `make site` has every guide, and works in a browser without any other host."""
 
-from __future__ import annotations
-
 import functools
 import re
 import threading

@@ -1,7 +1,5 @@
 """The systemd units in the package."""
 
-from __future__ import annotations
-
 import configparser
 import re
 import shlex

@@ -1,7 +1,5 @@
 """What users read, the messages and the guides, has standard terms; the glossary in docs/concepts.md lists them."""
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """`tests` is one package. What several test files need is in a helper module, so each file can change alone."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

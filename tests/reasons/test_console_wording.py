@@ -3,8 +3,6 @@
 What can be done only in a terminal keeps its command, and processes keep the options with which they start.
 """
 
-from __future__ import annotations
-
 import re
 from functools import cache
 from pathlib import Path

@@ -1,7 +1,5 @@
 """A reason that comes from another process is checked when it arrives, so that it can always be shown."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 from zoneinfo import ZoneInfo

@@ -1,7 +1,5 @@
 """Reasons are data: every code is rendered in each language, and with the parameters that the code gives it."""
 
-from __future__ import annotations
-
 import ast
 import json
 import re

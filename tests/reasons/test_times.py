@@ -1,7 +1,5 @@
 """Every time that a document may have can be shown in every time zone."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterator
 from zoneinfo import ZoneInfo

@@ -1,7 +1,5 @@
 """Fixtures for the stores of a primary and its replicas."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator, Callable
 from functools import partial
 from pathlib import Path

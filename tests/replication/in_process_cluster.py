@@ -1,7 +1,5 @@
 """Several nodes in one process, with DNS ports of their own: they share a store, and exchange their status."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import AsyncIterator, Sequence

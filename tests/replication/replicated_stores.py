@@ -1,7 +1,5 @@
 """The stores of a primary and its replicas in one process, with connections that can be cut."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable
 from functools import partial

@@ -1,7 +1,5 @@
 """Copies of documents in other nodes: old data never replaces new data, and a late node gets everything."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator, Callable
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Every request to the store ends and names what it waited for, and no loop repeats a step that achieves nothing."""
 
-from __future__ import annotations
-
 import asyncio
 import shutil
 import threading

@@ -1,7 +1,5 @@
 """Nodes with the same configuration whose answers differ, as when health reports do not reach one of them."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """A DNS port that refuses connections does not always show that its node has stopped."""
 
-from __future__ import annotations
-
 import socket
 import time
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """What a node does for each write of a large document that others copy."""
 
-from __future__ import annotations
-
 import hashlib
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """A node that is many large writes behind copies a few at a time, and keeps what it has."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator, Iterator
 from typing import Any
 from uuid import uuid4

@@ -1,7 +1,5 @@
 """The time since the last message of a node does not depend on the clocks of other machines."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from dataclasses import replace

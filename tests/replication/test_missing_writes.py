@@ -1,7 +1,5 @@
 """A node that replaces a lost primary first takes the writes that the others have."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

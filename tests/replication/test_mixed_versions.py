@@ -1,7 +1,5 @@
 """Nodes of two releases side by side, as in an upgrade from node to node."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

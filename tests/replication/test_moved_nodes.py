@@ -1,7 +1,5 @@
 """A node has moved only if its URL no longer leads to it."""
 
-from __future__ import annotations
-
 import socket
 from dataclasses import replace
 from pathlib import Path

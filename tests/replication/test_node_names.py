@@ -1,7 +1,5 @@
 """Each node needs a name and a URL of its own. A mistake in one of them is reported, and harms no other node."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager

@@ -1,7 +1,5 @@
 """Only one of several nodes sends alerts; if it fails, the next one sends those that are missing."""
 
-from __future__ import annotations
-
 import time
 from dataclasses import replace
 

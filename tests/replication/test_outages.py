@@ -1,7 +1,5 @@
 """Public outages of others: one test each that the same cannot happen here."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """What `trunkline nodes promote` does at a node, by whom it can reach."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import AsyncIterator, Awaitable, Callable
 from contextlib import AsyncExitStack

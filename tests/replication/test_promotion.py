@@ -1,7 +1,5 @@
 """A promoted node goes on where the old primary ended, and no write disappears unnoticed."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable
 from pathlib import Path

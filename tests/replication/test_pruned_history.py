@@ -1,7 +1,5 @@
 """A node keeps or saves the writes that only it has, also if the history no longer shows the last promotion."""
 
-from __future__ import annotations
-
 import math
 import shutil
 from collections.abc import Callable

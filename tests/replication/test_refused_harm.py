@@ -1,7 +1,5 @@
 """Changes that refuse harm, at the same time: each is judged against the configuration that it replaces."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """A report that reaches one node reaches all that have a path to it, and then comes to rest."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import AsyncIterator, Callable, Sequence

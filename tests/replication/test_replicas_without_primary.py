@@ -1,7 +1,5 @@
 """Replicas that lost their primary know each other, so that one of them sends the alerts of all."""
 
-from __future__ import annotations
-
 import asyncio
 from contextlib import AsyncExitStack
 from pathlib import Path

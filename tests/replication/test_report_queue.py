@@ -1,7 +1,5 @@
 """The reports of a location that are sent to other nodes."""
 
-from __future__ import annotations
-
 import json
 import time
 from dataclasses import replace

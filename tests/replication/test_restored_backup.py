@@ -1,7 +1,5 @@
 """An old backup at the primary replaces nothing newer before an operator decides."""
 
-from __future__ import annotations
-
 import shutil
 from collections.abc import Callable
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The last promotion decides who is the primary, whatever the start options say."""
 
-from __future__ import annotations
-
 import pytest
 
 from trunkline.documents.node_documents import Promotion

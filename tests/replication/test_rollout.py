@@ -1,7 +1,5 @@
 """Staged rollout: some nodes apply new documents first, the others follow when these answer correctly by them."""
 
-from __future__ import annotations
-
 import time
 from contextlib import AsyncExitStack, ExitStack, suppress
 from pathlib import Path

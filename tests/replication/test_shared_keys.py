@@ -1,7 +1,5 @@
 """All nodes sign a zone with the same key."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Writes at two nodes at the same time: they conflict only if they change the same, or are invalid together."""
 
-from __future__ import annotations
-
 import asyncio
 import itertools
 from collections.abc import AsyncIterator, Iterator

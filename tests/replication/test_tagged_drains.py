@@ -1,7 +1,5 @@
 """Drains of one server at two nodes at the same time."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

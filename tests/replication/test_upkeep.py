@@ -1,7 +1,5 @@
 """What a node reports to the others about its last backup and its certificate."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Two nodes that write to the same documents at the same time: `near` is always faster than `far`."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator, Awaitable, Callable
 from contextlib import AsyncExitStack, asynccontextmanager

@@ -4,8 +4,6 @@ It does so with a primary and over etcd. It fails if a query gets no answer or a
 is missing at any node. A second run of each has agents of both builds and servers that fail; see `failovers`.
 """
 
-from __future__ import annotations
-
 import argparse
 import tempfile
 import threading

@@ -1,8 +1,6 @@
 """The files of a server's certificate: what their changes do, and that a certificate that nobody renewed is reported
 before clients refuse it."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import ssl

@@ -1,7 +1,5 @@
 """The garbage collector is off while a node loads its modules."""
 
-from __future__ import annotations
-
 import gc
 
 from trunkline.runtime.memory import tune_gc

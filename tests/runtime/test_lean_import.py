@@ -1,7 +1,5 @@
 """Modules are imported without their optional packages."""
 
-from __future__ import annotations
-
 import importlib
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The log: one line per message, whatever it contains, and errors in it never stop a node."""
 
-from __future__ import annotations
-
 import json
 import os
 import select

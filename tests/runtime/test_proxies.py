@@ -1,7 +1,5 @@
 """The proxy for a URL comes from the variables that concern this URL."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 from http.server import BaseHTTPRequestHandler, HTTPServer

@@ -1,7 +1,5 @@
 """Each preset creates the documents that its page describes, and they are valid together."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """The examples are up to date, and the page about them names every one."""
 
-from __future__ import annotations
-
 import importlib.util
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Parameters of presets, and the names of their documents."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """A small delegated zone and one CNAME: the suggested names, the steps, and the records for the provider."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

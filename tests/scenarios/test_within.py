@@ -1,7 +1,5 @@
 """One number chooses the timing of checks and the TTL, and checks ask for the name that users type."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

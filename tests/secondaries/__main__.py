@@ -1,8 +1,6 @@
 """Makes random changes to zones at a node, while BIND, Knot DNS, NSD and PowerDNS copy them. Exit code 1 if one of them
 has other records."""
 
-from __future__ import annotations
-
 import argparse
 import shutil
 import sys

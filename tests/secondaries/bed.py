@@ -1,7 +1,5 @@
 """A node of trunkline whose zones four other name servers copy, and the comparison of all their records."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Mapping
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Changes of zones as operators and their tools make them, drawn from a seed."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Mapping, Sequence
 from random import Random

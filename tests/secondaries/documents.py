@@ -1,7 +1,5 @@
 """The zones that other name servers copy, and the access domains in them, before the first change."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The records of a zone at a name server, and what differs between two."""
 
-from __future__ import annotations
-
 import dns.exception
 import dns.message
 import dns.name

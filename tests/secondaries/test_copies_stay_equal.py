@@ -1,7 +1,5 @@
 """Some of the changes that `make secondaries` makes."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from tempfile import TemporaryDirectory
 

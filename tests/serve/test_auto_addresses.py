@@ -1,7 +1,5 @@
 """`--dns auto:53`, the default of the service, in a network namespace in which other programs have port 53."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """A restarted node answers from its saved snapshot while it still loads."""
 
-from __future__ import annotations
-
 import asyncio
 import signal
 import subprocess

@@ -1,7 +1,5 @@
 """How the HTTP server of a node stops."""
 
-from __future__ import annotations
-
 import asyncio
 import socket
 

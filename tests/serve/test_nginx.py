@@ -1,7 +1,5 @@
 """The example for nginx, with a real nginx: only the routes of agents reach the node."""
 
-from __future__ import annotations
-
 import re
 import shutil
 import ssl

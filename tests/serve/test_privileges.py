@@ -1,7 +1,5 @@
 """Which user the process may change to, and who owns the state folder."""
 
-from __future__ import annotations
-
 import os
 import pwd
 import subprocess

@@ -1,7 +1,5 @@
 """The channel between the two processes of a hot upgrade, when one of them has ended."""
 
-from __future__ import annotations
-
 import socket
 
 import uvloop

@@ -1,7 +1,5 @@
 """Which values --dns-proxy and --dns-proxy-from accept."""
 
-from __future__ import annotations
-
 import re
 from ipaddress import ip_network
 

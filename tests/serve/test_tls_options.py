@@ -1,7 +1,5 @@
 """Which servers of a node use TLS, by its options."""
 
-from __future__ import annotations
-
 from ipaddress import ip_address
 from pathlib import Path
 from typing import Any

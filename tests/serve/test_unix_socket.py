@@ -1,7 +1,5 @@
 """The Unix socket of the API."""
 
-from __future__ import annotations
-
 import socket
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The file in the state folder by which the command line finds the running node."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Which queries AF_XDP is to take from an interface, and why it takes none."""
 
-from __future__ import annotations
-
 import struct
 from collections.abc import Iterator
 from dataclasses import replace

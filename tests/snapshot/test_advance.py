@@ -1,7 +1,5 @@
 """`advance` finds the affected names itself, and applies what the brake holds."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from random import Random
 

@@ -1,7 +1,5 @@
 """Answers in the snapshot: names, failures and stored state."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

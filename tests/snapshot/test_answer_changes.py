@@ -1,7 +1,5 @@
 """Changed answers: one row for each line, with the answers before and after, and the reason."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.support.given import addresses, availability, carriers, config, domain, monitor, pool, records, zone

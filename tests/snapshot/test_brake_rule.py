@@ -1,7 +1,5 @@
 """The rule of the brake, in random series of failures, recoveries, drains, changes, demand and waiting."""
 
-from __future__ import annotations
-
 import json
 from collections import Counter
 from dataclasses import replace

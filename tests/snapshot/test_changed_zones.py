@@ -1,7 +1,5 @@
 """A change of some records gives the same zone as compiling everything, and only these are compiled and published."""
 
-from __future__ import annotations
-
 import random
 from collections import Counter
 from typing import Any

@@ -1,7 +1,5 @@
 """Snapshots from documents and health: deterministic, and updates compile only what changed."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from ipaddress import ip_address
 from typing import Any

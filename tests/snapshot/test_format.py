@@ -1,7 +1,5 @@
 """The format of changes for the engine: equal changes give equal bytes, with each plan once."""
 
-from __future__ import annotations
-
 import struct
 import sys
 from array import array

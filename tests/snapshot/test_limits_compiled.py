@@ -1,7 +1,5 @@
 """Rate limits are sent to the engine only when they change."""
 
-from __future__ import annotations
-
 from tests.support.given import availability, carriers, config
 from trunkline.documents.settings import Settings
 from trunkline.snapshot.compile import Compiler

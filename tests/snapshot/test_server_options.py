@@ -1,7 +1,5 @@
 """Server options from the settings and the identity of the node."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """How counted and stated loads correct the shares, when a few large resolvers make shares of networks misleading."""
 
-from __future__ import annotations
-
 from itertools import pairwise
 
 import pytest

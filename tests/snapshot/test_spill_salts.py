@@ -1,7 +1,5 @@
 """How sampled queries lead to another draw of the client networks, when no shares separate two large resolvers."""
 
-from __future__ import annotations
-
 from collections import Counter
 from dataclasses import replace
 from ipaddress import IPv4Network

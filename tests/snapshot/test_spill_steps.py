@@ -1,7 +1,5 @@
 """How the demand that spill-over uses follows the measured demand."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from itertools import pairwise
 

@@ -1,7 +1,5 @@
 """Views: the classes of a line table, reduced to the configured lines."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st

@@ -1,7 +1,5 @@
 """Zones in wire format, with a generated SOA if there is none."""
 
-from __future__ import annotations
-
 import dns.rdata
 import dns.rdataclass
 import dns.rdatatype

@@ -1,7 +1,5 @@
 """What other name servers get of a zone."""
 
-from __future__ import annotations
-
 from ipaddress import ip_address
 from typing import Any
 

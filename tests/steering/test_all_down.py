@@ -1,7 +1,5 @@
 """The settings for the answer when nothing is available; disabled addresses are never answered."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

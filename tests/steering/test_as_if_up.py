@@ -1,7 +1,5 @@
 """`all_down: as_if_up`: the answers, and how operators learn that clients get servers which are down."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

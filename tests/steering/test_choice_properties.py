@@ -1,7 +1,5 @@
 """Properties of every choice, for any documents, health and stored state."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import pytest

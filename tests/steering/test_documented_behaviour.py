@@ -3,8 +3,6 @@
 The rules of the fallback: F1 is the pool of the default line, F2 all addresses of that pool, F3 all of the first pool.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

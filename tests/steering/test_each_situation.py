@@ -1,7 +1,5 @@
 """What each policy answers in each situation."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

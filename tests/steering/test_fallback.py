@@ -1,7 +1,5 @@
 """Answers when addresses are down: the fallback rules, row by row."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

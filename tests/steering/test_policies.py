@@ -1,7 +1,5 @@
 """The four policies at both levels."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """The state that nodes share: written when it changes, deleted with the document that it belongs to."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

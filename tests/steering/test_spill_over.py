@@ -1,7 +1,5 @@
 """The rules of spill-over, through the compiler."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.support import given

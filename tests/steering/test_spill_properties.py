@@ -1,7 +1,5 @@
 """What holds for spill-over with any configuration, health and demand."""
 
-from __future__ import annotations
-
 from collections import Counter
 from dataclasses import replace
 from itertools import combinations

@@ -1,7 +1,5 @@
 """The tutorial's story as the pure choice, each step with its reason."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.support.given import choice, tutorial_config

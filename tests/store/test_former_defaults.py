@@ -1,7 +1,5 @@
 """Stored objects and messages between releases keep their meaning when a default changes."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The size limit of logs: the oldest entries are deleted, but never the current status."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

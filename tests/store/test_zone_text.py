@@ -1,7 +1,5 @@
 """Zones are written as every other document, but a large one again only where it has changed."""
 
-from __future__ import annotations
-
 import json
 import random
 from unittest.mock import patch

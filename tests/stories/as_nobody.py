@@ -1,7 +1,5 @@
 """Runs a node as the user `nobody`, and reads which privileges it has."""
 
-from __future__ import annotations
-
 import os
 import pwd
 import sys

@@ -1,7 +1,5 @@
 """Three real servers and a node that checks them each second, for live tests with their own documents."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass

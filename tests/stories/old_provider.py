@@ -1,7 +1,5 @@
 """A small name server that plays the former provider: it answers from the export itself, by line and weight."""
 
-from __future__ import annotations
-
 import json
 import random
 import socketserver

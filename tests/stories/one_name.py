@@ -1,7 +1,5 @@
 """A configuration with one name, and a query for that name."""
 
-from __future__ import annotations
-
 import dns.message
 
 NAME = "www.example.com"

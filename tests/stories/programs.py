@@ -1,7 +1,5 @@
 """A node as a separate program, started from the command line like by systemd, which a new process can replace."""
 
-from __future__ import annotations
-
 import os
 import select
 import signal

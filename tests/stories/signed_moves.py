@@ -4,8 +4,6 @@ Resolvers follow delegations at port 53 only, so this runs as a program in a net
 folder, in which it writes `report.json`. All zones move at the same time, because each spends most of it waiting.
 """
 
-from __future__ import annotations
-
 import json
 import sys
 import threading

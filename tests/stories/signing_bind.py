@@ -3,8 +3,6 @@
 It needs a network namespace in which the interface lo has that address. It sends nothing to other machines.
 """
 
-from __future__ import annotations
-
 import signal
 import subprocess
 from collections.abc import Iterator, Sequence

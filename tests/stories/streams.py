@@ -1,7 +1,5 @@
 """A continuous stream of DNS queries over one socket, with the number of lost queries and all answers."""
 
-from __future__ import annotations
-
 import socket
 import threading
 import time

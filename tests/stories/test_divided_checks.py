@@ -1,7 +1,5 @@
 """The recipe of the guide Agents, with two nodes and six agents: agents check, and nodes only decide."""
 
-from __future__ import annotations
-
 import json
 import re
 import shlex

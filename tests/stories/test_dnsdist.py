@@ -1,7 +1,5 @@
 """A real dnsdist with the guide's configuration in front of a node. Each line is a network on loopback."""
 
-from __future__ import annotations
-
 import shutil
 import socket
 import subprocess

@@ -1,7 +1,5 @@
 """A node with --dnstap, and the examples for keeping its messages."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -1,7 +1,5 @@
 """The example starts nothing if another process already listens on one of its ports."""
 
-from __future__ import annotations
-
 import os
 import re
 import socket

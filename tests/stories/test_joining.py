@@ -1,7 +1,5 @@
 """An installation grows by invitations, and loses its primary. Its agent is never touched, and failover continues."""
 
-from __future__ import annotations
-
 import json
 import signal
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """A node, and an agent behind a proxy that holds its reports until the server has died."""
 
-from __future__ import annotations
-
 import copy
 import threading
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """An address for metrics and health alone: no token there, and nothing else."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import httpx

@@ -1,7 +1,5 @@
 """What operators and viewers see of a move. A second node is the other provider, and has the parent zone too."""
 
-from __future__ import annotations
-
 import time
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """No query is lost when a node ends or is replaced by a new process."""
 
-from __future__ import annotations
-
 import json
 import os
 import pty

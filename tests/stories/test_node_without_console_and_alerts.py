@@ -1,7 +1,5 @@
 """A node installed from packaging/requirements-node.txt, which has no packages for the console and alerts."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

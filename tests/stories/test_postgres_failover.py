@@ -1,7 +1,5 @@
 """A client writes through a name while real PostgreSQL servers fail over. No write reaches the former primary."""
 
-from __future__ import annotations
-
 import signal
 import socket
 import struct

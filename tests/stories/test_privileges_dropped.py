@@ -1,7 +1,5 @@
 """Started as root on port 53, a node continues as a user who could not open that port."""
 
-from __future__ import annotations
-
 import os
 import signal
 import socket

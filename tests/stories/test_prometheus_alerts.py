@@ -1,7 +1,5 @@
 """The alert rules, applied to the metrics of a real node: one failure is one alert, with a name. A drain is none."""
 
-from __future__ import annotations
-
 import re
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """A real file with provinces is imported into the line table of a node, and the import is rolled back."""
 
-from __future__ import annotations
-
 import re
 import signal
 from collections.abc import Iterator

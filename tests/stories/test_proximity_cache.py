@@ -1,7 +1,5 @@
 """A resolver that caches by client subnet gives nobody the site of another country or state."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 from random import Random

@@ -1,7 +1,5 @@
 """An operator enables the query log of a node, reads it, and disables it again."""
 
-from __future__ import annotations
-
 import urllib.request
 from collections.abc import Iterator
 from pathlib import Path

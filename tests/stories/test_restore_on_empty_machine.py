@@ -1,7 +1,5 @@
 """A backup and `trunkline restore` bring imported lines to an empty machine."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from tests.support.forked import run

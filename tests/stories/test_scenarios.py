@@ -1,7 +1,5 @@
 """Each preset scenario: set up by one command, queried with `trunkline probe`, with failing and recovering servers."""
 
-from __future__ import annotations
-
 import json
 from collections import Counter
 from collections.abc import Callable, Iterator

@@ -1,7 +1,5 @@
 """Other name servers keep a copy of a zone that trunkline answers."""
 
-from __future__ import annotations
-
 from functools import partial
 from pathlib import Path
 

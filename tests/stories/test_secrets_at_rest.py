@@ -1,8 +1,6 @@
 """After everything that takes a secret was used: no file, log, metric, process or page for viewers has one that
 docs/reference/access.md does not name."""
 
-from __future__ import annotations
-
 import queue
 import re
 import threading

@@ -1,7 +1,5 @@
 """What a node discloses about itself, as configured by an operator and queried with common tools."""
 
-from __future__ import annotations
-
 import re
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """Zones that BIND signs move in and out by the steps of `trunkline zone dnssec`, while Unbound and BIND validate."""
 
-from __future__ import annotations
-
 import json
 import shutil
 import subprocess

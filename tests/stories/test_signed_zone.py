@@ -1,7 +1,5 @@
 """A zone is signed, its key is replaced, and resolvers that validate accept every answer meanwhile."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import dns.dnssec

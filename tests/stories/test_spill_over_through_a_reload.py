@@ -1,7 +1,5 @@
 """A real node keeps its shares when a new process replaces it."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import httpx

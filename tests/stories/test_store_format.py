@@ -1,7 +1,5 @@
 """A node keeps answering when its store cannot be converted, or a failed upgrade has converted it."""
 
-from __future__ import annotations
-
 import lzma
 import os
 import signal

@@ -1,7 +1,5 @@
 """A node of the previous release follows drains and fails over. A node of a release before it is a problem."""
 
-from __future__ import annotations
-
 import socket
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """A node with --dns-xdp: without privileges after its start, replaced, killed, and where it cannot use AF_XDP."""
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

@@ -1,7 +1,5 @@
 """Collects the lines of the audit log."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import Any

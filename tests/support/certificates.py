@@ -1,7 +1,5 @@
 """Certificates of servers, signed by a private authority."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Changes the configuration of a node in the same process, as the routes of the API do."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from tests.support.given import ANN

@@ -4,8 +4,6 @@ On a busy machine this says more than the duration, which is printed beside it.
 What a shared fixture costs counts for the first test that uses it.
 """
 
-from __future__ import annotations
-
 import os
 from collections import Counter
 from collections.abc import Callable, Generator, Iterator

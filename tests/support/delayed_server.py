@@ -1,7 +1,5 @@
 """`python delayed_server.py ADDRESS PORT`: an HTTP server that delays all responses until its input has a line."""
 
-from __future__ import annotations
-
 import asyncio
 import sys
 

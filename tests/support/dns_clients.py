@@ -1,7 +1,5 @@
 """The parts that query other name servers, for tests without a whole process."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from tests.support import given

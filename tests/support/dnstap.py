@@ -1,7 +1,5 @@
 """Real receivers and readers of dnstap, and the example that prints the line."""
 
-from __future__ import annotations
-
 import json
 import runpy
 import shutil

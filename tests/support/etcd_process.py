@@ -1,7 +1,5 @@
 """A real etcd on the loopback interface, for tests."""
 
-from __future__ import annotations
-
 import shutil
 import subprocess
 from base64 import b64encode

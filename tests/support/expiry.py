@@ -1,7 +1,5 @@
 """Objects that expire during a test. A node refuses an end that has passed, however slow the request was."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable
 

@@ -3,8 +3,6 @@ Loading takes three quarters of a command's time and half of a node's, and these
 runs before the first line of `main` is covered by tests/cli/test_process.py, whose processes start like those of
 users."""
 
-from __future__ import annotations
-
 import multiprocessing
 import os
 import signal

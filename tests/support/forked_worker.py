@@ -4,8 +4,6 @@ A real worker needs a second to load the program and compose the embedded table.
 covered by tests/line_tables/test_worker.py and by stories whose nodes start like those of users.
 """
 
-from __future__ import annotations
-
 import asyncio
 import gc
 import os

@@ -1,7 +1,5 @@
 """Random zone files of example.com, as people and programs write them. About a fifth have a faulty line."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from random import Random
 

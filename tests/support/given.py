@@ -1,7 +1,5 @@
 """Short constructors for documents, health and line tables in tests."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from pathlib import Path

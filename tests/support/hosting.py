@@ -1,7 +1,5 @@
 """Builds zones and steered names from text, and queries them over sockets with dnspython."""
 
-from __future__ import annotations
-
 import socket
 import struct
 from array import array

@@ -3,8 +3,6 @@
 It is at `localhost`, which for browsers is another site than the consoles at `127.0.0.1`.
 """
 
-from __future__ import annotations
-
 import json
 import shutil
 import ssl

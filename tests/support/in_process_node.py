@@ -1,7 +1,5 @@
 """A node's loops in one process: no sockets, a store in memory, and a prober with scripted results."""
 
-from __future__ import annotations
-
 import asyncio
 import threading
 from collections import defaultdict

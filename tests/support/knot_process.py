@@ -1,7 +1,5 @@
 """A real Knot DNS on the loopback interface: the primary server of zones in tests."""
 
-from __future__ import annotations
-
 import shutil
 import signal
 import subprocess

@@ -1,7 +1,5 @@
 """Small line tables for tests."""
 
-from __future__ import annotations
-
 from array import array
 from collections.abc import Mapping, Sequence
 from itertools import groupby

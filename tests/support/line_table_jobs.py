@@ -1,7 +1,5 @@
 """Starts jobs that change the line table of a node in this process, and waits for them."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 
 from tests.support.in_process_node import NodeHarness

@@ -1,7 +1,5 @@
 """A name server on loopback that answers every name in the same way."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator, Mapping, Sequence
 from contextlib import asynccontextmanager

@@ -4,8 +4,6 @@ A store waits for the disk at every write, which takes a quarter of the time of 
 of `make test-all` runs the same tests on the disk.
 """
 
-from __future__ import annotations
-
 import os
 import shutil
 import tempfile

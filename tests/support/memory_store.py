@@ -1,7 +1,5 @@
 """A simple store in memory, to compare others with."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import AsyncIterator, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace

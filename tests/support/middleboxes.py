@@ -1,7 +1,5 @@
 """What stands between a client and a server in real networks: an HTTP proxy, and a filter of TLS names."""
 
-from __future__ import annotations
-
 import select
 import socket
 import socketserver

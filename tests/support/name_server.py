@@ -1,7 +1,5 @@
 """A name server on loopback whose responses a test makes."""
 
-from __future__ import annotations
-
 import socketserver
 import threading
 from collections.abc import Callable, Iterator

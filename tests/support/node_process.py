@@ -1,7 +1,5 @@
 """A real node in its own process, on free loopback ports."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field

@@ -4,8 +4,6 @@ They reduce their own, so that DNS and health checks go first. Beside other test
 get a tenth of the CPU time or less, and their tests would wait for them for minutes.
 """
 
-from __future__ import annotations
-
 import os
 
 

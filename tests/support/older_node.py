@@ -1,7 +1,5 @@
 """Makes a node believe that an older one shares its configuration."""
 
-from __future__ import annotations
-
 from tests.support.waiting import eventually
 from trunkline.client import Client
 from trunkline.documents.node_documents import NodeSchema

@@ -4,8 +4,6 @@ The kernel may give any free port of its range (32,768 and up) to another proces
 Each test process reserves blocks of them, so that simultaneous runs on one machine never share a port.
 """
 
-from __future__ import annotations
-
 import socket
 from collections.abc import Iterator
 from contextlib import suppress

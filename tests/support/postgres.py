@@ -1,7 +1,5 @@
 """A real PostgreSQL server as a process on loopback."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import signal

@@ -3,8 +3,6 @@
 Importing this module does the work, because that is all that a fork server can be asked to do.
 """
 
-from __future__ import annotations
-
 import gc
 import os
 import sys

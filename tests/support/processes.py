@@ -1,7 +1,5 @@
 """Real processes for the live tests: nodes, the carriers' servers, and DNS queries over real sockets."""
 
-from __future__ import annotations
-
 import json
 import os
 import queue

@@ -1,7 +1,5 @@
 """Headers of the PROXY protocol, version 2, as a proxy sends them."""
 
-from __future__ import annotations
-
 from ipaddress import ip_address
 
 SIGNATURE = b"\r\n\r\n\0\r\nQUIT\n"

@@ -2,8 +2,6 @@
 a single number, the seed of a random generator. If Hypothesis drew each field, most configurations would be of the
 simplest kind, with everything up and no client on a line of its own."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 from random import Random

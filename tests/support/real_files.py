@@ -1,7 +1,5 @@
 """Real files that people publish, fetched once through the package registries' own clients and kept in `.cache/`."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 import tarfile

@@ -1,7 +1,5 @@
 """Real servers as processes on loopback, and the monitors that the manual shows for them."""
 
-from __future__ import annotations
-
 import re
 import shutil
 import socket

@@ -1,7 +1,5 @@
 """The documents of a usual site: two names with IPv4 and IPv6, on one server for each carrier."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 

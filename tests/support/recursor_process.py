@@ -3,8 +3,6 @@
 It knows only one server: it has no root hints, and sends no query for security updates.
 """
 
-from __future__ import annotations
-
 import shutil
 import subprocess
 from collections.abc import Iterator, Mapping

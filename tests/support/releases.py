@@ -1,7 +1,5 @@
 """The commands and nodes of other releases. They run with this release's libraries and engine."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """A name server on loopback that plays a resolver or another provider, with the addresses that a test sets."""
 
-from __future__ import annotations
-
 import socketserver
 import threading
 from collections.abc import Iterator

@@ -5,8 +5,6 @@ They send nothing to other machines: no recursion, no update checks, no NOTIFY. 
 their zones, so that tests can compare all records.
 """
 
-from __future__ import annotations
-
 import shutil
 import sqlite3
 from collections.abc import Callable, Iterable, Mapping, Sequence

@@ -1,7 +1,5 @@
 """Real name servers on the loopback interface that keep copies of zones."""
 
-from __future__ import annotations
-
 import shutil
 import subprocess
 from collections.abc import Iterator, Sequence

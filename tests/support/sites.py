@@ -1,7 +1,5 @@
 """Sites with a capacity behind access domains with spill-over, compiled without a node."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import Any

@@ -1,7 +1,5 @@
 """A TCP proxy in front of a server: each byte takes some time, and answers can be held back."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager, suppress

@@ -5,8 +5,6 @@ small networks, which no test of a process asks for. Carriers stay complete. Tes
 those that start `trunkline` as users do, use all of it.
 """
 
-from __future__ import annotations
-
 from array import array
 from collections.abc import Iterator
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """Traffic that lasts as long as a test. A node counts the last minute, so it forgets a single burst in a slow test."""
 
-from __future__ import annotations
-
 import socket
 import threading
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Stores that follow another one in the same process, without a network between them, or etcd."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import fields
 from pathlib import Path

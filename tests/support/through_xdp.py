@@ -1,7 +1,5 @@
 """Engines that answer through AF_XDP, in network namespaces of the test's own."""
 
-from __future__ import annotations
-
 import socket
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager

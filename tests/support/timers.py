@@ -5,8 +5,6 @@ Otherwise the speed of the machine would decide whether old history is already d
 Without that marker, a starting node also does not wait for other locations: they report only after the start.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from trunkline.node import node

@@ -1,7 +1,5 @@
 """Whether a node takes a token. A node that has not read its configuration neither accepts nor refuses one."""
 
-from __future__ import annotations
-
 import httpx
 
 from tests.support.processes import Node

@@ -1,7 +1,5 @@
 """The tutorial's servers and node, and the expected answer for each client."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 from pathlib import Path

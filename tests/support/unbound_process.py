@@ -4,8 +4,6 @@ It sends nothing to other machines: it may query only 127.0.0.0/8, never uses it
 trust anchors. Unbound follows referrals at port 53 only, so a test with delegations needs a network namespace.
 """
 
-from __future__ import annotations
-
 import shutil
 import subprocess
 from collections.abc import Iterator, Mapping, Sequence

@@ -3,8 +3,6 @@
 Both call `read` until `is_expected` accepts its result, and return that result. By default they accept any true value.
 """
 
-from __future__ import annotations
-
 import asyncio
 import inspect
 import time

@@ -4,8 +4,6 @@ Follows Going live with the package, and moves the primary. Then follows the old
 and reboots, loses both nodes, and restores the old package's backup.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

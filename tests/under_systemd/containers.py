@@ -1,7 +1,5 @@
 """Debian systems in systemd-nspawn, connected only to each other. Needs its own mount and network namespaces."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

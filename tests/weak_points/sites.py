@@ -1,7 +1,5 @@
 """A node with locations on three carriers, servers that they all reach, and scripted queries."""
 
-from __future__ import annotations
-
 import shlex
 import time
 from collections.abc import AsyncIterator, Iterable, Mapping

@@ -1,7 +1,5 @@
 """For random configurations, the search agrees with a simulation of each single failure."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from random import Random
 

@@ -1,7 +1,5 @@
 """The quick calculation of overloads with spill-over agrees with the division of clients."""
 
-from __future__ import annotations
-
 from collections import Counter
 from random import Random
 

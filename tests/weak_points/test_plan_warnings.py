@@ -1,7 +1,5 @@
 """A plan warns of the weak points that it creates, and of no others."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """A search finds every planted weak point and nothing else, and the command of each row shows the same."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Pairs, limits, and how a search shares the node."""
 
-from __future__ import annotations
-
 import asyncio
 from pathlib import Path
 

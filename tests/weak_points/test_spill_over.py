@@ -1,7 +1,5 @@
 """Overloads with spill-over: as weak points, and as a problem."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from dataclasses import replace

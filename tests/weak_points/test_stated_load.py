@@ -1,7 +1,5 @@
 """Previews use the capacity that follows from the load that servers state, or say that it is unknown."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator, Mapping
 from contextlib import asynccontextmanager
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """trunkline's engine without a node: it serves the node's saved snapshot with one thread."""
 
-from __future__ import annotations
-
 import sys
 from pathlib import Path
 

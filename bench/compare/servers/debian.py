@@ -1,7 +1,5 @@
 """Installs missing servers and tools from Debian."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """The baseline: a server that returns each packet with recvmmsg and sendmmsg, without processing it."""
 
-from __future__ import annotations
-
 from compare.load import LOAD
 from compare.servers.server import Server
 

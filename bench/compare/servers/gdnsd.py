@@ -1,7 +1,5 @@
 """gdnsd: with its geoip plugin and a file of networks, and with ordinary records."""
 
-from __future__ import annotations
-
 import subprocess
 from pathlib import Path
 from typing import ClassVar

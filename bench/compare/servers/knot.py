@@ -1,7 +1,5 @@
 """Knot DNS: its module geoip in geodb mode with a MaxMind database, and ordinary records."""
 
-from __future__ import annotations
-
 import subprocess
 from collections.abc import Iterator
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The interface of all servers that are compared."""
 
-from __future__ import annotations
-
 import time
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Sequence

@@ -1,7 +1,5 @@
 """trunkline: a complete node. Its documents are applied over the API, then it is restarted from its state folder."""
 
-from __future__ import annotations
-
 import sys
 import time
 from collections.abc import Callable, Iterable, Iterator

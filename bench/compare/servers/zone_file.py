@@ -1,7 +1,5 @@
 """The zone file of all servers except trunkline."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from compare.queries import LOCALHOST

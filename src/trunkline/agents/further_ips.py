@@ -4,8 +4,6 @@ Nodes that have lost each other have different lookups. Without the agent's chec
 addresses alone, and would take the agent for lost.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable, Collection, Mapping
 from typing import Protocol

@@ -1,7 +1,5 @@
 """An agent that has joined with an invitation: it starts from its state folder, and keeps the nodes' URLs in it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import replace
 from pathlib import Path

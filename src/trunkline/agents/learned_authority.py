@@ -1,7 +1,5 @@
 """An agent trusts the authority that its node names, so it reaches all nodes, and follows a replacement."""
 
-from __future__ import annotations
-
 from trunkline.reasons.reason import Reason
 from trunkline.runtime.logs import log
 from trunkline.runtime.trusted_authority import TrustedAuthority

@@ -1,7 +1,5 @@
 """Which of the URLs that a node names an agent may send its token to."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from enum import IntEnum
 from ipaddress import ip_address

@@ -1,7 +1,5 @@
 """An alert, and the ways in which its message can fail."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Sequence
 from dataclasses import dataclass, replace
 from datetime import UTC

@@ -3,8 +3,6 @@
 `delivery.py` repeats failed attempts for alerts. Test messages are sent from here, with a single attempt.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable
 from functools import partial

@@ -1,7 +1,5 @@
 """What the gate needs to know about one change of status, and about its subject."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

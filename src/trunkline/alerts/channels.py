@@ -1,7 +1,5 @@
 """Channels of contact groups: their URLs, their titles, and what is wrong with a URL."""
 
-from __future__ import annotations
-
 import os
 import re
 from difflib import get_close_matches

@@ -1,7 +1,5 @@
 """Turns changes of status into alerts: what happened, what it means for clients, how severe it is, and who gets it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from functools import cache, partial

@@ -1,7 +1,5 @@
 """Makes the connections of Apprise use the proxy, the authorities and the limits that all other connections use."""
 
-from __future__ import annotations
-
 import ssl
 from importlib.util import find_spec
 from typing import Any

@@ -1,7 +1,5 @@
 """Finds special characters in the user name or password of a URL that Apprise would misread."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import Any

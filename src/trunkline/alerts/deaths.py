@@ -5,8 +5,6 @@ No event need report that: such a server is unavailable before its death and aft
 compared with what was told. Times are in seconds since the epoch.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Container, Iterable, Mapping
 from dataclasses import dataclass, replace

@@ -5,8 +5,6 @@ one does not delay the others. Alerts that pile up for a channel, after a failur
 together in one message.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 import math

@@ -1,7 +1,5 @@
 """The end of an alert waits for its message. This brings it up to date when that is sent."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import cache, partial

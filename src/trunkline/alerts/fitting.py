@@ -1,7 +1,5 @@
 """Shortens the title and the body of a message to the limit of a service."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Callable, Sequence
 

@@ -6,8 +6,6 @@ The *subject* of a change is the address or pool whose status has changed.
 This module has no clock: times are arguments, in seconds since the epoch.
 """
 
-from __future__ import annotations
-
 import math
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence

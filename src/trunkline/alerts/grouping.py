@@ -7,8 +7,6 @@ with the three recoveries.
 This module has no clock: `now` is in seconds of a monotonic clock.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, field, replace

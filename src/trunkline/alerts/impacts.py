@@ -1,7 +1,5 @@
 """What simultaneous changes of status mean for clients, according to the state of the node."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Mapping, Sequence, Set
 from dataclasses import dataclass, field
 from functools import cache, cached_property, partial

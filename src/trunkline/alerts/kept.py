@@ -1,7 +1,5 @@
 """The alerts that wait for a message."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import count, islice
 from typing import NamedTuple

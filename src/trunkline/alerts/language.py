@@ -1,7 +1,5 @@
 """The languages of alerts, with the names of lines and with local times."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from datetime import tzinfo
 from functools import lru_cache, partial

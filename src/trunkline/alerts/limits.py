@@ -3,8 +3,6 @@
 Apprise declares all limits in characters. This module corrects those that are too high, or that are really in bytes.
 """
 
-from __future__ import annotations
-
 import json
 import math
 from collections.abc import Callable, Mapping

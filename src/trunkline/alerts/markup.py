@@ -4,8 +4,6 @@ Chat services read mentions and links even in plain messages, such as `<at user_
 Discord. Many services have no way to escape such markup, so its characters are replaced with look-alikes.
 """
 
-from __future__ import annotations
-
 from trunkline.reasons.direction import without_direction_marks
 
 CHATS = frozenset(

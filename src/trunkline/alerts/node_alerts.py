@@ -1,7 +1,5 @@
 """The alerts about the problems of a node, and the weekly reminder."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from dataclasses import dataclass, replace
 from heapq import nsmallest

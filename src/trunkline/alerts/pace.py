@@ -5,8 +5,6 @@ gets more. So a channel gets at most 60 / INTERVAL + CRITICAL_BURST = 18 message
 messages.
 """
 
-from __future__ import annotations
-
 INTERVAL = 5.0
 """Seconds between two messages once the burst is used up."""
 

@@ -8,8 +8,6 @@ A service calls nobody for a key that is open, and keeps its priority. So a page
 cause, and when it becomes critical.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from hashlib import sha256

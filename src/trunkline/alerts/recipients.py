@@ -1,7 +1,5 @@
 """Finds the contact groups that an alert goes to."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 

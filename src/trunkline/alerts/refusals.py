@@ -3,8 +3,6 @@
 Apprise overlooks some of these codes.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Container, Iterable, Iterator, Mapping
 from typing import Any

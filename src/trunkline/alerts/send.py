@@ -4,8 +4,6 @@ Apprise returns whether a message was sent, and logs the reason if not. That log
 is discarded. This module derives the reason from the exceptions and HTTP responses that occur while Apprise sends.
 """
 
-from __future__ import annotations
-
 import hmac
 import json
 import logging

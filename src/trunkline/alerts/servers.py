@@ -1,7 +1,5 @@
 """Makes one paragraph of the alerts about the addresses of one server. Programs still get an alert for each address."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterable, Iterator, Sequence
 from typing import NamedTuple
 

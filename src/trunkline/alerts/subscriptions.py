@@ -1,7 +1,5 @@
 """Finds the contact groups that get no alerts, and the change of the settings that would correct that."""
 
-from __future__ import annotations
-
 import json
 import re
 

@@ -1,7 +1,5 @@
 """Writes one message for alerts, within the limit of a service. The most important part comes first."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterable, Iterator, Sequence
 from dataclasses import replace
 from functools import partial

@@ -1,7 +1,5 @@
 """The times for which the gate holds changes back, in seconds since the epoch."""
 
-from __future__ import annotations
-
 import math
 from dataclasses import dataclass
 from typing import NamedTuple

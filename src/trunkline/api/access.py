@@ -1,7 +1,5 @@
 """The dependencies that FastAPI passes to routes: the node, and the principal that sends the request."""
 
-from __future__ import annotations
-
 import re
 from ipaddress import ip_address
 from typing import Annotated

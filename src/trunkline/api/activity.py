@@ -1,7 +1,5 @@
 """Routes for live activity: waiting for changes, current problems, the last check results, and numbers for charts."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 from collections.abc import Coroutine

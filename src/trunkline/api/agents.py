@@ -1,7 +1,5 @@
 """Routes for agents: reading their checks, with long polling, and sending reports."""
 
-from __future__ import annotations
-
 import asyncio
 from hashlib import sha256
 from typing import Annotated

@@ -1,7 +1,5 @@
 """The FastAPI application: all routes, and the description for OpenAPI."""
 
-from __future__ import annotations
-
 import asyncio
 from secrets import token_hex
 

@@ -1,7 +1,5 @@
 """Adds the details of an HTTP request to its entry in the audit log."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator, Iterator
 from contextlib import contextmanager
 

@@ -1,7 +1,5 @@
 """Routes for the installation's certificate authority."""
 
-from __future__ import annotations
-
 from fastapi import APIRouter
 
 from trunkline.api.access import ThisNode

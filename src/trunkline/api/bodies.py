@@ -1,7 +1,5 @@
 """Reads request bodies with a size limit: JSON, text and zone files. Writes responses as JSON."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 from collections.abc import Callable, Iterable, Iterator

@@ -1,7 +1,5 @@
 """Routes that change many access domains in one write."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Iterable
 from typing import Annotated, Any

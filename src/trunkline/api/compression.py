@@ -1,7 +1,5 @@
 """Compresses the messages with reports, which agents and nodes exchange all the time."""
 
-from __future__ import annotations
-
 import gzip
 import re
 import zlib

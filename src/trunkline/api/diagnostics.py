@@ -1,7 +1,5 @@
 """Routes that only inspect, and change nothing: explain, probe, simulate, references, dependencies, lines."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Sequence

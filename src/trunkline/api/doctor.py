@@ -1,7 +1,5 @@
 """Routes of `trunkline doctor`: list the gaps, accept one, and end an acceptance."""
 
-from __future__ import annotations
-
 import asyncio
 from typing import Annotated
 

@@ -3,8 +3,6 @@
 Parsing the whole body first would take several times as much memory as the resulting documents.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from functools import partial

@@ -1,7 +1,5 @@
 """Routes for the whole configuration: read, plan, apply, rename, roll back, undo."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Sequence
 from dataclasses import replace

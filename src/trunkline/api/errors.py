@@ -1,8 +1,6 @@
 """Turns trunkline's errors into HTTP responses, which all have the same JSON format. Also logs and counts refused
 requests."""
 
-from __future__ import annotations
-
 import time
 from collections import Counter
 from collections.abc import Callable, Mapping

@@ -1,7 +1,5 @@
 """Routes that move a name back from its standby."""
 
-from __future__ import annotations
-
 from typing import Annotated
 
 from fastapi import Query, Request, Response

@@ -1,7 +1,5 @@
 """Filters for lists of objects, one class per kind."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Annotated, Any, Literal

@@ -1,7 +1,5 @@
 """Routes for orchestrators and monitoring, usually without a token: liveness, readiness and metrics."""
 
-from __future__ import annotations
-
 import asyncio
 from typing import Annotated
 

@@ -1,7 +1,5 @@
 """Routes by which nodes and agents join. Those outside /v1 need no token: they are how a member gets one."""
 
-from __future__ import annotations
-
 import platform
 import secrets
 import time

@@ -4,8 +4,6 @@ Slow operations run as jobs. Their response has status 202 and an id; `GET /v1/l
 progress.
 """
 
-from __future__ import annotations
-
 import asyncio
 from datetime import UTC, datetime
 from functools import partial

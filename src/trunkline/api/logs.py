@@ -1,7 +1,5 @@
 """Routes for the history of the configuration, and for the logs."""
 
-from __future__ import annotations
-
 import asyncio
 from dataclasses import asdict, dataclass
 from types import GenericAlias

@@ -4,8 +4,6 @@ A *mention* is one value of the query parameter `mentions`: alternatives that ar
 a word, or a code such as `state:disabled`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from typing import Annotated

@@ -1,7 +1,5 @@
 """Metrics for Prometheus. Labels come from the configuration, never from queries, so their number is limited."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Routes for the nodes that share this configuration: list, promote and remove them."""
 
-from __future__ import annotations
-
 from typing import Annotated
 
 from fastapi import Query, Request

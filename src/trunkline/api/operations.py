@@ -1,7 +1,5 @@
 """Routes for single operations: release the brake, rotate the cookie secret, test a contact group."""
 
-from __future__ import annotations
-
 import asyncio
 from dataclasses import asdict
 

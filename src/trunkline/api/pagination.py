@@ -5,8 +5,6 @@ Two things are cached: the keys that a filter selects, and the JSON of each row.
 in a thousand change when a server fails.
 """
 
-from __future__ import annotations
-
 import asyncio
 import time
 from bisect import bisect_right

@@ -1,7 +1,5 @@
 """The parts of a running process that the routes use."""
 
-from __future__ import annotations
-
 import asyncio
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """A series for each problem of servers or names, so that Prometheus sends one alert for one failure, with a name."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
 from typing import NamedTuple

@@ -3,8 +3,6 @@
 An unknown parameter is an error, because a misspelled filter would otherwise return everything.
 """
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator, Callable, Collection, Iterable, Iterator, Mapping, Set
 from functools import partial
 from typing import Annotated, Any, Literal

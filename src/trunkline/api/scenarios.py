@@ -1,7 +1,5 @@
 """Routes for preset scenarios: list them, and set one up with a single request."""
 
-from __future__ import annotations
-
 import asyncio
 from collections import defaultdict
 from collections.abc import Sequence

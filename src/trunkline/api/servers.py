@@ -1,7 +1,5 @@
 """Routes that list, add, change and remove servers. A server is not stored: it is the addresses of one machine."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable, Collection
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Routes that let names share the pools of another name, or give a name checks of its own."""
 
-from __future__ import annotations
-
 import asyncio
 from dataclasses import replace
 from typing import Any

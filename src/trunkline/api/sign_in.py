@@ -1,7 +1,5 @@
 """Routes for sign-in by OpenID Connect. The routes outside /v1 need no token: they are how a user gets one."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager

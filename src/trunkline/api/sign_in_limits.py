@@ -1,7 +1,5 @@
 """Limits for the routes of sign-in, most of which need no token."""
 
-from __future__ import annotations
-
 import time
 from collections import Counter
 from collections.abc import Callable, Iterator

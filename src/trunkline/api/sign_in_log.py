@@ -1,7 +1,5 @@
 """Logs sign-ins and sign-outs. Every outcome passes through `record_sign_in`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Routes for tokens: create, list, revoke, and show the caller's own."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Routes that put addresses back after a drain, or cancel their planned maintenance."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from fastapi import Request, Response

@@ -1,8 +1,6 @@
 """Routes for single zones: their delegation, keys for DNSSEC, transfers from primary servers, and records from dynamic
 updates."""
 
-from __future__ import annotations
-
 from typing import Annotated
 
 from fastapi import Depends, Query, Request

@@ -1,7 +1,5 @@
 """When the checks of a task begin, and which one begins first if several are due."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 from enum import StrEnum

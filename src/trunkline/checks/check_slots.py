@@ -8,8 +8,6 @@ Checks that confirm a slow failure have spare slots beyond the limit. When a dat
 servers needs several timeouts in a row, and these would wait for the first failed checks of the others.
 """
 
-from __future__ import annotations
-
 from collections import Counter, deque
 from collections.abc import Iterator
 from enum import StrEnum

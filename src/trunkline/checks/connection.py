@@ -4,8 +4,6 @@ The TLS settings are explicit, so that they do not depend on the version and bui
 between versions, and refuse servers that browsers and curl accept.
 """
 
-from __future__ import annotations
-
 import asyncio
 import ssl
 import time

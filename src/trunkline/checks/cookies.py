@@ -1,7 +1,5 @@
 """The cookies of one check. Some sites set a cookie and redirect, and respond only when the cookie comes back."""
 
-from __future__ import annotations
-
 import re
 import warnings
 from collections import defaultdict

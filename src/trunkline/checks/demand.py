@@ -1,7 +1,5 @@
 """What the assigned checks need of a machine."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from trunkline.documents.monitors.monitor import Monitor

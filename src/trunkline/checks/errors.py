@@ -1,7 +1,5 @@
 """Converts exceptions of checks to reasons, and determines whether the server or this machine is the cause."""
 
-from __future__ import annotations
-
 import errno
 import os
 import re

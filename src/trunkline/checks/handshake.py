@@ -4,8 +4,6 @@ Linux repeats a SYN only after a second (RFC 6298 section 2.1), and a program ca
 a short timeout makes a second attempt beside the first, as browsers do.
 """
 
-from __future__ import annotations
-
 import asyncio
 import errno
 import os

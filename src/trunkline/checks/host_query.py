@@ -3,8 +3,6 @@
 The system's getaddrinfo() is of no use here: it can send no subnet, and returns no TTL.
 """
 
-from __future__ import annotations
-
 import re
 import secrets
 import socket

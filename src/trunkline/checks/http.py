@@ -4,8 +4,6 @@ The request always goes to the endpoint that is checked, even if the name in its
 addresses. Proxies are not used.
 """
 
-from __future__ import annotations
-
 import asyncio
 import os
 import re

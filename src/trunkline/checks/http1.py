@@ -3,8 +3,6 @@
 Some servers send gzip without being asked. Brotli and Zstandard are never requested.
 """
 
-from __future__ import annotations
-
 import asyncio
 import zlib
 from collections.abc import Callable

@@ -3,8 +3,6 @@
 Many servers send headers that a strict parser refuses. This parser refuses only responses that are ambiguous.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping
 from typing import NamedTuple

@@ -4,8 +4,6 @@ The library h2 refuses everything that follows a GOAWAY frame. But a server that
 finishes its responses (section 6.8). So this module splits the data into frames, and handles GOAWAY frames itself.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from time import monotonic

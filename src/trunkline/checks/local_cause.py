@@ -3,8 +3,6 @@
 A check needs one or two descriptors, and by default a process may have only 1,024.
 """
 
-from __future__ import annotations
-
 import resource
 from enum import StrEnum
 

@@ -1,7 +1,5 @@
 """Starts lookups at a limited rate, so that they overwhelm neither the resolver nor this process."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Callable, Coroutine

@@ -4,8 +4,6 @@ A host has up to two jobs: the lookup without a subnet, and a round of lookups w
 has its own queue and rate limit, so that many rounds never delay the result that all lines fall back on.
 """
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Callable, Collection, Iterator

@@ -1,7 +1,5 @@
 """Asks a server for the home page of a shared name."""
 
-from __future__ import annotations
-
 from http import HTTPStatus
 from typing import NamedTuple
 

@@ -4,8 +4,6 @@ The failure counts only if something else has responded since the check began: a
 any that it can test, or else another server or another node.
 """
 
-from __future__ import annotations
-
 import asyncio
 import errno
 import socket

@@ -8,8 +8,6 @@ find out which, this module looks up another name that resolved quickly before. 
 works. While the resolver does not respond, the last known addresses are used.
 """
 
-from __future__ import annotations
-
 import asyncio
 import socket
 import threading

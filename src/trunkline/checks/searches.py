@@ -1,7 +1,5 @@
 """Keeps long searches for patterns out of the event loop, where they would delay all other checks."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor

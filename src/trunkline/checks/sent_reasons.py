@@ -1,8 +1,6 @@
 """Converts the reasons in reports to and from JSON. Thousands of reports a second share few reasons, so both
 directions are cached."""
 
-from __future__ import annotations
-
 from functools import lru_cache
 from typing import Any, NamedTuple
 

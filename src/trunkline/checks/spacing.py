@@ -1,7 +1,5 @@
 """Keeps checks apart that would burden a server together: the first ones, and the extra ones after a failure."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
 

@@ -4,8 +4,6 @@ Checks should wait in the queue, where the confirmation of a failure goes first 
 begun, they wait for each other in no order, and their servers seem to be slow.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 SECONDS_PER_EXTRA_START = 0.0005

@@ -12,8 +12,6 @@ So each round begins with a query without a subnet. It fills a cache that goes b
 and the other responses are compared with it.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Mapping, Sequence
 from enum import Enum, auto

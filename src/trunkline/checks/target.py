@@ -1,7 +1,5 @@
 """The endpoint of a check, and its IP addresses, which are tried in turn as clients do (RFC 8305)."""
 
-from __future__ import annotations
-
 import asyncio
 import socket
 from collections.abc import Callable, Coroutine, Sequence

@@ -1,7 +1,5 @@
 """A conversation over TCP, with or without TLS: a request, the reply, and a last message that ends it."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from time import monotonic
 

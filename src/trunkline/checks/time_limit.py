@@ -1,7 +1,5 @@
 """A time limit that does not count the time in which this process was suspended or got no CPU time."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable
 from contextvars import ContextVar

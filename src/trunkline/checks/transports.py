@@ -4,8 +4,6 @@ Each packet of a ping is sent without waiting for the previous reply, so lost pa
 count until the end of the timeout.
 """
 
-from __future__ import annotations
-
 import asyncio
 import secrets
 import socket

@@ -3,8 +3,6 @@
 dnspython takes several times as long, and a node with 1,000 flattened names reads 30,000 responses a minute.
 """
 
-from __future__ import annotations
-
 import struct
 from typing import NamedTuple
 

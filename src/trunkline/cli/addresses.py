@@ -1,7 +1,5 @@
 """What the commands that act on addresses share: their arguments and options, and writing and reading overrides."""
 
-from __future__ import annotations
-
 import time
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence

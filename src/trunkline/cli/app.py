@@ -1,7 +1,5 @@
 """Creates the command line from the list of commands."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Annotated
 

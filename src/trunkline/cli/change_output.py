@@ -1,7 +1,5 @@
 """How plans and changes are printed: documents, answers, and whether all nodes use them."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace

@@ -5,8 +5,6 @@ Fish quotes it. Typer's own responses to these scripts are not used: its respons
 and all its responses are slow to start.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import shlex

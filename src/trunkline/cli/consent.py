@@ -1,7 +1,5 @@
 """The options with which a command confirms harm."""
 
-from __future__ import annotations
-
 import os
 import sys
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Downloads and unpacks files for the line table, up to the size that nodes accept."""
 
-from __future__ import annotations
-
 import gzip
 import zlib
 from contextlib import ExitStack

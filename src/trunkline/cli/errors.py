@@ -1,7 +1,5 @@
 """Defines the exit codes, prints errors to standard error, and removes control characters from texts."""
 
-from __future__ import annotations
-
 import re
 import sys
 from collections.abc import Callable, Iterator, Mapping

@@ -1,7 +1,5 @@
 """Reads documents from files, folders and standard input, and remembers the line of each field for error messages."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace

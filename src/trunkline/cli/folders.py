@@ -1,7 +1,5 @@
 """Finds the configuration files in folders, and reports those that are not read."""
 
-from __future__ import annotations
-
 import os
 import re
 import stat

@@ -3,8 +3,6 @@
 All of it goes to standard error, so that scripts read the same output whatever a change does.
 """
 
-from __future__ import annotations
-
 import os
 import sys
 from collections.abc import Callable, Iterator, Sequence

@@ -3,8 +3,6 @@
 A suggested command must reach the same node as the running one, so it repeats options such as `--state` and `--url`.
 """
 
-from __future__ import annotations
-
 import re
 import shutil
 import sys

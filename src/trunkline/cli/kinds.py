@@ -1,7 +1,5 @@
 """Finds the document that a user names, by kind and key or by name alone. Completes kinds and names in the shell."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress

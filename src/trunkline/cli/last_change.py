@@ -1,7 +1,5 @@
 """What `trunkline undo` says without a revision: the last change, and the command that undoes it."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from trunkline.cli.change_output import changed_objects

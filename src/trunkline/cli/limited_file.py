@@ -1,7 +1,5 @@
 """Reads files up to the size that nodes accept, so that larger ones are refused at once."""
 
-from __future__ import annotations
-
 import sys
 from contextlib import nullcontext
 from pathlib import Path

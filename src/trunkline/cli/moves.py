@@ -1,7 +1,5 @@
 """Says where a change moves users, from server to server, in a few lines for any number of names."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING

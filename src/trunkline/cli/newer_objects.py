@@ -1,7 +1,5 @@
 """Passes on the objects that only a newer node understands, so that its export can be applied again."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from itertools import islice
 

@@ -6,8 +6,6 @@ the lock is gone and the file is ignored. So no token is sent to another program
 Tokens can be read from files, so that they appear neither in the list of processes nor in the shell's history.
 """
 
-from __future__ import annotations
-
 import fcntl
 import time
 from collections.abc import Callable, Sequence

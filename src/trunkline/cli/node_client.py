@@ -1,7 +1,5 @@
 """The client that commands use: it reports a slow node, and says in connection errors where the URL comes from."""
 
-from __future__ import annotations
-
 import sys
 import threading
 import time

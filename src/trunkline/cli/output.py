@@ -1,7 +1,5 @@
 """Tables, colours and texts for the terminal. A colour is never the only signal: a word always says the same."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass

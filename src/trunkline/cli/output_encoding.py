@@ -1,7 +1,5 @@
 """Text for users has the encoding of their locale, and never fails for it. JSON and YAML are written in UTF-8."""
 
-from __future__ import annotations
-
 import codecs
 import sys
 from io import TextIOWrapper

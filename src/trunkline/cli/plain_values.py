@@ -3,8 +3,6 @@
 Typer would use Pydantic to convert every parameter, even plain texts and missing values.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from pathlib import Path
 from typing import Any

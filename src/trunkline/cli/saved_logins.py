@@ -1,7 +1,5 @@
 """The tokens from `trunkline login`. Each URL has its own private file, so a token is sent only to its own node."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 from urllib.parse import quote

@@ -1,7 +1,5 @@
 """The times of planned maintenance: its options, and how they are printed."""
 
-from __future__ import annotations
-
 import os
 import time
 from collections.abc import Mapping

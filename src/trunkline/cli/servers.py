@@ -1,7 +1,5 @@
 """Prints servers, and recognises the name of one in commands that expect a single object."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from typing import TYPE_CHECKING

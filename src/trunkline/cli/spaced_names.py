@@ -1,7 +1,5 @@
 """Finds names with spaces that were typed without quotes, as in `trunkline drain www Telecom 1`."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 
 import typer

@@ -1,7 +1,5 @@
 """The names of machines in the output of a command. They are read from the node when they are needed."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sized
 from contextlib import contextmanager
 from contextvars import ContextVar

@@ -1,7 +1,5 @@
 """How queries per second by server, address and pool are printed."""
 
-from __future__ import annotations
-
 from rich.text import Text
 
 from trunkline.cli.output import MAX_ROWS, Output, more, table

@@ -1,7 +1,5 @@
 """How commands and groups respond to wrong usage: with their help, or with an error in plain words."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The option --watch: prints the output of a command again after each change."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Iterator
 from contextlib import nullcontext, redirect_stdout, suppress

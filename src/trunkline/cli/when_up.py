@@ -1,7 +1,5 @@
 """The wait of `undrain --when-up`: until new checks show that drained addresses would be answered again."""
 
-from __future__ import annotations
-
 import re
 import time
 from collections.abc import Callable, Iterator, Sequence, Set

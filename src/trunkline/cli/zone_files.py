@@ -1,7 +1,5 @@
 """Reads zone files with the files that they include, and keeps the fields of a zone that a zone file cannot contain."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
 from functools import partial

@@ -1,7 +1,5 @@
 """Groups changed answers, because one failed server changes the answers of every access domain that uses it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable, Iterable, Mapping
 from dataclasses import dataclass
 from typing import TYPE_CHECKING

@@ -5,8 +5,6 @@ unknown reason is replaced with a plain text reason, made from the English sente
 values are not validated, because a newer node may have states that this release does not know.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterable, Mapping
 from dataclasses import MISSING, Field, fields, is_dataclass
 from enum import StrEnum

@@ -1,7 +1,5 @@
 """The routes of `trunkline doctor`."""
 
-from __future__ import annotations
-
 from trunkline import results
 from trunkline.client.http import HttpConnection
 

@@ -1,7 +1,5 @@
 """The routes of the HTTP API that read and write documents."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """The report about an incident, as sentences that the command line and the console write in the user's language."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterator, Sequence
 from operator import attrgetter

@@ -4,8 +4,6 @@
 because `json.dumps` and many other functions accept nothing else.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable, Mapping
 from dataclasses import fields
 from functools import cache, partial

@@ -1,7 +1,5 @@
 """Changes of the line table. The node runs them as jobs, which the client starts and then polls until they end."""
 
-from __future__ import annotations
-
 import re
 import time
 from collections.abc import Callable, Iterator

@@ -6,8 +6,6 @@ by the host in the URL            under the authorities of this machine, or thos
 The second way reaches proxies, and nodes without that authority. Nothing is sent before a handshake has succeeded.
 """
 
-from __future__ import annotations
-
 import ssl
 import threading
 from collections.abc import Callable, Iterator, Sequence

@@ -1,7 +1,5 @@
 """The way to the node at one URL: directly, through a proxy or by a Unix socket, and how the node is verified."""
 
-from __future__ import annotations
-
 import ssl
 import time
 from collections.abc import Sequence

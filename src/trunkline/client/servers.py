@@ -1,7 +1,5 @@
 """The routes of the HTTP API about servers."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from trunkline import results

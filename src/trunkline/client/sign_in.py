@@ -1,7 +1,5 @@
 """The routes of sign-in by OpenID Connect, which the console and `trunkline login` use."""
 
-from __future__ import annotations
-
 from trunkline import results
 from trunkline.client.http import HttpConnection
 

@@ -3,8 +3,6 @@
 Health checks and alerts do not use these certificates.
 """
 
-from __future__ import annotations
-
 import os
 import ssl
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """The changes that users have made, without the writes that nodes make by themselves."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """The command compare: its options and its exit code."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from dataclasses import asdict, replace
 from enum import StrEnum

@@ -1,7 +1,5 @@
 """Repeats one question to the other server until its answers can be judged."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from random import Random

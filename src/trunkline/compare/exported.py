@@ -1,7 +1,5 @@
 """The names, types and lines in the export of a provider, including those that the import leaves out."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass

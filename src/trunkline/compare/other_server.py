@@ -1,7 +1,5 @@
 """Queries another name server with a client subnet for each line. Repeats queries that get no usable response."""
 
-from __future__ import annotations
-
 import random
 import socket
 import threading

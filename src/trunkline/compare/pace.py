@@ -1,7 +1,5 @@
 """The rate of queries to another server."""
 
-from __future__ import annotations
-
 import threading
 import time
 from concurrent.futures import CancelledError

@@ -1,7 +1,5 @@
 """Decides which names, types and lines are compared, and how often each answer is drawn."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field

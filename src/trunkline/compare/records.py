@@ -1,7 +1,5 @@
 """Normalizes answers, so that the answers of two servers are equal if they mean the same to clients."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from functools import lru_cache
 from typing import NamedTuple

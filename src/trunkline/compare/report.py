@@ -1,7 +1,5 @@
 """The result of a comparison as text."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from math import floor

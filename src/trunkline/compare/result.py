@@ -1,7 +1,5 @@
 """What one round of a comparison has found. `--json` prints these fields."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Literal

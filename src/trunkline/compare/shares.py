@@ -1,7 +1,5 @@
 """Decides whether the share of a record in another server's answers differs from its share at this node."""
 
-from __future__ import annotations
-
 from math import log
 
 TOLERANCE = 0.01

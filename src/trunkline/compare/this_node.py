@@ -1,7 +1,5 @@
 """What this node can answer to a client, with the share of each record."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace

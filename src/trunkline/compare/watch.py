@@ -1,7 +1,5 @@
 """Repeats a comparison, and logs when differences begin and end."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Iterator
 from datetime import datetime

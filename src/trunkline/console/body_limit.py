@@ -1,7 +1,5 @@
 """Limits the bodies of requests. The framework leaves the limit of an upload to the browser."""
 
-from __future__ import annotations
-
 import re
 
 from nicegui import Client, ui

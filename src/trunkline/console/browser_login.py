@@ -4,8 +4,6 @@ The token is stored on this machine, encrypted with a key that only the cookie h
 folder nor a stolen cookie alone contains a usable token. Each login has a new key, so older cookies become invalid.
 """
 
-from __future__ import annotations
-
 import json
 from collections import defaultdict
 from collections.abc import Callable, MutableMapping

@@ -3,8 +3,6 @@
 The server renders them as markup, so that a page with a chart needs no JavaScript library.
 """
 
-from __future__ import annotations
-
 import math
 import zlib
 from collections.abc import Callable, Iterator, Sequence

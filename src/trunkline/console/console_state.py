@@ -1,7 +1,5 @@
 """What the pages show of the node: status rows and documents."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from functools import cached_property

@@ -3,8 +3,6 @@
 URLs of channels are secrets and are never sent to the browser.
 """
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass

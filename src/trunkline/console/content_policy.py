@@ -5,8 +5,6 @@ event handlers that were injected into a page do not run. The policy has two exc
 'unsafe-eval', because it compiles templates in the browser, and inline styles, because it sets styles of elements.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 from secrets import token_urlsafe

@@ -1,7 +1,5 @@
 """The card on Home with the gaps of `trunkline doctor`. Until a name is live, they are the steps that remain."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 from functools import partial

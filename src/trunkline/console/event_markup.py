@@ -1,7 +1,5 @@
 """How the page Events shows each kind of entry: its time, a label, what happened, and details that can be opened."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace

@@ -5,8 +5,6 @@ documents that it shows. How often pages are updated depends on the node's respo
 is.
 """
 
-from __future__ import annotations
-
 import asyncio
 import math
 import threading

@@ -1,7 +1,5 @@
 """The frame around each page: header, menu, language, theme, notices."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Mapping, Sequence
 from copy import copy

@@ -1,7 +1,5 @@
 """The results of health checks: the latest results at each location, and the history of status, latency and uptime."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """The IP addresses of a flattened host name for each line, and the location that resolved the name."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from typing import Any
 

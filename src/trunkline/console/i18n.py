@@ -1,7 +1,5 @@
 """Translation of the console. The source code has the English texts, `locale_zh` the Chinese ones."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import suppress

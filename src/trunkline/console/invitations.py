@@ -1,7 +1,5 @@
 """The dialogs that invite a node or an agent, and show the command for its machine."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 
 from nicegui import ui

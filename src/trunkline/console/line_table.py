@@ -4,8 +4,6 @@ The effects of a change are shown before the user applies it: failed safety chec
 answers.
 """
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 from functools import partial
 from pathlib import Path

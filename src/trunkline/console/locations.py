@@ -1,7 +1,5 @@
 """The list of the locations from which servers are checked, with the state of their agents."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable
 from functools import partial

@@ -1,7 +1,5 @@
 """The pages that need no login: the page on which users log in with a token, and the page for unknown URLs."""
 
-from __future__ import annotations
-
 import asyncio
 from contextlib import suppress
 from functools import partial

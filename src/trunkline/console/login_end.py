@@ -1,7 +1,5 @@
 """What an open page does when its login ends: the user logs out, or the token expires or is revoked."""
 
-from __future__ import annotations
-
 from nicegui import ui
 
 from trunkline.console.browser_login import LOGIN, REFUSED, log_out_all_tabs, reason_for_ended_login

@@ -1,7 +1,5 @@
 """How often pages are updated: less often with many open pages, and on a busy machine."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The type of a page, and what an open page needs: the user and their language, the node's state, and the API."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Awaitable, Callable, Iterable, Mapping
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Draws the grid of a problem: a row for the users on each line, and a column for each server."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from trunkline.console.i18n import Translator

@@ -1,7 +1,5 @@
 """The node's ranked list of problems, as Home shows it: a banner for outages, and one card for each cause."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from functools import partial
 from urllib.parse import quote

@@ -1,7 +1,5 @@
 """Divides what the node says about a problem into a short title, and the sentences below it."""
 
-from __future__ import annotations
-
 from typing import Any, NamedTuple
 
 from trunkline.console.i18n import Translator

@@ -1,7 +1,5 @@
 """The process that serves the console."""
 
-from __future__ import annotations
-
 import asyncio
 import errno
 import os

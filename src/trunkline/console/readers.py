@@ -1,7 +1,5 @@
 """Thread-safe readers of the data that pages show. Each reads from the node once for all pages of a feed."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Collection, Iterable, Sequence
 from concurrent.futures import Future

@@ -1,7 +1,5 @@
 """How the console closes a gap of `trunkline doctor`: with an invitation, a prepared change, or a link to a page."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from functools import partial
 

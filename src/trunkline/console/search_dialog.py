@@ -4,8 +4,6 @@ The dialog is plain HTML with a script, so that it opens at once and no typed le
 console for the results, and handles the keyboard as the ARIA pattern for comboboxes describes.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterator, Mapping, Sequence
 from heapq import nsmallest

@@ -1,7 +1,5 @@
 """The charts of the pages, each with buttons for its time range."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 from functools import partial
 from itertools import groupby

@@ -1,7 +1,5 @@
 """Finds out which names use the same pools and checks, and says so. The readers raise TrunklineError."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable
 from contextlib import suppress

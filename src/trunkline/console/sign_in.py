@@ -6,8 +6,6 @@ Browsers withhold `SameSite=Strict` cookies when they return from another site. 
 that forwards to /sign-in/finish. That second request comes from the console's own site, so it carries the cookies.
 """
 
-from __future__ import annotations
-
 import asyncio
 import re
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """The list of teams in the settings, and the form for one."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 

@@ -1,7 +1,5 @@
 """The parts of pages that concern teams: the filter of lists, the choice of a team, and notes on who owns what."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Awaitable, Callable, Collection
 from contextlib import AbstractContextManager, nullcontext, suppress

@@ -3,8 +3,6 @@
 The node's logs have only codes for reasons and lines. So the search looks at the rendered texts, in all languages.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence

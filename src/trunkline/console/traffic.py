@@ -1,7 +1,5 @@
 """Queries per second by address and pool: now, and after a change or a failure."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from trunkline.console.i18n import Translator

@@ -1,7 +1,5 @@
 """Tells the user that a preview or a write is waiting for the servers at which the node tries the change."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager, suppress

@@ -1,7 +1,5 @@
 """Scripts that protect unsaved input, both when the user leaves the page and when the connection is lost."""
 
-from __future__ import annotations
-
 from nicegui import app, ui
 
 LAST_WARNINGS = "last_warnings"

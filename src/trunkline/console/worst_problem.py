@@ -1,7 +1,5 @@
 """The banner with the node's worst problem, which every page except Home has."""
 
-from __future__ import annotations
-
 from trunkline.client import Client
 from trunkline.console.i18n import Translator
 from trunkline.console.page import PageContext

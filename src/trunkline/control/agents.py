@@ -1,7 +1,5 @@
 """Health checks at other locations: the checks assigned to agents, their reports, and the status of each location."""
 
-from __future__ import annotations
-
 import time
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence

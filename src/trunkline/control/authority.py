@@ -1,7 +1,5 @@
 """Reads, creates and replaces the installation's certificate authority."""
 
-from __future__ import annotations
-
 import time
 
 from trunkline.authority import key_hash

@@ -4,8 +4,6 @@ An operation, such as a rollback or a key roll, only derives new objects from th
 permissions, conflicts with other nodes and repeated requests are the same for all operations.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Sequence
 from dataclasses import dataclass
 from typing import Literal

@@ -1,7 +1,5 @@
 """How a node reaches other name servers: through which resolvers, from which addresses, and in which networks."""
 
-from __future__ import annotations
-
 import asyncio
 import errno
 from collections.abc import Callable, Sequence

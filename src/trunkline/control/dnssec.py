@@ -1,7 +1,5 @@
 """Operations on signed zones: their status, the check of the parent's DS records, and key rolls."""
 
-from __future__ import annotations
-
 import time
 from dataclasses import replace
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Sums up a write of many objects for the history: which objects it changed in the same way."""
 
-from __future__ import annotations
-
 import json
 from collections import Counter
 from collections.abc import Callable, Iterable, Mapping

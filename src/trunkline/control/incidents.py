@@ -1,7 +1,5 @@
 """Reads the incidents that this node has recorded, and the availability that follows from them."""
 
-from __future__ import annotations
-
 import asyncio
 import math
 import time

@@ -1,8 +1,6 @@
 """Internal objects, which no configuration file declares: the token of the state folder, the secret for DNS cookies
 (RFC 7873), and the release of the brake."""
 
-from __future__ import annotations
-
 import time
 
 from trunkline.control.change import ConfigChange, Draft

@@ -4,8 +4,6 @@ The member makes the token's secret itself, and sends only its hash. So a repeat
 and a lost response loses nothing.
 """
 
-from __future__ import annotations
-
 import hmac
 from collections.abc import Sequence
 from dataclasses import replace

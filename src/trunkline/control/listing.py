@@ -1,7 +1,5 @@
 """Names a few objects in a message, and counts the others."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from trunkline.reasons.reason import Reason

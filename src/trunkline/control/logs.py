@@ -1,7 +1,5 @@
 """Reads the history of the configuration, and the logs: alerts, deliveries, changed answers, health, line tables."""
 
-from __future__ import annotations
-
 import asyncio
 import math
 from collections.abc import Mapping, Sequence

@@ -1,7 +1,5 @@
 """Finds the object or line that a user's text refers to, and follows references between objects."""
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable, Collection, Iterable, Iterator
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Finds the ways in which users still get a server although its address is drained."""
 
-from __future__ import annotations
-
 import time
 from collections import defaultdict, deque
 from collections.abc import Iterable, Iterator, Mapping, Sequence

@@ -1,7 +1,5 @@
 """Reads the value from which all previews start."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from dataclasses import replace

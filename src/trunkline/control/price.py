@@ -1,7 +1,5 @@
 """Says what checks cost servers. The size of a page comes from this node's last check, or from one request for it."""
 
-from __future__ import annotations
-
 import asyncio
 import socket
 from collections.abc import Iterable, Mapping, Sequence

@@ -1,7 +1,5 @@
 """What is wrong now: the ranked list of problems, and the incidents that cause the problems with servers."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections import defaultdict

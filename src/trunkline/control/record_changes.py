@@ -1,7 +1,5 @@
 """What a change does to the records that zones answer with."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
 from heapq import nsmallest

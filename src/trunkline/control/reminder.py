@@ -1,7 +1,5 @@
 """The weekly reminder: the problems of `status` that last, and the gaps of `doctor` that come with time."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Callable, Sequence

@@ -1,7 +1,5 @@
 """Describes what flattened hosts resolve to, for the status of addresses and for `explain`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from trunkline.documents.host import Host

@@ -1,7 +1,5 @@
 """The permissions of each role, with and without teams: which kinds of objects it may read and write."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence, Set
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """All servers in a few rows, by site or carrier: their states, their users and their last day."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from functools import cache, lru_cache

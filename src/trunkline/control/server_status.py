@@ -1,7 +1,5 @@
 """The current status of servers, each summed up from its addresses."""
 
-from __future__ import annotations
-
 import time
 from collections import defaultdict
 from collections.abc import Container, Iterable, Iterator, Sequence, Set

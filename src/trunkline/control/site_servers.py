@@ -1,7 +1,5 @@
 """Finds the site that a user's text means, and the part of it that the user may change."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from trunkline.control.listing import listing

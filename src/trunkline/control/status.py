@@ -3,8 +3,6 @@
 It describes the configuration that answers are based on, so most functions raise NotReady before there are answers.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterable, Mapping
 from functools import cache

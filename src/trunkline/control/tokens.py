@@ -1,7 +1,5 @@
 """The tokens for the API: named secrets, stored as hashes."""
 
-from __future__ import annotations
-
 import hashlib
 import hmac
 import secrets

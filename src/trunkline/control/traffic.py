@@ -1,7 +1,5 @@
 """The present queries per second by address and pool."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from trunkline.errors import NotFound

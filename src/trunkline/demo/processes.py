@@ -1,7 +1,5 @@
 """Starts three web servers and a node as processes, for `trunkline demo` and the tests of the tutorial."""
 
-from __future__ import annotations
-
 import json
 import os
 import signal

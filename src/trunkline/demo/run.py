@@ -1,7 +1,5 @@
 """Starts the tutorial on this machine, prints commands to try, and runs until Ctrl-C."""
 
-from __future__ import annotations
-
 import os
 import shlex
 import shutil

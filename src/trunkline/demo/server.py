@@ -1,7 +1,5 @@
 """A web server that returns its name: `python server.py ADDRESS PORT NAME`. It ends when standard input is closed."""
 
-from __future__ import annotations
-
 import os
 import sys
 import threading

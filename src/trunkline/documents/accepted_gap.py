@@ -1,7 +1,5 @@
 """The gaps of `trunkline doctor` that operators have accepted."""
 
-from __future__ import annotations
-
 import re
 from hashlib import sha256
 from typing import ClassVar

@@ -1,7 +1,5 @@
 """Access domains: names that are answered from pools."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 from functools import cached_property
 from typing import Annotated, Any, ClassVar, Literal, Self

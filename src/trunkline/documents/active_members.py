@@ -1,7 +1,5 @@
 """The active members of sequences that do not return to an earlier member when it recovers."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Sequence
 
 from trunkline.documents.access_domain import AccessDomain, SteeringSettings

@@ -1,7 +1,5 @@
 """Says which addresses can be full, and which access domains then send clients elsewhere."""
 
-from __future__ import annotations
-
 from trunkline.documents.access_domain import SteeringSettings
 from trunkline.documents.active_members import has_manual_list
 from trunkline.documents.config import Config

@@ -1,7 +1,5 @@
 """Contact groups: recipients of alerts, and the events that cause alerts."""
 
-from __future__ import annotations
-
 from enum import StrEnum
 from typing import Annotated, ClassVar, Literal, Self, get_args
 

@@ -1,7 +1,5 @@
 """The base class of all documents, and common field types."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from functools import cache
 from typing import Annotated, Any, ClassVar, Self, get_args

@@ -1,7 +1,5 @@
 """The change of one field of a document."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Any
 

@@ -3,8 +3,6 @@
 An internal error in a rule is reported as a problem of the document that caused it. Other documents are still checked.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from difflib import get_close_matches

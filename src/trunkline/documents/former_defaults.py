@@ -4,8 +4,6 @@ Releases up to 8463ac72 omit a field that has their default, even if a user has 
 writes gets today's defaults. A value in this table never changes, and a field gets a row before its default changes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import cache
 from typing import Any

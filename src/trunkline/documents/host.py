@@ -1,7 +1,5 @@
 """Hosts: domain names that are flattened. Answers contain a host's IP addresses instead of a CNAME record."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Literal, NamedTuple
 

@@ -1,7 +1,5 @@
 """Invitations, with which nodes and agents join, and the tokens that they get. Only hashes of secrets are stored."""
 
-from __future__ import annotations
-
 from typing import Annotated, ClassVar
 
 from pydantic import Field

@@ -1,7 +1,5 @@
 """The names of the kinds of documents and of their sections, without the models, which are slow to import."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 SECTION_OF: Mapping[str, str] = {

@@ -1,7 +1,5 @@
 """All kinds of documents, and their sections in files."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from trunkline.documents import node_documents

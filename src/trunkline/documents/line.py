@@ -1,7 +1,5 @@
 """Custom lines: clients in given networks or autonomous systems. They take precedence over built-in lines."""
 
-from __future__ import annotations
-
 import re
 import reprlib
 from contextlib import suppress

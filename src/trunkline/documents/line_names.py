@@ -3,8 +3,6 @@
 A node needs this before its first answer, so it imports no document classes, which load slowly.
 """
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from collections.abc import Iterable, Mapping

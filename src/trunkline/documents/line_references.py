@@ -4,8 +4,6 @@ Reading a document cannot do that, because a custom line may have the name. Only
 understand them alike, and a later custom line does not change their meaning.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Container, Iterable
 from functools import cache
 from typing import Any

@@ -1,7 +1,5 @@
 """Planned maintenance of an address, once or repeated. Each occurrence becomes an override that drains the address."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import UTC, datetime, timedelta
 from itertools import count

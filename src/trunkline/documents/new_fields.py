@@ -6,8 +6,6 @@ have a default too, but programs can rely on finding them in every response. The
 Fields whose default has changed are never left out either, because each release would fill in its own.
 """
 
-from __future__ import annotations
-
 import json
 import operator
 from collections.abc import Mapping, Sequence

@@ -1,7 +1,5 @@
 """Documents that nodes write, so that all nodes agree. Configuration files have no section for these documents."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Annotated, Any, ClassVar, Literal
 

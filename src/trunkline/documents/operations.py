@@ -1,7 +1,5 @@
 """What overrides, silences and maintenance have in common: a node signs them, and they may end."""
 
-from __future__ import annotations
-
 from trunkline.documents.document import Document
 from trunkline.documents.maintenance import Maintenance
 from trunkline.documents.pool import Override

@@ -1,7 +1,5 @@
 """Addresses of servers, the pools that group them, and overrides, with which operators set the state of an address."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Sequence
 from typing import Annotated, ClassVar, Literal, Self

@@ -1,7 +1,5 @@
 """References between documents, with serial, weight and lines, and the fields that say how to choose among them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from enum import StrEnum
 from typing import Annotated, Any, ClassVar, Literal

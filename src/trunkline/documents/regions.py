@@ -4,8 +4,6 @@ Among the lines of a name, a wider line stands only for the clients that are on 
 its own, `os_asia` is the rest of Asia. `covered_regions` removes that dependence on the other lines.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Container, Iterable, Iterator, Mapping, Sequence
 from functools import cache, lru_cache
 from typing import NamedTuple

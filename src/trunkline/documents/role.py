@@ -1,7 +1,5 @@
 """The roles of API tokens."""
 
-from __future__ import annotations
-
 from enum import StrEnum
 
 

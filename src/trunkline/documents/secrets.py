@@ -9,8 +9,6 @@ These are secrets:
 A document that is written with a placeholder keeps the stored secret.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any, cast
 

@@ -5,8 +5,6 @@ site whose users get it first. A standby is at no site if it follows the server 
 in a pool without a site and without the first server of any site.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from enum import IntEnum

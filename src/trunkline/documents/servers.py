@@ -7,8 +7,6 @@ Two teams may give different machines the same label. So their addresses are one
 in common, or if a shared address has that label too.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter, defaultdict
 from collections.abc import Collection, Container, Iterable, Mapping, Sequence

@@ -1,7 +1,5 @@
 """The settings for sign-in by OpenID Connect, and the rights that follow from a user's groups."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable
 from typing import Annotated, Literal, NamedTuple, Self

@@ -1,7 +1,5 @@
 """Silences, with which operators stop the alerts about a known failure without changing answers."""
 
-from __future__ import annotations
-
 from typing import Annotated, ClassVar
 
 from pydantic import Field, StringConstraints

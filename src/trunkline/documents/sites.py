@@ -6,8 +6,6 @@ the names that can be stored are fixed: coordinates, and the keys of `_sites_by_
 with one of these when it is read. Further names belong in site_aliases.csv.
 """
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from collections.abc import Iterator, Mapping, Sequence

@@ -3,8 +3,6 @@
 Determines which changes wait for the first nodes, and which take effect on all nodes at once.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from trunkline.documents.config import Config, Key, differences

@@ -1,7 +1,5 @@
 """Teams, the objects that they can own, and the owners of DNS names."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from typing import Annotated, ClassVar
 

@@ -1,7 +1,5 @@
 """API tokens. Only the hash of a token is stored."""
 
-from __future__ import annotations
-
 import re
 from typing import ClassVar, Self
 

@@ -1,7 +1,5 @@
 """Which non-preemptive lists for A and AAAA of a name move together."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 

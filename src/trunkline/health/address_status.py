@@ -1,7 +1,5 @@
 """The tasks of an address, and the status for each client that follows from their verdicts."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from statistics import median_high

@@ -3,8 +3,6 @@
 It is no part of the rule. A test compares it with the vote.
 """
 
-from __future__ import annotations
-
 from collections.abc import Container, Mapping
 
 from trunkline.health.observation import Report

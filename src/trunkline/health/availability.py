@@ -4,8 +4,6 @@ An address or a pool has a judgement, such as `any_ok` or `p50_ok`: how many of 
 With `by_line` in the settings, an address or a pool can be up for the clients on some lines and down for others.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Collection, Container, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace

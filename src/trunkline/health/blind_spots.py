@@ -3,8 +3,6 @@
 An address without a result counts as up, so nothing else would show that clients may be getting a dead server.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 

@@ -1,7 +1,5 @@
 """What differs by line: which locations are on a line, and which of several values applies to a client."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from itertools import groupby
 

@@ -4,8 +4,6 @@ Reports age by each other's times, not by the clock. So when all locations fall 
 do, and the last verdict stands. A report that had stopped counting before then never counts again.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Container, Mapping, Sequence
 from dataclasses import dataclass, replace
 from math import inf

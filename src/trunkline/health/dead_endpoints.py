@@ -4,8 +4,6 @@ Incidents and alerts use this, so that only a check ends the failure of a machin
 without a result counts as up. Times are in seconds since the epoch.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Collection, Mapping
 from typing import NamedTuple

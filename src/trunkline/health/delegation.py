@@ -4,8 +4,6 @@ A fault counts only after several checks in a row have found it. It ends after t
 not found it. So a lost packet, or a change that has not reached all servers of the parent, causes no alarm.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import NamedTuple

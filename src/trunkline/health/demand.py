@@ -1,7 +1,5 @@
 """The demand for access domains: their queries, by the line that they are counted under."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property

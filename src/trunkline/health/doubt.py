@@ -4,8 +4,6 @@ Any location is enough, also one that does not decide for a client. The first of
 doubt costs only a few queries.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 
 from trunkline.health.observation import Report, Task

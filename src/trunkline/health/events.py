@@ -1,7 +1,5 @@
 """Determines which status changes cause alerts, who receives the alerts, and what the alerts say."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace

@@ -1,7 +1,5 @@
 """The answers that were really given for an access domain, by address."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import NamedTuple
 

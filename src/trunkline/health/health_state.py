@@ -4,8 +4,6 @@ A task is a monitor on an address, and may be run from several locations. Each l
 verdict combines them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from math import inf

@@ -3,8 +3,6 @@
 The address is up for a client if one of the IP addresses for the client's line is up.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 

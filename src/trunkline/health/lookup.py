@@ -1,7 +1,5 @@
 """What a location has found out about the IP addresses of a host."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 
 from trunkline.documents.host import Host

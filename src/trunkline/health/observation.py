@@ -1,7 +1,5 @@
 """Health tasks, the result of a single check, and the report of a location on a task."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from dataclasses import field, replace
 from typing import NamedTuple

@@ -4,8 +4,6 @@ Agents report to all nodes, so nearly every relayed report is a copy. With many 
 fifth of a node's time.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 

@@ -1,7 +1,5 @@
 """The results of the last checks of each task, in memory: for display, and for the policy `fastest`."""
 
-from __future__ import annotations
-
 from array import array
 from collections.abc import Iterable, Iterator
 from math import inf, isnan, nan

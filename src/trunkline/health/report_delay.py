@@ -3,8 +3,6 @@
 A message costs a node far more than a report in it, and nearly all reports only say that a server is still well.
 """
 
-from __future__ import annotations
-
 from trunkline.health.counting import DELIVERY_TIME, Deadlines
 from trunkline.health.observation import Report
 from trunkline.health.report_order import sequence_gap

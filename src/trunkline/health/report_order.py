@@ -6,8 +6,6 @@ that hangs. So each process numbers what it reports. Times decide only between t
 earlier releases, which have no numbers.
 """
 
-from __future__ import annotations
-
 from math import isclose
 from typing import Protocol
 

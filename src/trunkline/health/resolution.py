@@ -7,8 +7,6 @@ so it is the same on all nodes.
 A line whose lookups find no IP address has no result, and its clients get that of a wider line.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import NamedTuple

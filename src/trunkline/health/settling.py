@@ -1,7 +1,5 @@
 """Lets a node that is behind publish a failure or a return once, instead of once for each location that sees it."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 from dataclasses import replace
 from math import inf

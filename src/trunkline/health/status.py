@@ -1,7 +1,5 @@
 """The status of an address, a pool or an access domain: whether it is available, for which lines, and why."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import field, replace
 from enum import IntEnum, StrEnum

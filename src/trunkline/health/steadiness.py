@@ -4,8 +4,6 @@ Each failed check is a strike, and passed checks remove them slowly. So rare los
 chosen with `tests/simulation` and `bench/failover/lost_checks.py`.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterable
 from dataclasses import replace

@@ -8,8 +8,6 @@ address that comes from another line to one that is down is down too.
 Each location applies these rules to its checks, and each node to the reports of all locations.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Mapping
 from typing import NamedTuple

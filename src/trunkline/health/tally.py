@@ -4,8 +4,6 @@ Each location keeps a tally for each task (a monitor on an address), whose state
 failures in a row. `checks.reach` finds out whether a check says nothing because the location is cut off.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field, replace
 from math import ceil, inf
 from statistics import median_low

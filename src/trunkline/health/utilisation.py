@@ -1,7 +1,5 @@
 """Combines the figures that a server states in its health checks into one utilisation for its address."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from statistics import fmean, median

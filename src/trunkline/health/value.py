@@ -1,7 +1,5 @@
 """Immutable classes of which a node makes thousands of instances a second."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from typing import dataclass_transform
 

@@ -1,7 +1,5 @@
 """What the locations have decided about a task. `health.voting` has the rule."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import KW_ONLY, replace
 

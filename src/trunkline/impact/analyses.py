@@ -1,7 +1,5 @@
 """What operators are shown about a state of the engine. Each result is computed once for each state."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import wraps
 from weakref import WeakKeyDictionary

@@ -1,7 +1,5 @@
 """The results that health checks would have if a server failed, or if the path from a line to the server failed."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 from math import inf

@@ -1,7 +1,5 @@
 """Where the pages of names are known to fail, for questions about answers that users do not get yet."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Set
 
 from trunkline.documents.config import Config

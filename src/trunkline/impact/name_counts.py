@@ -1,7 +1,5 @@
 """Counts names, each of which may have an access domain for A and one for AAAA."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Iterable, Sequence
 

@@ -1,7 +1,5 @@
 """Everything that previews read of a node, as one value that never changes."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from functools import cached_property

@@ -1,7 +1,5 @@
 """Estimates the requests and the traffic that checks cause at each server."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from math import ceil

@@ -1,7 +1,5 @@
 """What would happen if health checks failed. The answers come from `advance`, like the real ones."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from itertools import chain

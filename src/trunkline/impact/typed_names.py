@@ -4,8 +4,6 @@ Users of www.gtm.example.com type www.example.com, whose CNAME record is at anot
 that name in `public_names`. Without this field, the node knows it only if the health checks ask for it.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Container, Iterable, Iterator, Set
 from functools import cache

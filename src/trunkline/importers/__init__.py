@@ -16,8 +16,6 @@ access_domains  writes access domains with their pools, addresses and monitors; 
 result          leaves out what a node would refuse, and sums up
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import cache
 from importlib import import_module

@@ -1,7 +1,5 @@
 """Writes access domains with their pools, addresses and monitors."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace

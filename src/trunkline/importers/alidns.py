@@ -1,7 +1,5 @@
 """Alibaba Cloud DNS: the responses about records, weights, custom lines and GTM 3.0, and the console's tables."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import replace

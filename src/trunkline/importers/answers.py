@@ -1,7 +1,5 @@
 """What a name answers, in terms that all providers have: servers, their checks, and groups of servers."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, replace

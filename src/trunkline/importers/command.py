@@ -1,7 +1,5 @@
 """The command import: converts the export of another provider to a configuration."""
 
-from __future__ import annotations
-
 import re
 import sys
 from collections.abc import Iterable, Sequence

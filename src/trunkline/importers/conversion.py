@@ -1,7 +1,5 @@
 """Collects what a reader finds in an export: records, steered names, lines, and what must be listed."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Container, Iterable, Iterator, Mapping

@@ -1,7 +1,5 @@
 """Tencent Cloud DNSPod: the responses about records, custom lines and groups of lines, and the console's tables."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """The files of an export, and the definition of a provider."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable, Iterator, Mapping, Sequence

@@ -1,7 +1,5 @@
 """The messages about a conversion: differences for clients, and notes."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from typing import NamedTuple
 

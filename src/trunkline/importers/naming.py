@@ -4,8 +4,6 @@ A name has two parts: a readable label, and a hash of the object and of the impo
 changes an object of an earlier import, and importing the same export again gives the same names.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Sequence

@@ -5,8 +5,6 @@ continent. A provider may rank them differently. The provider's order is kept by
 the provider ranks a province before a carrier, the carrier's line in that province gets the answer of the province.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping
 from functools import cache, lru_cache
 

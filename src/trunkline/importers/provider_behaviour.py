@@ -3,8 +3,6 @@
 It is added after the objects have their names, which contain a hash of their other fields.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from trunkline.importers.answers import Body, Check

@@ -3,8 +3,6 @@
 What a node would refuse is left out and listed, so that one name never stops the others.
 """
 
-from __future__ import annotations
-
 import re
 import sys
 import textwrap

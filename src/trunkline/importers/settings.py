@@ -4,8 +4,6 @@ A reader that ignored unknown settings could silently lose failover. So readers 
 everything that they did not ask for is listed afterwards, including settings that are new at the provider.
 """
 
-from __future__ import annotations
-
 import re
 import reprlib
 from collections.abc import Collection, Iterator, Mapping

@@ -4,8 +4,6 @@ A name whose answers depend on the line, on weights or on health becomes an acce
 record of its zone.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, field

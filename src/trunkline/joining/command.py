@@ -1,7 +1,5 @@
 """The command `trunkline join`."""
 
-from __future__ import annotations
-
 import os
 import sys
 from collections.abc import Mapping, Sequence

@@ -1,7 +1,5 @@
 """Tests the connections between a machine that joins and all nodes, before its invitation is used up."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import ExitStack
 from dataclasses import dataclass, replace

@@ -3,8 +3,6 @@
 save a new token as pending ──► the nodes accept it ──► set an empty store aside ──► save the options ──► use the token
 """
 
-from __future__ import annotations
-
 import fcntl
 import os
 import sqlite3

@@ -1,7 +1,5 @@
 """The steps of a join. Everything that can refuse it comes before the invitation is used up."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Mapping, Sequence
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """The requests of a machine that joins. A secret is sent only to a node that the invitation's authority vouches for."""
 
-from __future__ import annotations
-
 import hashlib
 import socket
 import ssl

@@ -1,7 +1,5 @@
 """Restores a backup as one of its nodes, and says which steps remain."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Which node of a backup a new machine becomes. All nodes have the same configuration, so it can be any of them."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import dataclass

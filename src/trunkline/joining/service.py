@@ -1,7 +1,5 @@
 """The systemd services of the packages, which `trunkline join` starts."""
 
-from __future__ import annotations
-
 import re
 import shlex
 import subprocess

@@ -6,8 +6,6 @@ lines/7/              table · made.json · NAME.layer …     written before it
 lines/incoming/…/     files of running jobs, one folder each
 """
 
-from __future__ import annotations
-
 import os
 import shutil
 from contextlib import suppress

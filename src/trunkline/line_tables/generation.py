@@ -3,8 +3,6 @@
 Other nodes receive the files of a generation as one archive.
 """
 
-from __future__ import annotations
-
 import io
 import mmap
 import os

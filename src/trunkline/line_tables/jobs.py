@@ -1,7 +1,5 @@
 """Jobs on the line table: their requests, their progress and their results."""
 
-from __future__ import annotations
-
 import os
 import re
 import time

@@ -1,7 +1,5 @@
 """Where new data for the built-in layers is published, for `trunkline lines update` and for the package's own table."""
 
-from __future__ import annotations
-
 from datetime import date, timedelta
 
 _CITIES = "https://download.db-ip.com/free/dbip-city-lite-{:%Y-%m}.mmdb.gz"  # CC BY 4.0

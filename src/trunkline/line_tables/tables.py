@@ -5,8 +5,6 @@ of trunkline, and above it the files that operators imported. Each table has a n
 the files of another table.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 import sys

@@ -9,8 +9,6 @@ Imported files may come from anywhere, so they are read in a separate process: a
 this process and not the node. The process also ends when its standard input is closed, so it does not outlive the node.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import resource

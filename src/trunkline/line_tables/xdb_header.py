@@ -4,8 +4,6 @@ It is little endian: u16 version, u16 policy, u32 build time, u32 offset of the 
 entry, u16 address family (4 or 6), … A file of version 2 is always IPv4.
 """
 
-from __future__ import annotations
-
 import struct
 from typing import NamedTuple
 

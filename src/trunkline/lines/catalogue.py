@@ -12,8 +12,6 @@
 provinces, countries and states.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from csv import DictReader
 from dataclasses import dataclass

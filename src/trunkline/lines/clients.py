@@ -1,7 +1,5 @@
 """Finds the address of a typical client for a line."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 
 from trunkline.lines.catalogue import canonical

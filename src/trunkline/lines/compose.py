@@ -13,8 +13,6 @@ facts, the highest layer that has a value decides. The layers are, from the high
 Custom lines take precedence over all layers. They are added when the table is used (`LineTable.with_custom_lines`).
 """
 
-from __future__ import annotations
-
 from array import array
 from bisect import bisect_left
 from collections.abc import Callable, Sequence

@@ -1,7 +1,5 @@
 """Prepares the countries of a geolocation database for the layer `country`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from functools import cache
 

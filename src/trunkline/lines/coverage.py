@@ -1,7 +1,5 @@
 """Counts the addresses of each line, and the addresses that match no line except `default`."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Container, Mapping, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Adds the custom lines of a configuration to a line table, by network or by AS number."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import replace
 from itertools import compress

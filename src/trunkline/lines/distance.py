@@ -3,8 +3,6 @@
 All nodes must compute the same distances, also those of different builds. A change of these rules moves users.
 """
 
-from __future__ import annotations
-
 from functools import cache
 from itertools import pairwise
 from math import acos, cos, radians, sin

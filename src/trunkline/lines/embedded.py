@@ -3,8 +3,6 @@
 This module also reads the curated lists: the owners of autonomous systems, and the address blocks of carriers.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Compares a file of IP address data with the layers in use, address by address."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from ipaddress import summarize_address_range

@@ -3,8 +3,6 @@
 If carriers or regions would lose many addresses, the table is refused unless the operator passes `--force`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from functools import cache
 

@@ -1,7 +1,5 @@
 """Resolvers whose carrier is publicly known, for testing line tables."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from csv import DictReader
 from csv import Error as CsvError

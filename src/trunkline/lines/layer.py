@@ -1,7 +1,5 @@
 """Layers. A layer has what one data source says about all IP addresses: their carrier, province and other "facts"."""
 
-from __future__ import annotations
-
 from array import array
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import asdict, dataclass, field, fields, replace

@@ -5,8 +5,6 @@ A CDN places a subnet with its own database, so the subnet must be one that ever
 `make measure BENCH=cdn-lines` checks that.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import cache
 

@@ -1,7 +1,5 @@
 """Converts addresses and networks from text to integers, and back."""
 
-from __future__ import annotations
-
 from ipaddress import IPv4Address, IPv6Address
 
 from trunkline.documents.values.ip_text import IPAddress as IPAddress

@@ -3,8 +3,6 @@
 The argument `sizes` has the size of each line, in IPv4 addresses or in IPv6 /48 networks.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping
 from functools import cache

@@ -4,8 +4,6 @@ Where such a database does not know the location of a network, it gives the city
 cities say nothing about the province, so their networks are skipped.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections.abc import Iterable, Iterator
 from itertools import chain, pairwise

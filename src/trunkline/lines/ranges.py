@@ -3,8 +3,6 @@
 Each range has a "class": a number that stands for its lines in a line table, or for its facts in a layer.
 """
 
-from __future__ import annotations
-
 from array import array
 from bisect import bisect_left, bisect_right, insort
 from collections.abc import Iterable, Iterator, Sequence

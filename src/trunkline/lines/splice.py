@@ -4,8 +4,6 @@ Custom lines take precedence over built-in lines. Among custom lines, the longes
 prefixes are ordered by the code of their line.
 """
 
-from __future__ import annotations
-
 from array import array
 from collections.abc import Iterable, Mapping, Sequence
 

@@ -1,7 +1,5 @@
 """Divides large countries into their states. In the facts of a network, a state is a province such as "US-TX"."""
 
-from __future__ import annotations
-
 from array import array
 from collections import Counter
 from collections.abc import Collection, Container, Iterable, Iterator, Mapping

@@ -1,7 +1,5 @@
 """The line table: finds the lines (carrier, region, cloud …) of a client address."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property

@@ -1,7 +1,5 @@
 """The differences between two line tables: which addresses change lines."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Container, Mapping, Sequence
 from dataclasses import dataclass, field

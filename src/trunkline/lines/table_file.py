@@ -14,8 +14,6 @@ that compresses best. Layers are compressed with xz. The table uses zlib, becaus
 would make it smaller, but three times as slow to read.
 """
 
-from __future__ import annotations
-
 import json
 import lzma
 import re

@@ -1,7 +1,5 @@
 """Warns of built-in lines for which the line table has few or no addresses."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 
 from trunkline.documents.access_domain import AccessDomain, OncePerSettings, SteeringSettings

@@ -1,7 +1,5 @@
 """Divides the US into its 13 western states and the rest. In the facts of a network, these parts are provinces."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from trunkline.lines.layer import Facts, Row, merge_adjacent

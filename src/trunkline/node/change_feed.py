@@ -1,7 +1,5 @@
 """Counts changes, remembers which documents they affected, and wakes the tasks that wait for a change."""
 
-from __future__ import annotations
-
 import asyncio
 from collections import deque
 from collections.abc import Callable, Set

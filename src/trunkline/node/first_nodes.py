@@ -1,7 +1,5 @@
 """What a staged rollout needs to know about the nodes that apply new documents first."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Protocol

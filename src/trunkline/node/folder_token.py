@@ -1,7 +1,5 @@
 """The token in the state folder, which always opens the node that runs with that folder."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 

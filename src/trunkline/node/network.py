@@ -1,7 +1,5 @@
 """Where a node listens, and how it reaches other machines."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from trunkline.runtime.destinations import Destinations

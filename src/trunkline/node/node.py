@@ -17,8 +17,6 @@ After a start, a new snapshot is published when every monitored address has been
 answers from the last snapshot, provided that it was saved to disk together with the state of the health checks.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 from functools import partial

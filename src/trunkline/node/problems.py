@@ -1,7 +1,5 @@
 """The current problems of this node, for its status, `/readyz`, alerts and the list of all problems."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass, field, replace

@@ -1,7 +1,5 @@
 """The query log: writes one line for each sampled query. `settings.dns.query_log` sets how many are sampled."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable, Sequence
 from datetime import UTC, datetime

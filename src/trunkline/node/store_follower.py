@@ -1,7 +1,5 @@
 """What a node does when its store opens, has new documents, or is about to close."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Sequence
 

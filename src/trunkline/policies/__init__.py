@@ -1,7 +1,5 @@
 """All policies. A module of this package defines a policy by setting POLICY, so a new policy only needs a new file."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from difflib import get_close_matches
 from functools import cache

@@ -3,8 +3,6 @@
 The order of the members is stored for each line: see `steering.ranking`.
 """
 
-from __future__ import annotations
-
 from trunkline.policies.policy import Draw, Members, Picked, Policy, PolicyInput, available, unavailable
 from trunkline.reasons.reason import Reason
 

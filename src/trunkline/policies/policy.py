@@ -4,8 +4,6 @@ A policy chooses among the pools of an access domain, or among the addresses of 
 named tuples, which are faster to create than dataclasses: one change may make a node run policies 100,000 times.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
 from enum import IntEnum

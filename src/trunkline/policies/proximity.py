@@ -3,8 +3,6 @@
 The order of the sites is computed for each line: see `steering.site_orders`.
 """
 
-from __future__ import annotations
-
 from trunkline.policies.policy import Draw, Member, Members, Picked, Policy, PolicyInput, unavailable
 from trunkline.reasons.reason import Reason
 

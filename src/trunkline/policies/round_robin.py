@@ -1,7 +1,5 @@
 """Answers with all available members, and rotates their order from answer to answer."""
 
-from __future__ import annotations
-
 from trunkline.policies.policy import Draw, Members, Picked, Policy, PolicyInput, available, selected, unavailable
 from trunkline.reasons.reason import Reason
 

@@ -1,7 +1,5 @@
 """The rules that decide an answer in place of a policy. docs/reference/steering-rules.md describes them."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from enum import StrEnum
 

@@ -3,8 +3,6 @@
 Unless `sequence_mode` is `preemptive`, the active member (the one that was chosen last) stays while it is available.
 """
 
-from __future__ import annotations
-
 from trunkline.policies.policy import Draw, Members, Picked, Policy, PolicyInput, available, selected, unavailable
 from trunkline.reasons.reason import Reason
 

@@ -1,7 +1,5 @@
 """Chooses the first available member on the client's most specific line. If there is none, fallback rules apply."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import lru_cache
 

@@ -1,8 +1,6 @@
 """Answers each query with one available member, drawn in proportion to its weight: at random, or by the client's
 network if the list is sticky."""
 
-from __future__ import annotations
-
 from trunkline.policies.policy import Draw, Members, Picked, Policy, PolicyInput, available, unavailable
 from trunkline.reasons.reason import Reason
 

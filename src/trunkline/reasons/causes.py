@@ -1,7 +1,5 @@
 """Finds what failed in a reason, so that changes with the same cause can be shown together."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 

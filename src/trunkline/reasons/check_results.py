@@ -3,8 +3,6 @@
 Every code in `texts/checks.py` has one kind. A result that only another release knows arrives as text, and has none.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from enum import Enum, auto
 

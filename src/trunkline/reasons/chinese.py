@@ -1,7 +1,5 @@
 """Writes reasons in Chinese, including the parameters that are English words, such as a kind or a state."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from typing import Any
 

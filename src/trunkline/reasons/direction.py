@@ -3,8 +3,6 @@
 If a user's reason or remark contained such a mark, it could also reverse the text that trunkline prints after it.
 """
 
-from __future__ import annotations
-
 import re
 
 DIRECTION_MARKS = "\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069"

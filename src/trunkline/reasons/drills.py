@@ -1,7 +1,5 @@
 """A failover drill is an override whose reason says so. Alerts recognise it by that reason."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from trunkline.reasons.causes import causes_in

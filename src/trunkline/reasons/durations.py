@@ -1,7 +1,5 @@
 """Durations in words."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from trunkline.reasons.reason import Reason

@@ -1,7 +1,5 @@
 """How often a flapping server has changed its status. `alerts.gate` decides which servers are flapping."""
 
-from __future__ import annotations
-
 import math
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """What an answer means for the users on its line, according to its rule and the steps of its reason."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import pairwise
 

@@ -3,8 +3,6 @@
 A reason becomes a sentence only for display. Each language has a template for each code.
 """
 
-from __future__ import annotations
-
 import math
 import re
 from collections import Counter

@@ -1,7 +1,5 @@
 """Quotes text from users, so that it is safe in a command that an operator pastes into Bash, Zsh or Fish."""
 
-from __future__ import annotations
-
 import re
 
 _PLAIN = re.compile(r"[\w@+:,./-][\w@%+=:,./-]*")

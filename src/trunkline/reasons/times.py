@@ -1,7 +1,5 @@
 """Converts times to dates that can be shown, also at the ends of the calendar."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime, tzinfo
 
 FIRST_SECOND = -62_135_596_800

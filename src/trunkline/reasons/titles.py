@@ -1,7 +1,5 @@
 """Gives an address the name of its machine wherever people read it. Programs and files keep its stored name."""
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
 from collections.abc import Mapping
 from dataclasses import dataclass, field

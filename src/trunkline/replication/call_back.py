@@ -4,8 +4,6 @@ The machine listens at its future port, and sends a greeting on each connection.
 has reached that machine, and not a proxy or another node behind the same address.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Sequence
 from contextlib import closing

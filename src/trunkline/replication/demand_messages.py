@@ -4,8 +4,6 @@ A node says what it has, and gets only what is newer, including the counts of th
 of times, so the clocks of the nodes need not agree.
 """
 
-from __future__ import annotations
-
 import asyncio
 import math
 import operator

@@ -5,8 +5,6 @@ differ, it gets the whole object instead. The functions take some milliseconds f
 thread.
 """
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Container, Iterable, Mapping
 from dataclasses import replace

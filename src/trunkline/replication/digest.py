@@ -1,7 +1,5 @@
 """Digests to compare two nodes: of all answers that depend on the client, and of the configuration."""
 
-from __future__ import annotations
-
 import hashlib
 
 from trunkline.documents.config import Config

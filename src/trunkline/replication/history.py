@@ -1,7 +1,5 @@
 """What a primary does for its replicas: it sends them its documents and past writes, and executes their writes."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Iterable, Sequence
 from dataclasses import replace

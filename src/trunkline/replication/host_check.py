@@ -1,7 +1,5 @@
 """The part of a first node's check that holds a rollout back while a new host has no IP address."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Iterable
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Keeps the local store as a copy of a source: tracks its last write, and adds the next writes."""
 
-from __future__ import annotations
-
 import asyncio
 from collections import deque
 from collections.abc import Awaitable, Callable, Sequence

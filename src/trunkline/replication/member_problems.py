@@ -1,7 +1,5 @@
 """The problems that nodes tell each other in their status."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

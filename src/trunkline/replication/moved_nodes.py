@@ -4,8 +4,6 @@ A node that has moved still sends its status to the others. That request has its
 its new address.
 """
 
-from __future__ import annotations
-
 import asyncio
 import socket
 from collections.abc import Awaitable, Callable

@@ -1,8 +1,6 @@
 """Forwards NOTIFY messages to the one node that transfers secondary zones for the cluster. The messages travel in the
 status that each node sends."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Callable

@@ -4,8 +4,6 @@ An agent's invalid message is refused, which harms only that agent. A node relay
 so only the invalid entry is left out.
 """
 
-from __future__ import annotations
-
 from typing import Annotated, Any
 
 from pydantic import ValidationError, ValidatorFunctionWrapHandler, WrapValidator

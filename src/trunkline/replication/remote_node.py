@@ -1,7 +1,5 @@
 """Calls the API of another node: the primary, a replica, or an equal node."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress

@@ -1,8 +1,6 @@
 """The loops of a primary or a replica. The node exchanges reports with the other nodes. It also sends them the last
 promotion, so that a primary that was replaced while it was away learns of that."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable, Collection
 from contextlib import suppress

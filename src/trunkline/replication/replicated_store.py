@@ -7,8 +7,6 @@ makes all writes ◄── promotions, see roles.py ──► follows the source
                                                  forgotten the next write, or if the nodes answer differently
 """
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import AsyncIterator, Awaitable, Callable, Sequence

@@ -6,8 +6,6 @@ Each node passes on what is new to it, wherever that came from. So a report that
 have a path to it. Two nodes need only one direction in which a connection can be made.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Collection, Iterator
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """Health check reports that have to be sent to another node."""
 
-from __future__ import annotations
-
 import time
 from collections import defaultdict
 from collections.abc import Collection, Mapping

@@ -1,7 +1,5 @@
 """Brings revocations to the nodes that do not get them from the store, and finds the nodes that still lack one."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Collection, Iterable, Iterator, Sequence

@@ -1,7 +1,5 @@
 """Which of several nodes makes the writes, and how another node takes over."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import AsyncIterator, Callable, Mapping

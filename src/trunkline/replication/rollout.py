@@ -1,8 +1,6 @@
 """Staged rollout: the *first nodes* (`settings.rollout.first`) apply new documents and check their own answers. The
 other nodes wait for that check."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping, Sequence
 
 from trunkline.control.diagnostics.probe import query_self

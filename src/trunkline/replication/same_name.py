@@ -1,8 +1,6 @@
 """Finds nodes that run with the same name, such as a virtual machine and its clone. Also checks whether one node can
 connect to another."""
 
-from __future__ import annotations
-
 import asyncio
 from itertools import combinations
 from typing import NamedTuple

@@ -1,8 +1,6 @@
 """The source that a node copies its documents from and sends its writes to, and the JSON messages between the two. The
 source is the primary, or etcd."""
 
-from __future__ import annotations
-
 import hashlib
 from dataclasses import dataclass
 from typing import Annotated, Protocol

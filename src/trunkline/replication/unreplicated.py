@@ -5,8 +5,6 @@ The histories of two nodes show these writes exactly. But a history is pruned, s
 for another reason, it compares the objects themselves.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 import time

@@ -1,7 +1,5 @@
 """Reads this node's last backup, the end of its certificate and its load, for its status to other nodes."""
 
-from __future__ import annotations
-
 import asyncio
 from contextlib import suppress
 from math import isfinite

@@ -1,7 +1,5 @@
 """Finds connections that are not needed yet, but would be missed when a node fails."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Container, Mapping
 

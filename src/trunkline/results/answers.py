@@ -1,7 +1,5 @@
 """Changed answers, incidents and query counters, as the API returns them."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Literal

@@ -1,7 +1,5 @@
 """Locations and the results of their last checks, as the API returns them."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from enum import StrEnum
 

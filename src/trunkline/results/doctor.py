@@ -1,7 +1,5 @@
 """What `trunkline doctor` finds, as the API returns it."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any

@@ -1,7 +1,5 @@
 """Results of changing documents, as the API returns them."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from enum import StrEnum

@@ -1,7 +1,5 @@
 """The harm of a change, as the API returns it: names that stop working, and important settings that are lost."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from dataclasses import dataclass
 from typing import Literal

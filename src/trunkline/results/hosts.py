@@ -1,7 +1,5 @@
 """The IP addresses of flattened host names, as the API returns them."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from trunkline.reasons.reason import Reason

@@ -3,8 +3,6 @@
 All times are in seconds since the epoch.
 """
 
-from __future__ import annotations
-
 import math
 from dataclasses import dataclass
 from typing import Literal

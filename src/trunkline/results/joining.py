@@ -1,7 +1,5 @@
 """Invitations, and what a machine learns when it joins."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """The line table and the jobs that build it, as the API returns them."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Literal

@@ -1,7 +1,5 @@
 """Entries of the logs, as the API returns them."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 

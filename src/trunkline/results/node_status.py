@@ -3,8 +3,6 @@
 This module is separate from `status`, so that `trunkline status` does not have to import the statuses of objects.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from trunkline.reasons.reason import Reason

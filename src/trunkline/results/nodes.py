@@ -1,7 +1,5 @@
 """The nodes that share documents, as the API returns them."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum

@@ -3,8 +3,6 @@
 A new kind needs a row in KINDS, a label in `console/problem_panel.py`, and a row in docs/reference/problems.md.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Literal

@@ -4,8 +4,6 @@ A new problem needs an entry here, a title in `reasons/texts/faults.py`, and a r
 Its code is part of the API and of the metrics.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from trunkline.reasons.reason import Reason

@@ -1,7 +1,5 @@
 """The ranked list of problems, as the API returns it."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 

@@ -1,7 +1,5 @@
 """Tokens, the certificate authority, DNS cookies and DNSSEC keys, as the API returns them."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from trunkline.documents.role import Role

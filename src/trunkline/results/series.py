@@ -1,7 +1,5 @@
 """Time series, as the API returns them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from enum import StrEnum

@@ -1,7 +1,5 @@
 """The shares in which spill-over divides the clients of a line, as the API returns them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass
 

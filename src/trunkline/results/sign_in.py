@@ -1,7 +1,5 @@
 """The steps of a sign-in, as the API returns them. Times are seconds since the epoch."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from trunkline.documents.role import Role

@@ -1,7 +1,5 @@
 """The type of the status of each kind of document."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

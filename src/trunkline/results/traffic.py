@@ -1,7 +1,5 @@
 """Queries per second by address and pool, as the API returns them."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 
 from trunkline.reasons.reason import Reason

@@ -1,7 +1,5 @@
 """Weak points, as the API returns them: failures that the configuration does not survive well."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from typing import Literal
 

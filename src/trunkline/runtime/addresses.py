@@ -1,7 +1,5 @@
 """The IP addresses of this machine."""
 
-from __future__ import annotations
-
 from ipaddress import IPv4Address, IPv6Address, ip_address
 from pathlib import Path
 

@@ -4,8 +4,6 @@ Each layer knows only some fields of a log line: the API knows the client, and `
 calls `audited`, and the outermost call writes the line.
 """
 
-from __future__ import annotations
-
 import time
 from collections import Counter
 from collections.abc import Callable, Collection, Iterator, Sequence

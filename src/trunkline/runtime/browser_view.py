@@ -1,7 +1,5 @@
 """What a browser would say about the certificate of a connection that was made without verifying it."""
 
-from __future__ import annotations
-
 import ssl
 import time
 import warnings

@@ -1,7 +1,5 @@
 """The names in a certificate, and whether a renewed certificate may replace one with other names."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING

@@ -1,7 +1,5 @@
 """Notices when the time of day is set, so that the times of earlier checks can follow it."""
 
-from __future__ import annotations
-
 import time
 
 MIN_CLOCK_STEP = 0.5

@@ -1,7 +1,5 @@
 """A time limit whose error can say what took too long."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator, Callable
 from contextlib import asynccontextmanager

@@ -7,8 +7,6 @@ default, because they give credentials to any program on the machine.
 This module also recognises URLs that lead to this machine, to which tokens may be sent without encryption.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from dataclasses import dataclass

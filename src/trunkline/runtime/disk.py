@@ -1,7 +1,5 @@
 """Writes files so that they survive a crash, and gives files that root writes to the owner of their folder."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterable
 from functools import partial

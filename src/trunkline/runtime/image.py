@@ -1,7 +1,5 @@
 """What differs in the container image. It has no service, and its ports may be published under other numbers."""
 
-from __future__ import annotations
-
 import os
 from contextlib import suppress
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Limits the body that httpx reads. Its own decoders expand each piece whole, whatever size that gives."""
 
-from __future__ import annotations
-
 import zlib
 
 import httpx

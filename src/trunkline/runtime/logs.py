@@ -1,7 +1,5 @@
 """Sets up logging to standard error, as text or JSON. Also limits how many log lines clients can cause."""
 
-from __future__ import annotations
-
 import logging
 import os
 import re

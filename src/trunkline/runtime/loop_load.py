@@ -1,7 +1,5 @@
 """Measures how busy the event loop is while nothing special happens. Checks, reports and failovers share that loop."""
 
-from __future__ import annotations
-
 import time
 from collections import deque
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """What `trunkline join` saves in a state folder, so that `serve` and `agent` need no options."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from dataclasses import asdict, dataclass, field

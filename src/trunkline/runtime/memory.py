@@ -1,7 +1,5 @@
 """Memory use of long-running processes: settings of the garbage collector and the allocator, and a one-entry cache."""
 
-from __future__ import annotations
-
 import atexit
 import gc
 from collections.abc import Callable, Iterator

@@ -1,7 +1,5 @@
 """Files that never reach the disk, because Python's TLS reads keys only from files."""
 
-from __future__ import annotations
-
 import ctypes
 import os
 from collections.abc import Iterator

@@ -3,8 +3,6 @@
 An observer is told of check results or new answers, but is not needed for them: alerts, incidents, logs, charts.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Awaitable, Callable, Iterator
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """The optional parts of an installation: the web console and alerts."""
 
-from __future__ import annotations
-
 from importlib.util import find_spec
 
 from trunkline.errors import NotInstalled

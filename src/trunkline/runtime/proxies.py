@@ -4,8 +4,6 @@ httpx would read all of them when a client is created, and fail on one that does
 networks in NO_PROXY.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 from ipaddress import ip_address, ip_network
 from typing import TYPE_CHECKING

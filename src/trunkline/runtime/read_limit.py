@@ -5,8 +5,6 @@ program that never stops sending would keep a thread and fill the memory. The li
 them read: at Python's sockets. A library that gets an error there closes its connection.
 """
 
-from __future__ import annotations
-
 import math
 import socket
 import ssl

@@ -1,7 +1,5 @@
 """What child processes may use. At the limits of a container, the kernel kills or pauses the node with them."""
 
-from __future__ import annotations
-
 import os
 import resource
 from collections.abc import Iterator

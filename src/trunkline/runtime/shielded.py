@@ -1,7 +1,5 @@
 """Waits for work that continues if the caller is cancelled."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Awaitable
 

@@ -1,7 +1,5 @@
 """The certificate that a node signs for itself with the installation's authority."""
 
-from __future__ import annotations
-
 import ssl
 import time
 from collections.abc import Callable, Sequence

@@ -1,7 +1,5 @@
 """Restarts a loop after an internal error, so that the error does not stop the other loops of the process."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Awaitable, Callable, Coroutine, Iterator
 from contextlib import contextmanager

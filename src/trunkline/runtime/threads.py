@@ -6,8 +6,6 @@ No thread may get a lower priority. On a busy machine it would wait for a proces
 or a lock of SQLite at that moment, the event loop waits too.
 """
 
-from __future__ import annotations
-
 import asyncio
 import sys
 import threading

@@ -1,7 +1,5 @@
 """An event that can be set after a delay."""
 
-from __future__ import annotations
-
 import asyncio
 from math import inf
 

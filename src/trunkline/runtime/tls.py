@@ -1,7 +1,5 @@
 """The certificate of a server, which is read again when its file changes. Client certificates can be required."""
 
-from __future__ import annotations
-
 import asyncio
 import errno
 import ssl

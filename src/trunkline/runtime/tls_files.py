@@ -3,8 +3,6 @@
 They are not in tls.py, because start options are parsed before the TLS modules are loaded.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Chooses the certificate authorities that outgoing connections trust. Members verify nodes in `authority.py`."""
 
-from __future__ import annotations
-
 import os
 import ssl
 from collections.abc import Callable

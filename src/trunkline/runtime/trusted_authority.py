@@ -1,7 +1,5 @@
 """The authority that a node or an agent trusts, and the file that keeps it for the next start."""
 
-from __future__ import annotations
-
 from functools import cached_property
 from pathlib import Path
 

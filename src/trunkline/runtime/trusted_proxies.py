@@ -1,7 +1,5 @@
 """The peers whose header X-Forwarded-For names the client, for the HTTP servers of the node and the console."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Sequence
 from ipaddress import IPv4Network, IPv6Network

@@ -1,7 +1,5 @@
 """The advised check of a web site, given as the URL of a page."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from string import punctuation
 from typing import Annotated, Any

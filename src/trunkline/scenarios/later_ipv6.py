@@ -1,7 +1,5 @@
 """Adds IPv6 to a name that has IPv4, with the same result as if it had had both from the start."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from trunkline.documents.access_domain import AccessDomain

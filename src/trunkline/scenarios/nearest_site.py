@@ -1,7 +1,5 @@
 """The scenario that sends users to the nearest site, and the names of a site's objects."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterable

@@ -1,7 +1,5 @@
 """What is left to do after a scenario, and the records to add at the present DNS provider."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from trunkline.documents.values.dns_name import with_parents

@@ -1,7 +1,5 @@
 """What operators should know about the objects of a new access domain: the promise, its price, and shared servers."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
 from itertools import islice

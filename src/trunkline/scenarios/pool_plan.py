@@ -1,7 +1,5 @@
 """The pools and servers that a scenario plans, before they get their names and become documents."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any

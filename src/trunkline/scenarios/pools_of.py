@@ -1,7 +1,5 @@
 """Lets further names use the pools of an existing one, and so its checks. They cost the servers next to nothing."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 
 from trunkline.documents.access_domain import AccessDomain

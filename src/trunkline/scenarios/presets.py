@@ -1,7 +1,5 @@
 """All preset scenarios in display order, and the parser for their parameters."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import chain
 from typing import Any, ClassVar, Self

@@ -4,8 +4,6 @@ Every scenario creates an access domain for each record type, and optionally its
 also create a monitor, addresses and pools, unless they share those of another name. `custom` can create a monitor.
 """
 
-from __future__ import annotations
-
 from collections.abc import Container, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Annotated, Any, ClassVar, Self, cast

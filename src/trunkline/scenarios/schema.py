@@ -1,7 +1,5 @@
 """The parameters of a scenario as a JSON schema, from which its route, its command and its form are made."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from trunkline.scenarios.scenario import Scenario

@@ -1,7 +1,5 @@
 """Fits the names that a scenario proposes for its servers, such as mobile-1, to the servers that exist."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import count, filterfalse
 

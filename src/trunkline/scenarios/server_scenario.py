@@ -1,7 +1,5 @@
 """The base class of the scenarios that create a monitor, addresses and pools."""
 
-from __future__ import annotations
-
 from abc import abstractmethod
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Lets a further name take the servers of an existing one. It gets separate pools and addresses, for its checks."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from operator import attrgetter
 

@@ -4,8 +4,6 @@ The provider delegates a small zone, such as gtm.example.com, and www.example.co
 CNAME record for www.gtm.example.com. Delegating example.com itself would take all its other names off the air.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 

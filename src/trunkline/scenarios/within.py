@@ -3,8 +3,6 @@
 The choice is not stored: it only fills in ordinary fields.
 """
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from collections.abc import Mapping

@@ -1,7 +1,5 @@
 """Builds a running node from its parts. Only this module chooses the concrete store, prober and server."""
 
-from __future__ import annotations
-
 import asyncio
 import socket
 from collections.abc import Awaitable, Callable

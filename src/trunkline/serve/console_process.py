@@ -1,7 +1,5 @@
 """Runs the web console as a child process of the node, and restarts it when it exits."""
 
-from __future__ import annotations
-
 import asyncio
 import signal
 import sys

@@ -1,7 +1,5 @@
 """Reads the start option --dnstap."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

@@ -4,8 +4,6 @@ It is uvicorn with two changes. First, the node's process handles signals and st
 connections is limited, because health checks need file descriptors too.
 """
 
-from __future__ import annotations
-
 import asyncio
 import logging
 import resource

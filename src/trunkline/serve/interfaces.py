@@ -3,8 +3,6 @@
 Nothing here needs a privilege.
 """
 
-from __future__ import annotations
-
 import fcntl
 import os
 import socket

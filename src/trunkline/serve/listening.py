@@ -1,8 +1,6 @@
 """Opens the ports of a node, or takes over the sockets of the process that it replaces. This module is loaded first at
 every start, so it has few imports."""
 
-from __future__ import annotations
-
 import json
 import os
 import socket

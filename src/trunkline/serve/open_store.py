@@ -1,7 +1,5 @@
 """Opens the store of a node. On a replica, the store is a copy of the primary's store."""
 
-from __future__ import annotations
-
 import asyncio
 from functools import partial
 from pathlib import Path

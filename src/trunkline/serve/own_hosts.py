@@ -1,7 +1,5 @@
 """The names and addresses at which others reach a node over HTTPS, as far as its options say."""
 
-from __future__ import annotations
-
 from ipaddress import ip_address
 from urllib.parse import urlsplit
 

@@ -1,7 +1,5 @@
 """Runs the process as an unprivileged user once root has opened the ports."""
 
-from __future__ import annotations
-
 import ctypes
 import grp
 import os

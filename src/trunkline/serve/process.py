@@ -1,7 +1,5 @@
 """Starts a node as a process: first its ports, then DNS answers, then everything else."""
 
-from __future__ import annotations
-
 import gc
 import json
 import os

@@ -1,7 +1,5 @@
 """Reads the start options for proxies: --dns-proxy and --dns-proxy-from for DNS, and --trusted-proxy for HTTP."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from ipaddress import IPv4Network, IPv6Network, ip_address, ip_interface
 from typing import NamedTuple

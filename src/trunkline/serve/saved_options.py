@@ -1,7 +1,5 @@
 """The start options that `trunkline join` or `trunkline listen` has saved for a node."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Collection, Mapping
 from typing import Any

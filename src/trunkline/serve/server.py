@@ -3,8 +3,6 @@
 SIGHUP begins a hot upgrade: a new process, perhaps of a newer version, takes over without a lost query.
 """
 
-from __future__ import annotations
-
 import asyncio
 import os
 import signal

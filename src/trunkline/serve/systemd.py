@@ -1,7 +1,5 @@
 """Finds out whether systemd or a terminal started this process, and reports the status to systemd (sd_notify(3))."""
 
-from __future__ import annotations
-
 import os
 import socket
 import time

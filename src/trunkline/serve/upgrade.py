@@ -16,8 +16,6 @@ The queues of AF_XDP have one reader at a time: the new process reads them as so
 engine.
 """
 
-from __future__ import annotations
-
 import asyncio
 import os
 import signal

@@ -1,7 +1,5 @@
 """Writes the node's URL to its state folder, where the command line finds it."""
 
-from __future__ import annotations
-
 import asyncio
 import fcntl
 import os

@@ -3,8 +3,6 @@
 All other queries reach the engine's sockets, so no failure here stops the node.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress

@@ -4,8 +4,6 @@ The publisher sends the result to the engine. A preview calls the same functions
 node's loops, and sends nothing.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping
 from dataclasses import replace
 from itertools import chain

@@ -1,7 +1,5 @@
 """Converts a choice of pools and addresses into the records of an answer, as the engine needs them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from functools import lru_cache
 from ipaddress import IPv6Address

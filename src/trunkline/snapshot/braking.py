@@ -1,7 +1,5 @@
 """The brake's part in a step: what it keeps, and the moves that it counts. `steering.brake` judges single answers."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from typing import NamedTuple

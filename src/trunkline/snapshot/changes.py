@@ -1,7 +1,5 @@
 """Determines which clients get other answers after a change, for the log, `plan` and the console."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterable, Sequence
 from dataclasses import dataclass
 from functools import cache, cached_property, lru_cache

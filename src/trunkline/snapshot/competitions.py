@@ -3,8 +3,6 @@
 Spill-over treats each competition by itself, so a failure costs time only for the names that it can affect.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field

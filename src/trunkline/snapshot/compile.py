@@ -6,8 +6,6 @@ and on the client's lines). The line table sorts all IP addresses into classes w
 those lines of a class that an access domain uses. A plan has the answer for each class.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from functools import cached_property, lru_cache, partial

@@ -1,7 +1,5 @@
 """Compiles the records of all zones, and reuses what an earlier compilation has."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Finds the clients whose queries the engine counts under each line."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import cache, lru_cache
 

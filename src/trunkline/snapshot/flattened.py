@@ -1,7 +1,5 @@
 """Compiles answers with the IP addresses of flattened hosts, and finds the names that new resolutions affect."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 
 from trunkline.documents.access_domain import AccessDomain

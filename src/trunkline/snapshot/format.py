@@ -4,8 +4,6 @@
 always gives the same bytes.
 """
 
-from __future__ import annotations
-
 import io
 import struct
 import sys

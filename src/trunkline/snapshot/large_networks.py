@@ -1,7 +1,5 @@
 """Forecasts the loads of a competition from the addresses that its largest client networks draw."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass

@@ -3,8 +3,6 @@
 Access domains with the same settings share their choices and their history, so each combination is examined once.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """Converts the server-wide settings into the types that the engine needs."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 

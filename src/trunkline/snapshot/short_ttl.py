@@ -3,8 +3,6 @@
 Only the engine gets these entries. They are in no `Snapshot`, so nothing that reads, compares or saves answers reacts.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from functools import cache
 from math import ceil

@@ -6,8 +6,6 @@ uncompressed wire bytes without its length. A TTL is in seconds.
 Types with very many instances are named tuples, which are created and compared several times as fast.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field
 from enum import IntFlag

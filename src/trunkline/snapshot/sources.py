@@ -9,8 +9,6 @@ If the name does not exist, a wildcard takes its place in steps 2 to 4 (RFC 4592
 access domain, such as www.example.com/A. The type CNAME stands for A, or for AAAA if the name has only that.
 """
 
-from __future__ import annotations
-
 from functools import cache
 from types import MappingProxyType
 from typing import NamedTuple

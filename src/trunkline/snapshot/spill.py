@@ -1,7 +1,5 @@
 """Applies spill-over while answers are compiled, to the competitions that a change touches."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Mapping, Sequence, Set
 from dataclasses import dataclass, field, replace
 from typing import NamedTuple

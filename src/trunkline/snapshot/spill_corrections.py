@@ -5,8 +5,6 @@ rises with its share in jumps, at places that nobody knows. An overloaded server
 share, which is lowered until the load fits. It is raised only rarely, because that probably overloads the server again.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from math import fsum, inf, sqrt

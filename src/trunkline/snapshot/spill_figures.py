@@ -1,7 +1,5 @@
 """The loads of a competition: those that its shares are meant to give, and those that are counted or stated."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace

@@ -5,8 +5,6 @@ gives each network another draw under the same shares. Sampled queries show the 
 calculation, and no TTL passes for each.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from dataclasses import replace

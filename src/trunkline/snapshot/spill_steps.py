@@ -4,8 +4,6 @@ A resolver keeps an answer for a TTL, so new shares show their effect only after
 measurement would swing. A failure is not slowed down: it changes the shares at once, with the same demand.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from math import exp, fsum, inf

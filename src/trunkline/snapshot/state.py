@@ -1,7 +1,5 @@
 """The answers of the engine, with everything from which the next answers follow."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 
 from trunkline.documents.config import Config

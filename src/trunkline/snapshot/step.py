@@ -1,7 +1,5 @@
 """What `advance` takes, and what it returns."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from dataclasses import dataclass, field
 from functools import cached_property

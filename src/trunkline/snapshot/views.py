@@ -1,7 +1,5 @@
 """Reduces the client classes of a line table to the lines that an access domain uses."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from itertools import count

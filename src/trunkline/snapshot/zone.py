@@ -1,7 +1,5 @@
 """Converts a zone document into records. Adds a missing SOA record, and the DNSSEC records of the zone's keys."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
 

@@ -7,8 +7,6 @@ are the exception, as they are not in the documents. When they change, the seria
 A list with manual_failback has its active member in the copy, because the former primary must get no clients.
 """
 
-from __future__ import annotations
-
 import struct
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass

@@ -3,8 +3,6 @@
 Three sites tell about 90 regions apart. But they have only six orders, and while all work, only the nearest matters.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterator, KeysView, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property, lru_cache

@@ -3,8 +3,6 @@
 It holds answers, not servers. So all other clients avoid a failing server, also while some are kept on it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import lru_cache

@@ -5,8 +5,6 @@ The policy `sequence` answers with the first available member, which is called t
 `manual_failback`, the earlier members are not even in the list.
 """
 
-from __future__ import annotations
-
 from collections.abc import Container, Hashable, Iterable, Mapping, Sequence
 from functools import lru_cache
 from operator import attrgetter

@@ -1,7 +1,5 @@
 """The pools and addresses that were chosen for a class of clients, with the explanation."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 from dataclasses import field
 from typing import NamedTuple

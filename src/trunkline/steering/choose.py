@@ -9,8 +9,6 @@ to the default line (everybody). `CandidateList.best` finds the line that decide
 With health by line, clients on different lines choose from different available members.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import replace
 from functools import lru_cache

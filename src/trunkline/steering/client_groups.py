@@ -8,8 +8,6 @@ The groups follow from the configuration alone, so they stay the same in a failu
 - Queries are counted by the lines that decide, so that a forecast knows how many would move.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Sequence
 from dataclasses import dataclass
 from functools import cached_property

@@ -4,8 +4,6 @@ After an import, each name has its own pools, although many have the same server
 equal contents always choose the same addresses, so what follows from a choice is computed for only one of them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Sequence
 from operator import attrgetter
 from typing import NamedTuple

@@ -3,8 +3,6 @@
 Nodes store only where a page fails. What follows from that is decided here, so previews agree with the answers.
 """
 
-from __future__ import annotations
-
 from collections.abc import Container, Hashable, Iterator, Mapping, Sequence, Set
 from dataclasses import replace
 from typing import NamedTuple

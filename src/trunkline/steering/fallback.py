@@ -1,7 +1,5 @@
 """What an access domain answers with when none of its pools is available: see `AccessDomain.all_down`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 

@@ -4,8 +4,6 @@ This comes after the choice of pools and addresses, and does not change it. So t
 previews deal with host names, and are not disturbed by a CDN that changes its IP addresses every minute.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 

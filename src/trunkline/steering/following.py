@@ -1,7 +1,5 @@
 """Keeps each active member on its machine when a write renames, reorders or replaces lists and their members."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Collection, Hashable, Iterable, Iterator
 from functools import cached_property

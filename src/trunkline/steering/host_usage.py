@@ -1,7 +1,5 @@
 """Finds the hosts that have to be resolved, and the lines that each is needed for."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Mapping
 from dataclasses import dataclass, field

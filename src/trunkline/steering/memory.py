@@ -5,8 +5,6 @@ it should stay active when an earlier member recovers. The lists for A and AAAA 
 are the same servers, and if they have one owner: nothing that a team writes may move the users of another.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Hashable, Iterable, Iterator, Mapping, Sequence
 from functools import cache
 from itertools import pairwise

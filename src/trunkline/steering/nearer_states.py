@@ -1,7 +1,5 @@
 """Finds the users who would get a nearer site if the line table knew their states."""
 
-from __future__ import annotations
-
 from collections.abc import Container, Mapping
 from typing import NamedTuple
 

@@ -5,8 +5,6 @@ overtakes another only for a clear and lasting gain, so a quiet network causes n
 not reach a member, that member moves to the end of the line's order at once.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cache

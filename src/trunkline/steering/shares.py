@@ -3,8 +3,6 @@
 A query counts for the address that comes first in its answer, because most clients connect to that one.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Sequence
 from typing import NamedTuple

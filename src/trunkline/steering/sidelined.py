@@ -4,8 +4,6 @@ A server is sidelined while it is unsteady, or waits for its `recovery_count` or
 earlier checks, and it helps users only while their replacement is better.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from math import isclose
 

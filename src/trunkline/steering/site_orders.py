@@ -3,8 +3,6 @@
 The orders follow from the sites alone. So nothing is stored, and all names with the same sites share them.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """Warns if the policy `proximity` cannot use the sites of an access domain as its operator expects."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from functools import cache, lru_cache, partial
 from itertools import product

@@ -12,8 +12,6 @@
 Step 2 is the "probabilistic serial" rule, and step 3 extends its result to a maximum flow.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict, deque
 from collections.abc import Callable, Collection, Iterable, Mapping
 from functools import cached_property

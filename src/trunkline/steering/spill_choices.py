@@ -1,7 +1,5 @@
 """Changes the choices of access domains so that no address gets more queries than its capacity."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence, Set
 from dataclasses import replace

@@ -4,8 +4,6 @@ A full address is treated like a failed address: its clients go where they would
 defined for every policy.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cached_property
 from itertools import takewhile, zip_longest

@@ -5,8 +5,6 @@ their keys, and repeats the draw for explanations. Python and Rust both use only
 must agree in every bit.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from functools import cache, lru_cache
 from hashlib import blake2b

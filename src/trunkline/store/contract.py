@@ -6,8 +6,6 @@ revision of a document is the revision of the write that last changed it. Log en
 tests/store/test_contract.py checks these rules for every store.
 """
 
-from __future__ import annotations
-
 import hashlib
 import re
 from collections.abc import AsyncIterator, Awaitable, Callable, Mapping, Sequence

@@ -1,7 +1,5 @@
 """Converts between documents and their JSON in a store."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from functools import lru_cache
 from types import MappingProxyType

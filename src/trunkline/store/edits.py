@@ -1,7 +1,5 @@
 """Works out what a write changes, and checks its conditions."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """JSON objects that are kept as text. Most are never parsed, which saves the memory and time of dictionaries."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Mapping
 from typing import Any

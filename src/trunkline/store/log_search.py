@@ -1,7 +1,5 @@
 """The conditions for searching and pruning logs, and the text of an entry that a search looks at."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any, NamedTuple
 

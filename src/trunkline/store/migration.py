@@ -13,8 +13,6 @@ columns for some data, and uses these workarounds instead:
 The store is converted in one transaction, so a kill or a full disk leaves it in its old format.
 """
 
-from __future__ import annotations
-
 import math
 import shutil
 import sqlite3

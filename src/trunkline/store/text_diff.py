@@ -4,8 +4,6 @@ The history stores a small change of all but the shortest objects as such a diff
 undoing the differences on a later version.
 """
 
-from __future__ import annotations
-
 import json
 from bisect import bisect_left
 from collections.abc import Iterable, Iterator, Sequence

@@ -3,8 +3,6 @@
 A zone may have 200,000 record sets. With parts, a change of one record is found and stored without handling the rest.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import pairwise
 from typing import NamedTuple, TypeGuard

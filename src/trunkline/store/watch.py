@@ -3,8 +3,6 @@
 The store keeps no state for a watch, so a cancelled watch needs no cleanup, and a slow watch costs no memory.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
 

@@ -3,8 +3,6 @@
 The text of a large zone is cached in chunks. After a change of some records, only their chunks are encoded or parsed.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """The output of each command for people."""
 
-from __future__ import annotations
-
 import json
 import re
 from pathlib import Path

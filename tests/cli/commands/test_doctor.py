@@ -1,7 +1,5 @@
 """`trunkline doctor` with a real node, and a parent on loopback."""
 
-from __future__ import annotations
-
 import json
 import shlex
 import socket

@@ -1,7 +1,5 @@
 """The command drill with a real node."""
 
-from __future__ import annotations
-
 import json
 import signal
 import threading

@@ -1,7 +1,5 @@
 """When a failover drill may start, and when it must end."""
 
-from __future__ import annotations
-
 import dataclasses
 
 import pytest

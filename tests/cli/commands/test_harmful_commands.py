@@ -1,7 +1,5 @@
 """Commands that take names off the air: on a real terminal they ask, in scripts they need a confirmation."""
 
-from __future__ import annotations
-
 import json
 import os
 import pty

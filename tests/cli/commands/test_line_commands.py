@@ -1,7 +1,5 @@
 """Commands that show the line table."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

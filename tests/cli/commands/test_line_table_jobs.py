@@ -1,7 +1,5 @@
 """Commands that change the line table: import, update, remove, rollback."""
 
-from __future__ import annotations
-
 import gzip
 import json
 import threading

@@ -1,7 +1,5 @@
 """The command `lines fetch-provinces`, with files from a local web server."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Iterator
 from functools import partial

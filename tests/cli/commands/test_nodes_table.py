@@ -1,7 +1,5 @@
 """`trunkline nodes list` says in words whether the nodes give the same answers."""
 
-from __future__ import annotations
-
 from types import SimpleNamespace
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The output of commands for operation: simulate, drain, brake, rollback, log, references."""
 
-from __future__ import annotations
-
 import re
 import time
 from pathlib import Path

@@ -1,7 +1,5 @@
 """`trunkline scenario`: listed, explained, written as YAML or set up, with options made from the parameters."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

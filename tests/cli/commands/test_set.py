@@ -1,7 +1,5 @@
 """`trunkline set`, and the settings whose loss is harm."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """The command show: a document by its name alone, and again after each change."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

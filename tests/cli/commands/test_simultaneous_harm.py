@@ -1,7 +1,5 @@
 """--refuse-harm holds against a second writer, who is between the preview of a command and its write."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any

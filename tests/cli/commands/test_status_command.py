@@ -1,7 +1,5 @@
 """The command status: the worst problem first, and an exit code for scripts."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import replace
 

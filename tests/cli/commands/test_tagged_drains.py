@@ -1,7 +1,5 @@
 """A drain with a tag stands beside the other reasons for which a server is out, and ends only itself."""
 
-from __future__ import annotations
-
 import time
 
 import pytest

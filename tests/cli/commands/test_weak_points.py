@@ -1,7 +1,5 @@
 """`simulate --each` with a real node."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 

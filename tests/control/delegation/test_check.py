@@ -1,7 +1,5 @@
 """The check of a zone's delegation, with a name server on loopback."""
 
-from __future__ import annotations
-
 import asyncio
 
 import pytest

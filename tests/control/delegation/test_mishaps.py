@@ -1,7 +1,5 @@
 """Servers that misbehave during the check of a delegation cause no critical alarm, and do not stop the check."""
 
-from __future__ import annotations
-
 import asyncio
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The steps and waits of a move, for what the servers answer."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from dataclasses import replace
 from typing import Any

@@ -1,7 +1,5 @@
 """What the DS records at a zone's parent mean to resolvers that validate."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """The question for a DS record at a distant parent with 13 servers, such as com. The clock is simulated."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Container
 

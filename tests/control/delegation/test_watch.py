@@ -1,7 +1,5 @@
 """The watch of a delegation, with Knot DNS as the parent, a node as the name server, a webhook, and a set clock."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import AsyncIterator, Iterator
 from contextlib import asynccontextmanager

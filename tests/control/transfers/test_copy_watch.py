@@ -1,7 +1,5 @@
 """A secondary server that keeps an old copy of a zone is reported, with what to do."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator, Callable
 from contextlib import asynccontextmanager

@@ -1,7 +1,5 @@
 """Secondary servers get NOTIFY after each change of the serial, until they respond."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager

@@ -1,7 +1,5 @@
 """A transfer of changes gives the same records as one of the whole zone."""
 
-from __future__ import annotations
-
 import dns.name
 import dns.rdata
 from dns.transaction import Transaction

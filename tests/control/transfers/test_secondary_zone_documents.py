@@ -1,7 +1,5 @@
 """The fields of secondary zones: valid values, errors, and secrets."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """A zone follows Knot DNS as its primary server: transfers, changes, failures, and what documents may change."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager

@@ -1,7 +1,5 @@
 """NOTIFY, SOA queries and transfers leave from the addresses that other name servers know, or else from any other."""
 
-from __future__ import annotations
-
 import asyncio
 import errno
 import socket

@@ -1,7 +1,5 @@
 """A zone that is large, has an internal error, or has a server that does not respond, delays no other zone."""
 
-from __future__ import annotations
-
 import asyncio
 import threading
 from pathlib import Path

@@ -1,8 +1,6 @@
 """Runs the test bed with one seed, or with one after the other until the time is over. Exit code 1 if a guarantee was
 broken."""
 
-from __future__ import annotations
-
 import argparse
 import json
 import os

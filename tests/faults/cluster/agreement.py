@@ -1,7 +1,5 @@
 """Whether all nodes are alike: by their own account, and by their documents."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from tests.faults.cluster.site import Site

@@ -1,7 +1,5 @@
 """One run: sites with all that fails, clients of all nodes, and what they found."""
 
-from __future__ import annotations
-
 import threading
 from collections import Counter
 from collections.abc import Callable, Mapping, Sequence

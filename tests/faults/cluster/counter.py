@@ -3,8 +3,6 @@
 Each client reads it at its node, and writes the next one on the condition that nobody else did meanwhile.
 """
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Mapping, Sequence
 from ipaddress import IPv4Address

@@ -1,7 +1,5 @@
 """A member of etcd as a process, in the namespace of its site."""
 
-from __future__ import annotations
-
 import json
 import os
 import shutil

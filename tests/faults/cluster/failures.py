@@ -1,7 +1,5 @@
 """How each kind of failure begins and ends."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Callable, Mapping, Sequence
 from time import monotonic, sleep

@@ -1,7 +1,5 @@
 """etcd loses all its data, and clients write before the nodes can have noticed."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor
 from time import monotonic, sleep

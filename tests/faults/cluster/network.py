@@ -4,8 +4,6 @@ cluster 10.78.0.0/24    nodes and members of etcd among themselves; each site is
 access  10.77.0.0/24    clients, servers and the test bed reach all nodes
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping, Sequence
 from pathlib import Path
 

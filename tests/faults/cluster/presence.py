@@ -1,7 +1,5 @@
 """Which nodes run, and which of them reach each other, at any time of a run."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from time import monotonic
 

@@ -1,7 +1,5 @@
 """Watches that no node goes back to older documents: by the revisions that it reports, and by its answers."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Callable, Mapping
 from time import monotonic

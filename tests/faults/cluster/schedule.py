@@ -1,7 +1,5 @@
 """Which failures happen when: drawn from a seed, so that a run can be repeated."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from random import Random

@@ -1,8 +1,6 @@
 """The rule that "no problems" means that users are well: while a node answers with a server that has been dead for
 longer than the documented time, `trunkline status` at that node reports a problem."""
 
-from __future__ import annotations
-
 import threading
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterable, Sequence

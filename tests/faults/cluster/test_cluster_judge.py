@@ -1,7 +1,5 @@
 """Tests what the bed of several nodes judges by: it must find each broken guarantee, and nothing else."""
 
-from __future__ import annotations
-
 import itertools
 import json
 from pathlib import Path

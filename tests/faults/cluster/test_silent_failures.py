@@ -1,7 +1,5 @@
 """The judge of "no problems" finds a node that hides a dead server in its answers, and nothing else."""
 
-from __future__ import annotations
-
 from math import inf
 
 import pytest

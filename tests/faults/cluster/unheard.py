@@ -4,8 +4,6 @@ A report counts for some seconds after it was made. While one of three locations
 two are, the last report of the one that fell silent later can outvote the node's own, or hold the status as it is.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from itertools import permutations

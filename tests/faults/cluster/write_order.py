@@ -1,7 +1,5 @@
 """What the revisions of acknowledged writes must be like, whichever nodes they were sent to."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from tests.faults.testbed.writes import Acknowledged

@@ -1,7 +1,5 @@
 """Runs all checks, in namespaces of their own. Exit code 1 if one failed; then the logs of all nodes are kept."""
 
-from __future__ import annotations
-
 import argparse
 import os
 import shutil

@@ -1,7 +1,5 @@
 """One check for each way in which several nodes could lose something, one after the other."""
 
-from __future__ import annotations
-
 import json
 import shutil
 import threading

@@ -1,7 +1,5 @@
 """A clock for one process, from libfaketime. The monotonic clock continues, as on a real machine."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Mapping
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The documents of each node: some servers, and names whose answers show which of them are in service."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """What a file of this package offers: one fault."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 

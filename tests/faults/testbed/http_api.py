@@ -1,7 +1,5 @@
 """Requests to a node's HTTP API, each over a connection of its own."""
 
-from __future__ import annotations
-
 import http.client
 import itertools
 import json

@@ -1,7 +1,5 @@
 """Compares recorded answers with the recorded state of the servers. Times are seconds of one monotonic clock."""
 
-from __future__ import annotations
-
 import itertools
 from bisect import bisect_left, bisect_right
 from collections import defaultdict

@@ -1,7 +1,5 @@
 """What a fault does to the machine, inside of the namespaces that it runs in."""
 
-from __future__ import annotations
-
 import fcntl
 import os
 import shutil

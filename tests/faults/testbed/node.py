@@ -1,7 +1,5 @@
 """A node as a process on fixed ports, begun as a user begins it."""
 
-from __future__ import annotations
-
 import json
 import os
 import signal

@@ -1,7 +1,5 @@
 """A steady load of DNS queries, and the servers that are in service according to each response."""
 
-from __future__ import annotations
-
 import selectors
 import socket
 import threading

@@ -1,7 +1,5 @@
 """What a node reports of its own problems, everywhere where people and programs look."""
 
-from __future__ import annotations
-
 import itertools
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """HTTP servers that answer, refuse or hang on request, and a record of their state."""
 
-from __future__ import annotations
-
 import asyncio
 import ctypes
 import threading

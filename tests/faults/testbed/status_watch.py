@@ -1,7 +1,5 @@
 """Asks a node for its problems whenever it answers with a server that is dead or cut off."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Callable
 from time import monotonic

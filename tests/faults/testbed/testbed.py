@@ -1,7 +1,5 @@
 """One run: servers, a node, queries and writes, the steps of a fault, and the result."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field

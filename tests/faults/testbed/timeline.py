@@ -1,8 +1,6 @@
 """The sequence of events: from the node's log, the servers, the fault and the comparison. It shows why a fault
 failed."""
 
-from __future__ import annotations
-
 import threading
 from pathlib import Path
 from time import monotonic

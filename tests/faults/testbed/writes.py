@@ -1,7 +1,5 @@
 """A steady load of writes: which were acknowledged, which were rejected with a clear message, and which neither."""
 
-from __future__ import annotations
-
 import threading
 from collections import Counter
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """Addresses, networks and ranges out of text: as the standard library reads them, only faster."""
 
-from __future__ import annotations
-
 from ipaddress import IPv4Network, IPv6Network, ip_network
 
 import pytest

@@ -1,7 +1,5 @@
 """The file formats, their detection, and invalid or hostile files."""
 
-from __future__ import annotations
-
 import gzip
 import random
 import sys

@@ -1,7 +1,5 @@
 """MaxMind DB files of all vendors, compared with lookups of the maxminddb library."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from ipaddress import IPv4Network, ip_network

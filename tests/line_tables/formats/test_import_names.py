@@ -1,7 +1,5 @@
 """Names of lines, regions and network owners in files, and the facts that they stand for."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

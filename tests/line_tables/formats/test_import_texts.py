@@ -1,7 +1,5 @@
 """The text formats: lists of networks, iptoasn's tables, ip-location-db's CSV."""
 
-from __future__ import annotations
-
 import gzip
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """ip2region's files: both families, all layouts of their texts."""
 
-from __future__ import annotations
-
 import struct
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Real files, read as operators import them; downloaded once, and skipped without the package registry."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 from itertools import islice, pairwise

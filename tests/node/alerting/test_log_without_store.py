@@ -1,7 +1,5 @@
 """Alerts need no store: they are sent once and immediately, and logged when the store accepts writes."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import AsyncIterator, Sequence

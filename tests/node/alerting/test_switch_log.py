@@ -1,7 +1,5 @@
 """One line in the log for each address that became available or unavailable, and a summary when there are too many."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.support import given

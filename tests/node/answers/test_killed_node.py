@@ -1,7 +1,5 @@
 """After a node was killed, the health state that it recorded is used at the next start."""
 
-from __future__ import annotations
-
 import shutil
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """A plan shows what applying it does, and a simulation shows what the real failure does."""
 
-from __future__ import annotations
-
 import time
 from collections import Counter
 from itertools import combinations

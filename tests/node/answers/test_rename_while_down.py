@@ -1,7 +1,5 @@
 """Renaming on a running node: an address that was down stays down, in the plan and in the answers."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """The snapshot file: after an interrupted write it loads as the last complete snapshot."""
 
-from __future__ import annotations
-
 import errno
 import os
 from pathlib import Path

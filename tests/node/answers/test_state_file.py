@@ -1,7 +1,5 @@
 """How soon the node's state is saved to disk."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Iterable

@@ -1,7 +1,5 @@
 """The last uses of tokens survive a restart."""
 
-from __future__ import annotations
-
 import pytest
 
 from trunkline.node.answers import saved_state

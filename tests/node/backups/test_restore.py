@@ -1,7 +1,5 @@
 """A restore is complete or does not happen, keeps what it replaces, and says what a backup lacks."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import sqlite3

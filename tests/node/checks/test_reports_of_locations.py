@@ -1,7 +1,5 @@
 """A node with several check locations: whose reports count, and which status it has after a restart."""
 
-from __future__ import annotations
-
 import time
 from pathlib import Path
 from typing import Any

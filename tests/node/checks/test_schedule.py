@@ -1,7 +1,5 @@
 """When checks start: each task on its own schedule, spread over time, and missed checks are not repeated."""
 
-from __future__ import annotations
-
 from hypothesis import given
 from hypothesis import strategies as st
 

@@ -1,7 +1,5 @@
 """The status of a drain names the other ways in which users may still get the server."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

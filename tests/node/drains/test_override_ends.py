@@ -1,7 +1,5 @@
 """An override lasts as long as an operator wanted, whatever the clocks of the nodes say."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from typing import Any
 

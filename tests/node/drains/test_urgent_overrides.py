@@ -1,7 +1,5 @@
 """An override takes effect at once, whatever keeps the store or other writers busy, and is stored later."""
 
-from __future__ import annotations
-
 import asyncio
 from pathlib import Path
 from typing import Any

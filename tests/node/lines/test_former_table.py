@@ -1,7 +1,5 @@
 """A node that answers from the built-in line table keeps that table in an upgrade."""
 
-from __future__ import annotations
-
 import json
 import lzma
 from array import array

@@ -1,7 +1,5 @@
 """A running node loads another line table: which answers change, and what happens when it cannot load it."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

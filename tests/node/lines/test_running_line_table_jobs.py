@@ -1,7 +1,5 @@
 """Line table jobs on a running node: one at a time, any file name, and nothing left behind by a failed job."""
 
-from __future__ import annotations
-
 import asyncio
 import threading
 from collections.abc import Iterator

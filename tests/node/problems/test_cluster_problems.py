@@ -1,7 +1,5 @@
 """The list of problems covers all nodes, and has one row for each cause."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 

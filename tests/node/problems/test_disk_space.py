@@ -1,7 +1,5 @@
 """A disk that fills up is a problem before it is full."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from types import SimpleNamespace
 

@@ -1,7 +1,5 @@
 """When the state of dnstap is a problem, and which."""
 
-from __future__ import annotations
-
 import asyncio
 import errno
 

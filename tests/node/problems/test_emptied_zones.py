@@ -1,7 +1,5 @@
 """A transfer or dynamic updates that take most names of a zone off the air are a problem."""
 
-from __future__ import annotations
-
 import time
 from pathlib import Path
 

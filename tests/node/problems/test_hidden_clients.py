@@ -1,7 +1,5 @@
 """The problem of queries that come from a few private addresses."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 import dns.name

@@ -1,7 +1,5 @@
 """Incidents of a running node: since when, what the brake holds, and one search for each published state."""
 
-from __future__ import annotations
-
 import time
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Each type of node problem has one severity: in the list, the alert, the metrics, the alert rules and the manual."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 import shutil

@@ -1,7 +1,5 @@
 """A node that shares active members asks the others at its start, and is silent no longer than that."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

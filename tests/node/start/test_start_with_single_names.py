@@ -1,7 +1,5 @@
 """`fail_over_alone` does not delay the first answer of a node that is one of several."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 from pathlib import Path

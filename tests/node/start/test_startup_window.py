@@ -1,7 +1,5 @@
 """Between opening the store and the first answer, the node reports nothing that it does not know yet."""
 
-from __future__ import annotations
-
 import asyncio
 from pathlib import Path
 

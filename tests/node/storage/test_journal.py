@@ -1,7 +1,5 @@
 """Journals keep what was written, whenever the process ends."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """A running node with four servers, and clients that query it over UDP."""
 
-from __future__ import annotations
-
 import socket
 import time
 from collections import Counter

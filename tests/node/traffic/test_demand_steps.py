@@ -1,7 +1,5 @@
 """When the deciding node moves the agreed demand, and when it must not."""
 
-from __future__ import annotations
-
 import itertools
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The sum of the queries of several nodes, with injected clocks."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.node.first_node import KEY, FirstNode, counted

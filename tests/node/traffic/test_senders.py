@@ -1,7 +1,5 @@
 """The large senders in sampled queries, and the one that makes most of the demand for an address."""
 
-from __future__ import annotations
-
 from ipaddress import ip_network
 
 import pytest

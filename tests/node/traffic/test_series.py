@@ -1,7 +1,5 @@
 """Numbers over time: from counted queries and checks to the values of each step, also after a restart."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import zlib

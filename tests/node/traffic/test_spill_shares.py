@@ -1,7 +1,5 @@
 """What a node says about the shares of spill-over, compared with the answers of its engine."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import AsyncIterator, Mapping
 from contextlib import asynccontextmanager

@@ -1,7 +1,5 @@
 """Queries per second by address and pool, compared with the answers to real queries."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Mapping
 from math import inf

@@ -1,7 +1,5 @@
 """The lower TTL of a flattened host makes more queries, but no more demand."""
 
-from __future__ import annotations
-
 from itertools import pairwise
 
 import pytest

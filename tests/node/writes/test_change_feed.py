@@ -1,7 +1,5 @@
 """The change feed: what may have changed since a given change number."""
 
-from __future__ import annotations
-
 import pytest
 
 from trunkline.node.change_feed import MAX_REMEMBERED_CHANGES, ChangeFeed

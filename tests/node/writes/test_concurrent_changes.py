@@ -1,7 +1,5 @@
 """Simultaneous changes on one node: no lost update and no mixture of two states."""
 
-from __future__ import annotations
-
 import asyncio
 from pathlib import Path
 from typing import Any

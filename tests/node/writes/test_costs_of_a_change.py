@@ -1,7 +1,5 @@
 """What one written document costs a node that has many: operations are counted, not timed."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterator
 from pathlib import Path

@@ -1,7 +1,5 @@
 """A store of an older version may contain documents that are invalid now: they stay, and block nothing else."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Texts above their length limit are refused in every write, except those that the store already contains."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

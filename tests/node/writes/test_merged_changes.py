@@ -1,7 +1,5 @@
 """Which of the unwritten changes of several nodes counts."""
 
-from __future__ import annotations
-
 from itertools import permutations
 
 import pytest

@@ -1,7 +1,5 @@
 """A client repeats a request with the same idempotency key because it did not receive the response."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Awaitable, Callable
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Rollback to earlier documents on a running node."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 from typing import Any

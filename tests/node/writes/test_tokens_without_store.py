@@ -1,7 +1,5 @@
 """Sign-ins and revocations take effect while the store fails, and no revoked token returns."""
 
-from __future__ import annotations
-
 import asyncio
 import threading
 from collections.abc import AsyncIterator

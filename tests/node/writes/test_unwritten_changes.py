@@ -1,7 +1,5 @@
 """Changes that a node makes itself while its store refuses writes, and what users write before they are stored."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """No change waits for ever for an earlier one."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Who must be out, by what people have asked for and were told. It imports nothing from trunkline."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Two operators and a pipeline type random commands. The node is real, but its clocks jump instead of waiting."""
 
-from __future__ import annotations
-
 import json
 import math
 import os

@@ -1,7 +1,5 @@
 """Loads a page as a user does: over TLS with verification, and content only with the right site."""
 
-from __future__ import annotations
-
 import asyncio
 import ssl
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The random changes and mistakes of an operator, each by command, API or file."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 from dataclasses import dataclass

@@ -3,8 +3,6 @@
 So a node keeps its real intervals and timeouts, nobody waits for them, and a busy machine makes no check late.
 """
 
-from __future__ import annotations
-
 import asyncio
 import selectors
 import sys

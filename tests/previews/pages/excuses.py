@@ -1,7 +1,5 @@
 """When a write that has passed is not to blame for a page: the trial has said that it left out that very request."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from tests.previews.pages.browser import TOO_SLOW, Page

@@ -1,7 +1,5 @@
 """Judges the good news that contacts get: nothing is "resolved" or "up again" while users still fail because of it."""
 
-from __future__ import annotations
-
 import re
 import time
 from collections import defaultdict

@@ -1,7 +1,5 @@
 """Judges whether severity follows the users, once the node has had the time to ask every server for every name."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """Judges a write by the pages that users load before and after it."""
 
-from __future__ import annotations
-
 from tests.previews.pages.browser import Page
 from tests.previews.pages.excuses import excuse_for
 from tests.previews.pages.network import ALL_IPS

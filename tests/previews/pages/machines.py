@@ -1,7 +1,5 @@
 """Web servers that redirect HTTP to HTTPS, and the faults that they can have."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 import socket

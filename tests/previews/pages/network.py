@@ -1,7 +1,5 @@
 """A network namespace with only loopback. It gives each machine an IPv6 address, and the ports that browsers use."""
 
-from __future__ import annotations
-
 import ctypes
 import os
 import shutil

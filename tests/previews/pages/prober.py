@@ -1,7 +1,5 @@
 """The node's real prober, which notes the requests of trials, and spares the machines most routine checks."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from contextvars import ContextVar

@@ -1,7 +1,5 @@
 """All that the judge knows: what operators have written and were told, where users go, and which pages load."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """The node of `tests.previews.stage` with real checks of real machines. It runs only during the calls of its stage."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import time

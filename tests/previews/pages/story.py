@@ -1,7 +1,5 @@
 """One story: an operator makes random changes to the set-up of *Going live*, while machines break and are repaired."""
 
-from __future__ import annotations
-
 import json
 import random
 from collections import Counter

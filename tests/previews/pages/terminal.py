@@ -1,7 +1,5 @@
 """How operators reach the node: by the real command line, which runs in this process, or by the API."""
 
-from __future__ import annotations
-
 import io
 import json
 import os

@@ -1,7 +1,5 @@
 """Draws commands for servers, and changes the model as each of them says."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Iterable, Iterator
 from itertools import count

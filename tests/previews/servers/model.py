@@ -1,7 +1,5 @@
 """Which servers each name should answer with, according to the manual. It imports nothing from trunkline."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from copy import deepcopy
 from dataclasses import dataclass, field, replace

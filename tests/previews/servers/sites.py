@@ -1,7 +1,5 @@
 """The model and the commands for names whose users get the nearest site."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from tests.previews.pages.terminal import Change, Command, Request

@@ -1,7 +1,5 @@
 """The node of `tests.previews.stage`, for the command line. It runs only during the calls of this stage."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Iterator
 from contextlib import AsyncExitStack, contextmanager

@@ -1,7 +1,5 @@
 """One story: an admin and a team give random commands for the servers of a new node, and undo some of them."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 from copy import deepcopy

@@ -1,7 +1,5 @@
 """etcd answers a transaction late or never: what it made is neither made again nor taken for that of another node."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterator
 from pathlib import Path

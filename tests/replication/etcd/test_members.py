@@ -1,7 +1,5 @@
 """Members of etcd that hang hold nobody up."""
 
-from __future__ import annotations
-
 import asyncio
 import socket
 from collections.abc import AsyncIterator, Iterator

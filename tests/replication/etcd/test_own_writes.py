@@ -1,7 +1,5 @@
 """A node that copies all objects from etcd first saves the writes that etcd has lost."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 from uuid import uuid4

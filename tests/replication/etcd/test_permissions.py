@@ -1,7 +1,5 @@
 """etcd with a login: a user that may only use its prefix, and client certificates."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator, Iterator
 from pathlib import Path

@@ -1,7 +1,5 @@
 """etcd answers, but refuses: because its tokens are outdated, it is full, or a user has lost a role."""
 
-from __future__ import annotations
-
 import asyncio
 from base64 import b64encode
 from collections.abc import AsyncIterator, Iterator

@@ -1,7 +1,5 @@
 """Log entries that a SQLite store keeps in groups behave like single ones."""
 
-from __future__ import annotations
-
 import asyncio
 import sqlite3
 from collections.abc import AsyncIterator

@@ -1,7 +1,5 @@
 """The messages between a worker and its parent. Both run the same version, and share the monotonic clock."""
 
-from __future__ import annotations
-
 import asyncio
 import pickle
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """The program of a worker. Its standard input is a socket to the parent, and it exits when that closes."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import pickle

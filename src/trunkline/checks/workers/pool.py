@@ -4,8 +4,6 @@ Schedules, tallies, references and the addresses of names stay in the parent. So
 parent itself makes those for which no worker has room, and those of a lost worker.
 """
 
-from __future__ import annotations
-
 import asyncio
 import pickle
 from math import ceil, inf

@@ -1,7 +1,5 @@
 """One worker, as its parent sees it."""
 
-from __future__ import annotations
-
 import asyncio
 import socket
 import subprocess

@@ -1,7 +1,5 @@
 """The commands apply and plan, which read documents from files."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager

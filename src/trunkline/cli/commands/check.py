@@ -1,7 +1,5 @@
 """The command check: validates documents without a node."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Container, Iterable, Sequence
 from dataclasses import asdict
 from pathlib import Path

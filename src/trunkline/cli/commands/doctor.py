@@ -1,7 +1,5 @@
 """The command doctor, which lists what will go wrong in production."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import groupby
 from typing import TYPE_CHECKING, Annotated

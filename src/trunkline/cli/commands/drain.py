@@ -1,7 +1,5 @@
 """The command drain: takes addresses out of the answers, now or at planned times."""
 
-from __future__ import annotations
-
 import math
 import time
 from collections.abc import Callable, Iterator, Mapping, Sequence

@@ -1,7 +1,5 @@
 """The command drill: takes a server out of service for a while, and shows what clients get instead."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress

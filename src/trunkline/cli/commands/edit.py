@@ -1,7 +1,5 @@
 """Commands that change documents on the node: enable, disable, override, delete, rename, rollback, undo."""
 
-from __future__ import annotations
-
 from collections import Counter
 from contextlib import suppress
 from enum import StrEnum

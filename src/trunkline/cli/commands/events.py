@@ -1,7 +1,5 @@
 """The command `trunkline log events`: the history and the logs in one list."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, NamedTuple
 

@@ -1,7 +1,5 @@
 """The diagnostic commands probe, explain and simulate. They change nothing."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """The command export, and documents as YAML."""
 
-from __future__ import annotations
-
 import marshal
 import re
 from collections.abc import Iterable, Iterator

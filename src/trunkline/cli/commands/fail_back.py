@@ -1,7 +1,5 @@
 """The command fail-back: moves a name back from its standby."""
 
-from __future__ import annotations
-
 from functools import partial
 from typing import TYPE_CHECKING, Annotated
 

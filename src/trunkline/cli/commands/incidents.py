@@ -1,7 +1,5 @@
 """The command `trunkline log incidents`: who had no service, and for how long."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Callable, Sequence
 from enum import StrEnum

@@ -1,7 +1,5 @@
 """The commands `trunkline invite …`."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Annotated
 from urllib.parse import urlsplit

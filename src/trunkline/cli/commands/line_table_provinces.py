@@ -1,7 +1,5 @@
 """The command `trunkline lines fetch-provinces`: imports the provinces of ip2region, and nothing else of it."""
 
-from __future__ import annotations
-
 import shutil
 from collections.abc import Container, Iterable, Mapping
 from functools import partial

@@ -1,7 +1,5 @@
 """The commands `trunkline login` and `trunkline logout`."""
 
-from __future__ import annotations
-
 import getpass
 import hashlib
 import secrets

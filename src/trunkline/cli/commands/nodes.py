@@ -1,7 +1,5 @@
 """The commands `trunkline nodes …`, for nodes that share documents."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 from typing import Annotated

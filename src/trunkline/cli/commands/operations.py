@@ -1,7 +1,5 @@
 """Commands that operate the running node: brake, cookies, authority, alerts test, healthcheck."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, Annotated
 
 import typer

@@ -1,7 +1,5 @@
 """The commands `trunkline scenario …`: one for each preset scenario, with an option for each of its parameters."""
 
-from __future__ import annotations
-
 import inspect
 from collections.abc import Iterator, Mapping
 from enum import StrEnum

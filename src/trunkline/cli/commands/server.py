@@ -1,7 +1,5 @@
 """The commands `trunkline server …`, which change a server for all its names and both IP versions."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable, Iterable
 from functools import partial

@@ -1,7 +1,5 @@
 """The command set, which changes single fields of an object."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The commands share and unshare, which change whether a name has checks of its own."""
 
-from __future__ import annotations
-
 from functools import partial
 from itertools import chain
 from typing import TYPE_CHECKING, Annotated

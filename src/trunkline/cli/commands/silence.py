@@ -1,7 +1,5 @@
 """The commands silence and unsilence: stop and resume the alerts about a known failure."""
 
-from __future__ import annotations
-
 from typing import Annotated
 
 import typer

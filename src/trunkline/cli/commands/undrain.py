@@ -1,7 +1,5 @@
 """The command undrain: puts addresses back, or cancels their planned maintenance."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from functools import partial

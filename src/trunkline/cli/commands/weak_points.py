@@ -1,7 +1,5 @@
 """`simulate --each` and `--pairs`, which list weak points."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from enum import StrEnum
 from typing import TYPE_CHECKING, Annotated

@@ -1,7 +1,5 @@
 """The commands `trunkline zone …`."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from contextlib import suppress
 from typing import Annotated

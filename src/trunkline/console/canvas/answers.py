@@ -1,7 +1,5 @@
 """The answers that get a card on the canvas, and the members that they come from."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

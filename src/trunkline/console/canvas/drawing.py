@@ -1,7 +1,5 @@
 """Draws the graph: columns of cards with curves between them. Updates change it in place."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from functools import lru_cache
 

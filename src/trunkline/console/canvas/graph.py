@@ -3,8 +3,6 @@
 It has a card for each line and each document. The cards are arranged in columns, with connections between them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass, replace
 from functools import lru_cache

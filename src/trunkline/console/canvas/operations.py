@@ -1,7 +1,5 @@
 """The buttons for a document: immediate actions, overrides of an address, and buttons that open forms."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from functools import partial
 from inspect import isawaitable

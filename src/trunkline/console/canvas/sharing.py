@@ -1,7 +1,5 @@
 """The line on a name's page that says whether it shares its pools, and the dialogs that change that."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from functools import partial
 

@@ -1,7 +1,5 @@
 """The view Explain of the page Probe: how one answer is chosen, as a graph like the canvas and as a list."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Mapping, Sequence
 

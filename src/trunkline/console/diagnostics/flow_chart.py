@@ -1,7 +1,5 @@
 """The diagram of a simulation: the answers before, the lines whose answers change, and the answers after."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 from trunkline.console.charts import nth_color

@@ -1,8 +1,6 @@
 """What the diagnostic pages share: the inputs for a domain name and a record type, page URLs that hold the inputs,
 and the names of the addresses in an answer."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Awaitable, Callable, Iterable, Mapping
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """The view by region: a map, a grid of provinces and carriers, groups of all other lines, and their legend."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """The view Simulate failures of the page Weak points: what would change if addresses, pools or lines failed."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The URL of a simulation on the page Weak points. Its parameters say what fails."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 
 from trunkline.console.diagnostics.query_form import page_url

@@ -1,7 +1,5 @@
 """The bar that says what a page's draft changes, with the buttons that apply and discard it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 

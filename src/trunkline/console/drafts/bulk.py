@@ -1,7 +1,5 @@
 """Dialogs that change many access domains in one write, each with a preview."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import partial

@@ -1,7 +1,5 @@
 """Drafts: changed documents that are not written yet. Also helpers that reorder the members of a document."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace

@@ -1,7 +1,5 @@
 """The draft of an open page: editing, preview and writing."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace

@@ -4,8 +4,6 @@ Drafts survive a restart of the browser and of the console. All tabs of a browse
 has its own drafts.
 """
 
-from __future__ import annotations
-
 import json
 from collections import defaultdict
 from collections.abc import Callable, Mapping

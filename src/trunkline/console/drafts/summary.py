@@ -1,7 +1,5 @@
 """Changes of documents in a few words, for the bar of a draft and the history of a document."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 
 from trunkline.client import Json

@@ -1,8 +1,6 @@
 """Plans and writes a draft. Canvas, forms and zones all do it here, so they all keep the changes of others, and a new
 document never replaces one."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from functools import partial
 

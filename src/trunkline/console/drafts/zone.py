@@ -1,7 +1,5 @@
 """The draft of a zone: the stored zone, the user's changes, and the mapping of errors to the rows of the table."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Hashable, Iterable, Mapping
 from dataclasses import asdict, dataclass, replace

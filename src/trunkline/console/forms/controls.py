@@ -1,7 +1,5 @@
 """Draws the inputs of a form, and writes what the user enters into the form's content."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

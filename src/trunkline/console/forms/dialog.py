@@ -1,7 +1,5 @@
 """The dialog around a form. It previews the answers that would change, stores unsaved input, and saves the document."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Awaitable, Callable, Iterator
 from contextlib import suppress

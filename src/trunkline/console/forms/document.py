@@ -1,7 +1,5 @@
 """Dialogs that edit or delete a single document. The node checks each change, and an edit is previewed first."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
 from typing import cast

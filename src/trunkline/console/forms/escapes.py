@@ -1,7 +1,5 @@
 """Escapes for control characters, which a single-line input field cannot hold."""
 
-from __future__ import annotations
-
 import re
 
 _ESCAPES = {"\\": r"\\", "\r": r"\r", "\n": r"\n", "\t": r"\t"}

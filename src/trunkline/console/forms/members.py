@@ -1,7 +1,5 @@
 """The table of references in a form: pools of an access domain, addresses of a pool, monitors of an address."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from nicegui import ui

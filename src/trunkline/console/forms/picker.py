@@ -1,7 +1,5 @@
 """An input with suggestions; the chosen suggestion is added to a list. It follows the ARIA pattern for comboboxes."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 from collections.abc import Awaitable, Callable, Sequence

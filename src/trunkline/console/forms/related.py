@@ -1,7 +1,5 @@
 """The documents that a form can refer to or has created, and how long a failover takes with them."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 

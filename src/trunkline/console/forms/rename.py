@@ -1,7 +1,5 @@
 """The dialog that renames a server."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 
 from trunkline.console.page import PageContext

@@ -1,7 +1,5 @@
 """The panel with the availability of a name, for each line."""
 
-from __future__ import annotations
-
 import math
 from urllib.parse import quote
 

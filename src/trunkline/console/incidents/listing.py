@@ -1,7 +1,5 @@
 """A list of incidents, with one row for each."""
 
-from __future__ import annotations
-
 from urllib.parse import quote
 
 from trunkline.console.i18n import Translator

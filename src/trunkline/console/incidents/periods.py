@@ -1,7 +1,5 @@
 """The choice of a period for incidents and availability, and the button that saves them as a CSV file."""
 
-from __future__ import annotations
-
 import csv
 import io
 import time

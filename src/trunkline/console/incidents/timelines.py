@@ -1,7 +1,5 @@
 """Draws when the users on each line had no service. A solid bar is certain, and a pale one is possible."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

@@ -1,8 +1,6 @@
 """Shows changed fields in the user's language. English uses the field names of configuration files, and Chinese uses
 the labels of the forms."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from trunkline.client import Json

@@ -1,8 +1,6 @@
 """The fields in the form of each kind, with labels, units and choices. Fields that are not listed get an input that is
 generated from their schema."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Literal

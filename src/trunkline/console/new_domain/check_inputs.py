@@ -1,7 +1,5 @@
 """The inputs for the health check of a new access domain, and the choice of how soon its users move."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from nicegui import ui

@@ -1,7 +1,5 @@
 """The form of a new access domain: scenario, name and zone, servers, health check, and what will be created."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable, Sequence
 from functools import partial

@@ -1,7 +1,5 @@
 """The form for names that share the pools of an existing one, and the records that they then need."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 from collections.abc import Sequence

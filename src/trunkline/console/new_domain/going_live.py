@@ -1,7 +1,5 @@
 """The steps after an access domain was created: enable it, check its answers, and send users to it."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Sequence
 

@@ -1,7 +1,5 @@
 """The zone of an access domain, and the records that make it reachable."""
 
-from __future__ import annotations
-
 from nicegui import ui
 
 from trunkline.console.i18n import Translator

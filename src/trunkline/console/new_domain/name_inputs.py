@@ -1,7 +1,5 @@
 """The inputs for the name of a new access domain, and for its zone if no hosted zone contains the name."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from functools import partial

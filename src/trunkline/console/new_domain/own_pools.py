@@ -1,7 +1,5 @@
 """The scenario "Empty access domain": the form of an access domain, with existing or new pools."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from functools import partial
 from itertools import count

@@ -1,7 +1,5 @@
 """A small picture of each scenario: groups of users on the left, and their servers on the right."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The texts of the scenarios, and the inputs for their parameters."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 
 from nicegui import ui

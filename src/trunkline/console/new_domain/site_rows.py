@@ -1,7 +1,5 @@
 """The inputs of the scenario with sites: a row for each site and its addresses."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from nicegui import ui

@@ -1,7 +1,5 @@
 """The pages of the console. Each module has a `PAGE`, or several `PAGES`."""
 
-from __future__ import annotations
-
 from importlib import import_module
 from pkgutil import iter_modules
 

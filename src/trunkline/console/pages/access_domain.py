@@ -1,8 +1,6 @@
 """The page of an access domain: a live graph of its lines, pools, addresses and monitors, and a panel with the details
 of the selected card."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from functools import partial
 

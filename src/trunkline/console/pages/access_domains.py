@@ -1,8 +1,6 @@
 """The list of access domains, with filters, sorting and bulk changes. The node does the filtering, sorting and
 paging."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 from functools import partial
 from itertools import groupby

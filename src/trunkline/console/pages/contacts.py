@@ -1,7 +1,5 @@
 """The page Alert contacts: who receives alerts, and a form for a new contact."""
 
-from __future__ import annotations
-
 from itertools import chain, count
 
 from nicegui import ui

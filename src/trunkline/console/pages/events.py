@@ -1,7 +1,5 @@
 """The page Events: alerts, changed answers, health and changes of the configuration in one list, with undo."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """The first page: what is wrong now, the servers, drafts, recent changes, gaps, and queries by line."""
 
-from __future__ import annotations
-
 import time
 from collections import Counter
 from collections.abc import Callable, Sequence

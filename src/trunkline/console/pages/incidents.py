@@ -1,7 +1,5 @@
 """The list of incidents, and the page of one incident: who had no service, when, and why."""
 
-from __future__ import annotations
-
 import math
 import time
 from collections.abc import Iterable, Sequence

@@ -1,7 +1,5 @@
 """The page Lines: search for an address, custom lines, the line table and its coverage."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from functools import partial
 from typing import Any

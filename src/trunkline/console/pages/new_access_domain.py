@@ -1,7 +1,5 @@
 """The page New access domain. It shows the forms, or with `?created=KEY` or `?added=names` the steps that follow."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import suppress
 from functools import partial

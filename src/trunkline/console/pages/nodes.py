@@ -1,7 +1,5 @@
 """The page Nodes and agents: whether the nodes work and answer alike, the locations, and how their results count."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Sequence
 from functools import partial

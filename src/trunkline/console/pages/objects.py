@@ -1,7 +1,5 @@
 """The lists of pools, addresses and monitors, and the page of one of them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import partial
 from typing import NamedTuple

@@ -3,8 +3,6 @@
 Lines that get the same answer for the same reason share one row. The user can expand the row to see those lines.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field

@@ -3,8 +3,6 @@
 A server with one address has one page, which is that of the address.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import partial
 

@@ -1,7 +1,5 @@
 """The page Settings. Each section has its own URL."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Awaitable, Callable
 from functools import partial

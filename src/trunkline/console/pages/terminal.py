@@ -1,7 +1,5 @@
 """The page on which a user confirms the code of `trunkline login`. Opening it confirms nothing."""
 
-from __future__ import annotations
-
 from urllib.parse import urlencode
 
 from nicegui import ui

@@ -3,8 +3,6 @@
 Its second view simulates the failures that the user chooses.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from nicegui import ui

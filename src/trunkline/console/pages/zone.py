@@ -1,7 +1,5 @@
 """The page of a zone: edit its records as a draft, preview and apply it, import and export zone files."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 

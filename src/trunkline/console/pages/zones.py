@@ -1,7 +1,5 @@
 """The page Zones: the list of zones, and a dialog for a new one."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from functools import partial
 

@@ -1,7 +1,5 @@
 """Chosen values, each with a button that removes it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from functools import partial
 

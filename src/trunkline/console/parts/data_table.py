@@ -1,7 +1,5 @@
 """Tables and lists whose rows are updated in place, and pagination for long lists."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Hashable, Mapping, Sequence
 from functools import partial

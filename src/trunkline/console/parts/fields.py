@@ -1,7 +1,5 @@
 """Inputs that show the node's errors beside them, conversions between their texts and values, and form dialogs."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 from collections.abc import Awaitable, Callable, Mapping, Sequence

@@ -1,7 +1,5 @@
 """Texts and links for things that several pages show: kinds of documents, policies, long lists."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from urllib.parse import quote, unquote
 

@@ -4,8 +4,6 @@ Each element of the framework costs the server about 0.1 ms, and the browser mor
 table cell is sent as the HTML of one element. Only this module creates markup, and it escapes all texts.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from html import escape

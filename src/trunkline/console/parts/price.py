@@ -1,7 +1,5 @@
 """Shows what checks cost servers."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from trunkline.console.page import PageContext

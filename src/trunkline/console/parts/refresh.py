@@ -1,7 +1,5 @@
 """Tasks that read from the node whenever a page requests it. The runs of one task never overlap."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable, Iterable
 
 from nicegui import background_tasks, context

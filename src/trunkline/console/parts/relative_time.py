@@ -1,7 +1,5 @@
 """Dates and times. The browser keeps relative times such as "5 min ago" up to date."""
 
-from __future__ import annotations
-
 import json
 import math
 import time

@@ -3,8 +3,6 @@
 Users search for the labels that lists show, but the node knows states, policies and reasons only by their codes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import lru_cache
 from re import sub

@@ -1,7 +1,5 @@
 """States with colour, icon and text: colour alone would not be accessible."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from trunkline.console.console_state import ObjectStatus

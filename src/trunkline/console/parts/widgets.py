@@ -1,7 +1,5 @@
 """Small elements that several pages use: texts, panels, dialogs and buttons."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable, Iterator, Mapping
 from contextlib import contextmanager
 from functools import wraps

@@ -1,7 +1,5 @@
 """The parts of a preview that say what changes: the records of zones, and documents."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from nicegui import ui

@@ -1,7 +1,5 @@
 """Dialogs that show what a change does before it is made: changed documents, changed answers and warnings."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """The red warnings of a preview that say which names a change harms, and the input in which the user confirms it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterator
 from contextlib import contextmanager
 

@@ -1,7 +1,5 @@
 """The message that follows every write, with the button that undoes it."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from nicegui import ui

@@ -1,7 +1,5 @@
 """Undoes one revision after a preview. The node decides what an undo changes."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from nicegui import ui

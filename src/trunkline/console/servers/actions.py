@@ -1,7 +1,5 @@
 """The state and the buttons of a server, for its row and its page."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable, Collection, Iterator
 from functools import partial
 

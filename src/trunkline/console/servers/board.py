@@ -1,7 +1,5 @@
 """The servers on Home, by site or carrier. Each row has a state, the present users, and a strip of the last day."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 

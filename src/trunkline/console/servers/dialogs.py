@@ -1,7 +1,5 @@
 """The dialogs that add, change and remove a server, for all its names. Each makes one write after a preview."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable, Sequence
 from functools import partial
 

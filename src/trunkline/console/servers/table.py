@@ -1,7 +1,5 @@
 """The list of addresses, with one row for each server."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from nicegui import ui

@@ -1,8 +1,6 @@
 """The map of who gets which site: a dot for each country, state and province, in the colour of its site. The land has
 no borders, because a map with borders needs approval in China."""
 
-from __future__ import annotations
-
 import math
 from collections import defaultdict
 from collections.abc import Collection, Iterator, Mapping, Sequence

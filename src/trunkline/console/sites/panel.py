@@ -1,7 +1,5 @@
 """The panel on a name's page that shows who gets which site, now or after the failure of one."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from functools import partial
 

@@ -1,7 +1,5 @@
 """Miller's cylindrical projection, in which the land is stored and the dots are placed."""
 
-from __future__ import annotations
-
 import math
 
 WEST = -169

@@ -1,7 +1,5 @@
 """Suggestions for an input that takes a site."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from nicegui import ui

@@ -1,7 +1,5 @@
 """The smaller actions on an address: putting it back, forcing it up, and silencing it."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Awaitable, Callable
 from functools import partial

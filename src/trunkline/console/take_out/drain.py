@@ -1,7 +1,5 @@
 """The dialog that drains addresses, now or at planned times."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import replace

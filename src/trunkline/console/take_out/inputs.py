@@ -1,7 +1,5 @@
 """The inputs that the dialogs for drains, forced states and silences share."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from nicegui import ui

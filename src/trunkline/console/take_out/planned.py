@@ -1,7 +1,5 @@
 """The list of planned maintenance, with the buttons that cancel it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable, Iterable, Sequence
 from functools import partial
 

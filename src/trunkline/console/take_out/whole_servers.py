@@ -1,7 +1,5 @@
 """Finds the other addresses of a server, so that a button acts on the whole machine."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from contextlib import suppress
 

@@ -1,7 +1,5 @@
 """The section Delegation of a zone's page: the records for the provider, a switch for the watch, and its result."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from nicegui import ui

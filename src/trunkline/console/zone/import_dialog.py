@@ -1,7 +1,5 @@
 """Asks what an imported zone file does to the records that are not in it."""
 
-from __future__ import annotations
-
 from nicegui import ui
 
 from trunkline.console.i18n import Translator

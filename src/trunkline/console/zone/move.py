@@ -1,7 +1,5 @@
 """The parts of a zone's page for moving the zone between DNS providers: the form, the status, and a check's result."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 
 from nicegui import ui

@@ -1,7 +1,5 @@
 """The first records of a new zone. The forms "New zone" and "New access domain" both ask for these records."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from trunkline.client import Json

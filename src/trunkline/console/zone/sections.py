@@ -1,7 +1,5 @@
 """The sections of a zone's page besides its own records: DNSSEC, secondary servers, and dynamic updates."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from contextlib import suppress
 from functools import partial

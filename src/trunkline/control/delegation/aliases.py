@@ -3,8 +3,6 @@
 It queries those servers itself, because most resolvers drop the client subnet, and all of them cache.
 """
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections import defaultdict

@@ -3,8 +3,6 @@
 Clients reach an access domain only if the delegation leads to trunkline's name servers.
 """
 
-from __future__ import annotations
-
 import asyncio
 import errno
 from collections.abc import Mapping, Sequence

@@ -1,7 +1,5 @@
 """Queries the name servers of a zone's parent, and checks whether their DS records match the zone's keys."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Sequence

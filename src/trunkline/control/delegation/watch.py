@@ -8,8 +8,6 @@ Such a record is an outage that no health check sees.
 Every node checks by itself, so each has a recent result. Only one node sends the alerts.
 """
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Callable, Iterator, Mapping, Sequence

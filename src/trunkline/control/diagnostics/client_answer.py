@@ -1,7 +1,5 @@
 """The one description of what a client gets. `explain`, `probe` and `compare` show parts of it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass
 

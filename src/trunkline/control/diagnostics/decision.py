@@ -4,8 +4,6 @@ An access domain is a DNS name whose answers are chosen from pools of addresses,
 (its carrier and region). Other names have fixed records in their zone.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace

@@ -1,7 +1,5 @@
 """Queries the engine as a given client would, without a socket, and reads its response."""
 
-from __future__ import annotations
-
 import time
 from dataclasses import dataclass, field, replace
 from ipaddress import ip_address

@@ -1,7 +1,5 @@
 """Explains an answer: from the client to its line, policy, pool and address, with the real response of the engine."""
 
-from __future__ import annotations
-
 from ipaddress import ip_address, summarize_address_range
 
 from trunkline.control.diagnostics.client_answer import ClientAnswer, answer_for

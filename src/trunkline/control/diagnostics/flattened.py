@@ -1,7 +1,5 @@
 """Adds the lookups of flattened hosts to an explanation."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 

@@ -4,8 +4,6 @@ The probabilities follow from the answer as it is compiled for the engine, and f
 and their members (`engine/src/snapshot/answer.rs`).
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from itertools import islice

@@ -4,8 +4,6 @@ The probe sends one query to the DNS port, to check that the port responds. It g
 from the engine, because queries to the port would count as users' queries, and could be rate-limited.
 """
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Sequence

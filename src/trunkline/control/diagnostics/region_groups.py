@@ -1,7 +1,5 @@
 """Groups the many regions of a name by their answers, so that a probe needs only one client of each group."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Sequence
 
 from trunkline.documents.line_summary import origin_of, population_of_clients, summarise_clients

@@ -1,7 +1,5 @@
 """Reads which servers or paths a user assumes to fail, and simulates that on a node."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """Who gets which site of an access domain, read from the choices that the engine answers from."""
 
-from __future__ import annotations
-
 import asyncio
 from collections import defaultdict
 from collections.abc import Collection, Iterator, Mapping, Sequence

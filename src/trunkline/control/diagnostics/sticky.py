@@ -1,7 +1,5 @@
 """Narrows a choice with sticky lists or spill-over down to the members that one client gets, and explains why."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

@@ -4,8 +4,6 @@ The choice follows from a stored order, which changes only when another member s
 member may no longer be the fastest, and its current times may come from other locations.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Runs a search for weak points on a node without delaying its other work."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Awaitable, Callable, Collection

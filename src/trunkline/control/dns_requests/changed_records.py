@@ -4,8 +4,6 @@ An update changes only *dynamic* records: those that came from earlier updates. 
 operator wrote in the zone's document, are never changed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 

@@ -1,8 +1,6 @@
 """Passes each request to the module for its kind. This module itself answers NOTIFY (RFC 1996), with which a primary
 server says that a zone has changed."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator, Awaitable, Callable, Mapping
 from functools import partial
 

@@ -1,8 +1,6 @@
 """Reads the header and question of a DNS message. Parsing whole messages with dnspython takes ten times as long, and
 most messages of a flood can be refused by their start alone."""
 
-from __future__ import annotations
-
 import struct
 
 import dns.exception

@@ -6,8 +6,6 @@
   ordinary queries.
 """
 
-from __future__ import annotations
-
 import asyncio
 import socket
 from collections.abc import Container

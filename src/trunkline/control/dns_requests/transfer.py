@@ -5,8 +5,6 @@ The versions of a zone that were transferred recently are kept as *copies*, so t
 only the changes next time.
 """
 
-from __future__ import annotations
-
 import asyncio
 import struct
 from collections import defaultdict

@@ -10,8 +10,6 @@ Every response to a signed query is signed (RFC 8945 section 5.3). Secondary ser
 serials, and some resolvers sign all their queries to a server. Neither accepts an unsigned response.
 """
 
-from __future__ import annotations
-
 import hmac
 import struct
 import time

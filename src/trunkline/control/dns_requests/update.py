@@ -4,8 +4,6 @@ Each update is one write in the history, with the name of the key as its author.
 the log says why an update was refused.
 """
 
-from __future__ import annotations
-
 import asyncio
 import hashlib
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Reads dynamic updates. Malformed ones are refused before anything is executed (RFC 2136 sections 3.2 and 3.4.1)."""
 
-from __future__ import annotations
-
 import struct
 from collections.abc import Iterator
 from typing import NamedTuple

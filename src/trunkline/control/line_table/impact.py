@@ -1,7 +1,5 @@
 """Computes which clients another line table would move to other lines, and whose answers it would change."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from functools import cache, partial

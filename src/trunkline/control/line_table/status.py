@@ -1,8 +1,6 @@
 """Shows the line table: its layers, its coverage of the address space, the lines of a client with the layers that
 decided them, and whether known resolvers are on the right lines."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The change that adds a server beside others or at a site, for all their names."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Container, Sequence
 from itertools import count, takewhile
 

@@ -1,7 +1,5 @@
 """The simplest changes: writing objects as the caller sends them, and deleting an object or dynamic records."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Iterable, Sequence

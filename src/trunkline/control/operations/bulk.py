@@ -1,7 +1,5 @@
 """The change that edits many access domains in one write."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from trunkline.control.change import ConfigChange, Draft

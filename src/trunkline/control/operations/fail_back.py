@@ -1,7 +1,5 @@
 """Moves a name to an earlier member of its sequence, or to a member that an operator chooses."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from trunkline.control.change import ConfigChange, Draft

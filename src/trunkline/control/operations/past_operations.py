@@ -4,8 +4,6 @@ An export has the drains, forced states, silences and maintenance of its moment.
 tell them from those that a user has declared, whichever release or program made the export.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from trunkline.control.writes.authors import without_author

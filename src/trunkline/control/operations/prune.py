@@ -1,7 +1,5 @@
 """Finds the objects that an apply deletes if it prunes."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import replace

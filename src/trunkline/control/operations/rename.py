@@ -1,7 +1,5 @@
 """The change that renames a server, or an object and all references to it."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The change that retires a site."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Reads earlier versions of the configuration, and restores them."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Iterator, Mapping

@@ -1,7 +1,5 @@
 """The change that sets up a preset scenario: it writes all its objects at once, if none of them exists yet."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Container, Iterator, Sequence
 

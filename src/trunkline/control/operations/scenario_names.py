@@ -1,7 +1,5 @@
 """Fits a scenario to the configuration: where its names are hosted, what users type, and how its objects are named."""
 
-from __future__ import annotations
-
 from trunkline.control.writes.prepare import key_of
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config

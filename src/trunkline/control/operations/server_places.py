@@ -1,7 +1,5 @@
 """Finds the pools that a new server joins, and the access domains that get a new pool for it."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Container, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 

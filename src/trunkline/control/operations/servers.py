@@ -1,7 +1,5 @@
 """The changes of an existing server: its IP addresses, its share, and its removal. Each covers all its names."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 

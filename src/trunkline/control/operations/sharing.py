@@ -1,7 +1,5 @@
 """The changes that turn names with copies of pools into names that share them, and back. Neither moves users."""
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from itertools import chain, count
 

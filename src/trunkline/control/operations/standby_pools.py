@@ -1,7 +1,5 @@
 """A pool either divides users or has standbys. To do both for a line or site, its standbys move to a second pool."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Sequence
 from itertools import chain, count, takewhile
 

@@ -1,7 +1,5 @@
 """The change that undoes one write of the history, and keeps the later writes."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterable, Sequence
 from functools import partial

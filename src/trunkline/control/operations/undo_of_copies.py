@@ -1,8 +1,6 @@
 """Extends an undo from objects to servers. Copies that were made after the write change as their originals do, and
 copies that return catch up with theirs. Where the original is not certain, `server_comparison.py` names the copy."""
 
-from __future__ import annotations
-
 import time
 from collections import defaultdict
 from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence

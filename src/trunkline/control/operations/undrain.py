@@ -1,7 +1,5 @@
 """Puts addresses back: ends their drains and forced states, or cancels their planned maintenance."""
 
-from __future__ import annotations
-
 import time
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Set

@@ -4,8 +4,6 @@ The browser keeps one secret between the steps, the verifier. The challenge, `st
 code or an ID token is of no use in another browser.
 """
 
-from __future__ import annotations
-
 import base64
 import hashlib
 import secrets

@@ -1,7 +1,5 @@
 """Verifies an ID token (OpenID Connect Core 1.0 section 3.1.3.7), and reads the user and the groups from its claims."""
 
-from __future__ import annotations
-
 import base64
 import hashlib
 import json

@@ -3,8 +3,6 @@
 Nothing is cached, so a key that the provider adds or withdraws counts from the next sign-in on.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 import ssl

@@ -7,8 +7,6 @@ So the secret is never sent before it is valid. The link alone gives nothing awa
 from the link.
 """
 
-from __future__ import annotations
-
 import base64
 import hmac
 import json

@@ -1,7 +1,5 @@
 """The tokens of users who have signed in: ordinary tokens with a user and an expiry."""
 
-from __future__ import annotations
-
 import time
 
 from trunkline.control.change import ConfigChange, Draft

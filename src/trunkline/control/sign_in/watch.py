@@ -1,7 +1,5 @@
 """Reports a provider that is down or does not fit the settings, before users run into it."""
 
-from __future__ import annotations
-
 import math
 
 from trunkline.control.sign_in.provider import connect

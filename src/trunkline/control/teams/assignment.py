@@ -1,7 +1,5 @@
 """Assigns a team to each object that a caller sends."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from trunkline.documents.config import Config

@@ -3,8 +3,6 @@
 Other objects name their team in each version. A zone does not: it belongs to the team that lists its name.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections.abc import Collection
 

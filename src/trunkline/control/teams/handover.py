@@ -1,7 +1,5 @@
 """Warns of the keys and servers that can still change names which a team has just got."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 import dns.name

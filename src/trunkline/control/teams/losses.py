@@ -1,7 +1,5 @@
 """Warns of what a change takes from teams, because its author may not know that they had it."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator
 
 from trunkline.control.record_changes import record_differences

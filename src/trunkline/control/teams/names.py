@@ -4,8 +4,6 @@ Owning the changed name is not always enough. A delegation, a DNAME or a zone de
 wildcard answers for names that do not exist, and a name exists as soon as any name below it does (RFC 4592).
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from typing import NamedTuple
 

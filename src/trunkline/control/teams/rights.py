@@ -1,8 +1,6 @@
 """The rule for the members of teams: a change is permitted if each object that it changes is theirs, before and after
 the change. For a zone, each record set counts as an object."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator
 from itertools import islice
 

@@ -4,8 +4,6 @@ Rights say what a caller may change. A scope says what a file stands for, and so
 lacks it: objects if it prunes, and the record sets of its zones.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass

@@ -3,8 +3,6 @@
 Every node sends NOTIFY, because a secondary server may know only some of the nodes as its primary servers.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Mapping

@@ -3,8 +3,6 @@
 A confirmed NOTIFY is no proof, because the transfer that follows it may fail.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass

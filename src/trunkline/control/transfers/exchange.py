@@ -1,8 +1,6 @@
 """Queries a primary server over TCP for the serial of a zone, for the whole zone (AXFR, RFC 5936), or for the changes
 since a serial (IXFR, RFC 1995). The queries are signed if the zone has a key."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager

@@ -1,7 +1,5 @@
 """Gets the records of secondary zones from their primary servers, and writes them to the documents."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Iterable, Iterator
 

@@ -5,8 +5,6 @@ each zone: it checks whether a primary server has a newer serial. Each new seria
 cannot be transferred or is invalid, it keeps its last records, and the node reports a problem.
 """
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections import defaultdict

@@ -3,8 +3,6 @@
 Only the changed record sets are copied, so that a small change of a large zone takes little time.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Iterable, Mapping
 

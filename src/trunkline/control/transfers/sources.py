@@ -4,8 +4,6 @@ Other name servers accept these messages only from addresses that they know. Usu
 node answers DNS queries. Left to itself, the operating system could select any address of the machine.
 """
 
-from __future__ import annotations
-
 import socket
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress

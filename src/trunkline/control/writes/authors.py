@@ -1,7 +1,5 @@
 """Fills in who set an override, a maintenance or a silence. The node ignores the author in a request."""
 
-from __future__ import annotations
-
 from trunkline.documents.config import Config
 from trunkline.documents.document import Document
 from trunkline.documents.drains.drain_tags import given_tag

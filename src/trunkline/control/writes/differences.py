@@ -1,7 +1,5 @@
 """The differences between two versions of the configuration: changed fields, and for zones also changed record sets."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 from functools import lru_cache

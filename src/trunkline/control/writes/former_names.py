@@ -1,7 +1,5 @@
 """Warns when a name is deleted although the checks of other names ask for it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from trunkline.documents.access_domain import AccessDomain

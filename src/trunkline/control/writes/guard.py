@@ -4,8 +4,6 @@ A change is judged under the lock for writes, against the very revision that it 
 from other machines, the change leaves the lock for its trial, so that it delays no other, and is then judged again.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Sequence
 from dataclasses import replace

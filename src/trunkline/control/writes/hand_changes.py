@@ -4,8 +4,6 @@ A write by hand stores a `HandChange` with the values that it replaces. A file t
 setting. Once a file has been applied to an object, the object is the file's again, and its former values are forgotten.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 import re

@@ -4,8 +4,6 @@ These are the orders of other people. Authors may change and end their own. But 
 further one may replace the plan of a site or a series without anybody meaning that.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Looks up the hosts of a change that the node does not use yet, so that previews know whether they resolve."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Iterator
 from contextlib import suppress

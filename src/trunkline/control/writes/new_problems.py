@@ -5,8 +5,6 @@ cases: the other node changed an object that the change was derived from, or bot
 one write deletes a pool and the other refers to that pool.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 
 from trunkline.documents.config import Config, Key

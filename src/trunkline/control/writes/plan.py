@@ -1,7 +1,5 @@
 """Shows what a change would do to objects and answers, without making it."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Iterable, Sequence

@@ -1,7 +1,5 @@
 """Derives and validates a change. These steps write nothing, so a plan uses them too."""
 
-from __future__ import annotations
-
 import hashlib
 import time
 from collections.abc import Iterable, Mapping, Sequence

@@ -3,8 +3,6 @@
 A new endpoint may be mistyped, so it gets no credentials. And a plan must change nothing at a server.
 """
 
-from __future__ import annotations
-
 from urllib.parse import urlsplit
 
 from trunkline.documents.monitors.dns import DnsMonitor

@@ -1,8 +1,6 @@
 """Compares the servers before and after a write, and names what of a server the write leaves out or overwrites. That
 can be intended, so these are warnings."""
 
-from __future__ import annotations
-
 import time
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence

@@ -1,7 +1,5 @@
 """The pools of an access domain by their sites, and the warning about sites that lack an IP version."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from trunkline.documents.access_domain import AccessDomain

@@ -13,8 +13,6 @@ Asking the other nodes for their newest writes ("catching up") takes a request t
 uses the configuration that this node has, and the node catches up only if that attempt fails or changes nothing.
 """
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Awaitable, Callable, Sequence

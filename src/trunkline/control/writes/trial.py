@@ -3,8 +3,6 @@
 The bounds limit what is begun. A trial that can stop a write then hears each request out, except that of a drain.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections import defaultdict
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Sequence

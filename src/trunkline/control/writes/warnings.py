@@ -1,7 +1,5 @@
 """Warnings about a change: settings that are valid but unusual, in the changed objects and what depends on them."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
 from trunkline.control.other_ways import OtherWays

@@ -3,8 +3,6 @@
 Such settings can be intended. So they are warned of only when a change creates the object or touches these settings.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Set
 from functools import cache, partial
 

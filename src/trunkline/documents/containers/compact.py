@@ -4,8 +4,6 @@ Pydantic creates a dictionary and a set of field names for each object. Compact 
 of their dictionaries (PEP 412), and those with equal sets share one set.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 from functools import cache, lru_cache
 from typing import Any

@@ -1,7 +1,5 @@
 """Changed copies of large mappings. A copy shares all unchanged entries, so its cost depends only on the change."""
 
-from __future__ import annotations
-
 from collections.abc import ItemsView, Iterable, Iterator, Mapping, ValuesView
 from enum import Enum
 from functools import partial

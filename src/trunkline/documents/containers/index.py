@@ -1,7 +1,5 @@
 """Indexes documents by kind and by reference."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass

@@ -3,8 +3,6 @@
 sorted() lets no other thread run, and needs 0.1 seconds for 100,000 strings. That pause would delay health checks.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Any
 

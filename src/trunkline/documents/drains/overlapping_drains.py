@@ -5,8 +5,6 @@ An override has one drain for each tag. So if an address has several drains with
 with the tags earlier-1, earlier-2 and so on.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Set
 from typing import NamedTuple

@@ -1,8 +1,6 @@
 """Drains, maintenance and silences are stored for addresses. What all addresses of a server have is the server's, and
 holds for the addresses that it gets later too."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Container, Iterable, Iterator, Sequence
 
 from trunkline.documents.config import Config, Key

@@ -1,8 +1,6 @@
 """A site has the rule of a server: what was ordered for it, and all its addresses still have, holds for the machines
 that join it. An order says itself that it is for a site, because a site may have only one machine."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from trunkline.documents.config import Config

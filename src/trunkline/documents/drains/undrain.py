@@ -1,7 +1,5 @@
 """A request to put addresses back: to end their overrides, or their planned maintenance."""
 
-from __future__ import annotations
-
 from typing import Annotated, Self
 
 from pydantic import Field, StrictBool, model_validator

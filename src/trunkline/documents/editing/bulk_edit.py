@@ -1,7 +1,5 @@
 """Applies the same change to many access domains."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from functools import cache
 from typing import Annotated, Any

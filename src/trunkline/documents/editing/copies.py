@@ -1,7 +1,5 @@
 """Decides whether the pools of one access domain are copies of those of another, so that these can replace them."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Container, Iterator, Sequence
 
 from trunkline.documents.access_domain import AccessDomain

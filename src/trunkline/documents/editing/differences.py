@@ -4,8 +4,6 @@ Members of lists are identified by name: the weight of the pool North in an acce
 If a secret changes, the difference says so, but shows neither value.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import UTC

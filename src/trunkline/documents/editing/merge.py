@@ -5,8 +5,6 @@ Fields, members of lists, plain values in lists and record sets are merged one b
 has changed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, cast

@@ -1,7 +1,5 @@
 """Changes single fields of an object that is given as JSON."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

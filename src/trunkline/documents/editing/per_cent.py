@@ -1,7 +1,5 @@
 """Turns a share in per cent into the weights of a list."""
 
-from __future__ import annotations
-
 from collections.abc import Container, Mapping, Sequence
 
 from trunkline.documents.config import Config

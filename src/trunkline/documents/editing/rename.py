@@ -1,7 +1,5 @@
 """Renames a document, and updates all references to it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Any
 

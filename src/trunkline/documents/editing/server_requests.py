@@ -1,7 +1,5 @@
 """The requests that add, change or remove a server, for all names and both IP versions."""
 
-from __future__ import annotations
-
 from typing import Annotated, Self
 
 from pydantic import Field, StrictBool, field_validator, model_validator

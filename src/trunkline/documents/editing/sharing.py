@@ -1,7 +1,5 @@
 """The requests that let names share the pools of another name, or give a name checks of its own."""
 
-from __future__ import annotations
-
 from typing import Annotated, Self
 
 from pydantic import Field, StrictBool, model_validator

@@ -1,7 +1,5 @@
 """Finds the objects that a change of access domains leaves without a use."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 
 from trunkline.documents.access_domain import AccessDomain

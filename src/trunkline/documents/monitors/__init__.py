@@ -4,8 +4,6 @@ To add a protocol, add a file with a monitor class for it, as docs/development/e
 defines the request and evaluates the reply. It does no I/O; that is in the package `checks`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from importlib import import_module
 from pkgutil import iter_modules

@@ -1,7 +1,5 @@
 """Adds to the result of a check why browsers refuse the server's certificate, or soon will."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import UTC
 

@@ -1,7 +1,5 @@
 """The dns monitor: queries a name server."""
 
-from __future__ import annotations
-
 from functools import partial
 from typing import Annotated, ClassVar, Literal, Self
 

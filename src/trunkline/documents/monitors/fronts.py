@@ -1,7 +1,5 @@
 """Recognizes the responses that a firewall or a cache sends in place of the server behind it."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 

@@ -1,7 +1,5 @@
 """The grpc monitor, for the gRPC health checking protocol (grpc.health.v1)."""
 
-from __future__ import annotations
-
 import re
 from typing import Annotated, ClassVar, Literal, Self
 

@@ -1,7 +1,5 @@
 """Host names for the Host header and the TLS handshake, in normalized form."""
 
-from __future__ import annotations
-
 import re
 from ipaddress import ip_address
 from typing import Annotated

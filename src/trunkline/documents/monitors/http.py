@@ -1,7 +1,5 @@
 """The http and https monitors."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping
 from dataclasses import replace

@@ -3,8 +3,6 @@
 No conversation needs an account. A server that turns away only this login is up, because it serves its clients.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass, replace

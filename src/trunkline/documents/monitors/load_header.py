@@ -1,7 +1,5 @@
 """The response header in which a server states its utilisation: `0.83` and `83%` both mean 83 %."""
 
-from __future__ import annotations
-
 import re
 
 from trunkline.documents.monitors.requests import HttpReply

@@ -1,7 +1,5 @@
 """The base class of all monitors, and the locations that they check from."""
 
-from __future__ import annotations
-
 from abc import abstractmethod
 from collections.abc import Mapping
 from typing import Annotated, Any, ClassVar, Literal, Self, get_args, get_origin

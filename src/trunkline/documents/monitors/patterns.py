@@ -4,8 +4,6 @@ They are run by RE2, whose time is at most proportional to the size of the patte
 Python's `re` module backtracks, so with it a pattern such as `(a+)+$` could block all checks for years.
 """
 
-from __future__ import annotations
-
 from functools import lru_cache
 from typing import Annotated, Any, ClassVar
 

@@ -1,7 +1,5 @@
 """The bytes that a monitor sends or expects, written as text or in hexadecimal, and how results quote them."""
 
-from __future__ import annotations
-
 import re
 from typing import Annotated, Any
 

@@ -1,7 +1,5 @@
 """The ping monitor."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 from pydantic import Field

@@ -1,7 +1,5 @@
 """What remains of a monitor when a patch changes its protocol."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -3,8 +3,6 @@
 The package `checks` sends a request without knowing the monitor. The request's `judge` evaluates the reply without I/O.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Lists of HTTP status codes and ranges, such as `[200, 204, 300-399]`."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from typing import Annotated, Any

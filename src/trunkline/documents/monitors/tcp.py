@@ -4,8 +4,6 @@ A connection alone does not show that a process works: the kernel accepts connec
 the backlog is full.
 """
 
-from __future__ import annotations
-
 from typing import Annotated, Any, ClassVar, Literal, Self
 
 from pydantic import Field, model_validator

@@ -1,7 +1,5 @@
 """The settings that all monitors with TLS share: the server's name, the trusted CAs, and a client certificate."""
 
-from __future__ import annotations
-
 from typing import Annotated, Self
 
 from pydantic import AfterValidator, Field, model_validator

@@ -3,8 +3,6 @@
 If the monitor expects no reply, only a refused port counts as down, because many UDP services send no reply.
 """
 
-from __future__ import annotations
-
 from typing import Annotated, Literal
 
 from pydantic import Field

@@ -1,7 +1,5 @@
 """Walks through the lines of a text, so that empty lines take no memory and hardly any time."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

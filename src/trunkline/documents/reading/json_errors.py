@@ -5,8 +5,6 @@ corrected automatically: punctuation from Chinese input methods and web pages, a
 does not support.
 """
 
-from __future__ import annotations
-
 import json
 import re
 

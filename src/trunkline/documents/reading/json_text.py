@@ -1,7 +1,5 @@
 """Parses strict JSON (RFC 8259): no duplicate keys, no NaN or Infinity."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections import Counter

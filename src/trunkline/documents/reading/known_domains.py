@@ -3,8 +3,6 @@
 Such access domains then also share their values in memory.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from pydantic_core import to_json

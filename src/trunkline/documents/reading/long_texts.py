@@ -1,7 +1,5 @@
 """Finds texts that are longer than the limits in `text_length`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from functools import cache
 from typing import Any, NamedTuple

@@ -1,7 +1,5 @@
 """Reads the objects that a node has sent. If it is of a newer release, they may have unknown fields and values."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any, cast
 

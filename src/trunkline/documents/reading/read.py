@@ -1,7 +1,5 @@
 """Parses documents from YAML or JSON, and reports each problem with its location, field and remedy."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from difflib import get_close_matches
 from functools import partial

@@ -1,7 +1,5 @@
 """What counts as a secret, and what is shown in its place."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Keeps secrets out of messages about invalid values, even if a secret has the wrong type or is in the wrong field."""
 
-from __future__ import annotations
-
 import re
 import reprlib
 from collections.abc import Sequence

@@ -3,8 +3,6 @@
 They are not part of the field types, because stores of older versions may contain longer texts and must stay readable.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 

@@ -1,7 +1,5 @@
 """Converts Pydantic's validation errors to reasons. Pydantic's own messages are avoided: they refer to Python types."""
 
-from __future__ import annotations
-
 import re
 import reprlib
 from collections.abc import Callable, Mapping

@@ -1,7 +1,5 @@
 """Explains syntax errors in YAML, and how to fix them."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from typing import Any, NamedTuple

@@ -6,8 +6,6 @@ The data are built here from libyaml's events. The composer in PyYAML's C bindin
 the C stack for each level of nesting, and crashes on a text with 100,000 opening brackets.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import replace

@@ -3,8 +3,6 @@
 Some names are refused in new documents only: stores of older versions may contain them, and stay readable.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Container, Iterable, Iterator, Mapping, Sequence
 from itertools import chain

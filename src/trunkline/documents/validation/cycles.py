@@ -1,7 +1,5 @@
 """Finds cycles in a graph of names, such as CNAME loops, in time that is linear in the size of the graph."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 
 

@@ -1,7 +1,5 @@
 """Refuses a sequence of databases that does not say whether clients return to the former primary."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from trunkline.documents.active_members import Owner, member_names

@@ -1,7 +1,5 @@
 """Finds private addresses that users on the internet would get. Health checks miss them if the node reaches them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from trunkline.documents.access_domain import SteeringSettings

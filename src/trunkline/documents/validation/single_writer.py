@@ -1,7 +1,5 @@
 """Refuses the lists with manual_failback that would give clients two databases at once."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 
 from trunkline.documents.access_domain import AccessDomain

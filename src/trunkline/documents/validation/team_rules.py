@@ -4,8 +4,6 @@ These rules hold for everybody who writes, admins too. Otherwise a team could ch
 changing only its own objects.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from trunkline.documents.access_domain import AccessDomain

@@ -1,7 +1,5 @@
 """Warnings about valid documents that probably do not do what the operator expects."""
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterable, Iterator, Sequence
 
 from dns.rdatatype import RdataType

@@ -3,8 +3,6 @@
 Channels are stored with Apprise URLs. `describe` converts a stored URL back for display, without its secrets.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Domain names in normalized form: lower case, absolute, without the final dot."""
 
-from __future__ import annotations
-
 import re
 from functools import lru_cache
 from typing import Annotated

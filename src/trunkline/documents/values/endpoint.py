@@ -1,7 +1,5 @@
 """Endpoints: IPv4 addresses, IPv6 addresses or domain names of servers, in normalized form."""
 
-from __future__ import annotations
-
 import re
 from ipaddress import IPv4Address, ip_address
 from typing import Annotated, Literal

@@ -5,8 +5,6 @@
 The checksum distinguishes a damaged copy from an invitation that the nodes do not know.
 """
 
-from __future__ import annotations
-
 import base64
 import re
 import struct

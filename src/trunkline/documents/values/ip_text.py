@@ -1,7 +1,5 @@
 """Parses IP addresses and networks. IPv4-mapped IPv6 addresses become IPv4: ::ffff:192.0.2.1 is 192.0.2.1."""
 
-from __future__ import annotations
-
 import re
 from contextlib import suppress
 from functools import lru_cache

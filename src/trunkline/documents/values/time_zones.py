@@ -1,7 +1,5 @@
 """Time zones by their IANA names."""
 
-from __future__ import annotations
-
 from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 
 

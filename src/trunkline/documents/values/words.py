@@ -1,7 +1,5 @@
 """Splits typed text into words, with Chinese or English punctuation, and searches for words in any order."""
 
-from __future__ import annotations
-
 import re
 
 _BETWEEN_WORDS = re.compile(r"[\s,;()，；、（）：“”·→]+|:\s")

@@ -3,8 +3,6 @@
 Unlike a CNAME, an ALIAS record is allowed at the apex and beside other records. It is never sent to a client itself.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import lru_cache
 

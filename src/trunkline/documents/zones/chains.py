@@ -1,7 +1,5 @@
 """Follows chains of CNAME records to their ends. Each name is visited once, however many chains lead through it."""
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable, Iterable, Mapping, Sequence, Set
 

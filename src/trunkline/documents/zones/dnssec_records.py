@@ -1,8 +1,6 @@
 """Checks the DNSSEC records in zone documents: signatures and keys, which are not served, and the DS records that
 connect a signed zone to its parent."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 import dns.rdata

@@ -1,7 +1,5 @@
 """Permissions for dynamic updates (RFC 2136): which key may change which records of a zone."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from typing import Annotated, Any
 

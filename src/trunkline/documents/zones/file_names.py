@@ -3,8 +3,6 @@
 Any such name could also be that of a zone, so callers only warn.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Collection, Iterable

@@ -4,8 +4,6 @@ The record and the host can be in different zones. If the host is an access doma
 access domain and not for the zone, because a change of the access domain's pools can cause the warning.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterator, Sequence
 from functools import cached_property
 

@@ -1,7 +1,5 @@
 """Looks up names in the hosted zones and access domains, to find out whether they have an IP address."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Mapping
 from typing import Protocol
 

@@ -1,7 +1,5 @@
 """Indexes the records of a zone that send clients to a host, such as MX and HTTPS records, by that host's name."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 

@@ -1,7 +1,5 @@
 """The keys that sign a zone (DNSSEC). Nodes create them, and all nodes of a store use the same ones."""
 
-from __future__ import annotations
-
 from typing import Annotated, ClassVar
 
 from pydantic import ConfigDict, Field, StringConstraints

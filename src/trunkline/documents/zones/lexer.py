@@ -4,8 +4,6 @@ $GENERATE is expanded as in BIND: `$GENERATE 1-9/2 host${0,3,d} 60 IN A 192.0.2.
 exports of some providers are converted to those of RFC 1035.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator, Sequence
 from typing import NamedTuple

@@ -1,8 +1,6 @@
 """The move of a signed zone from or to another provider. During the move, each provider signs the zone with its own
 keys, and publishes the other's public keys too (RFC 8901 section 2.1.2, RFC 6781 section 4.3.5)."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 from typing import Any, Literal

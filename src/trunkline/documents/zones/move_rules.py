@@ -1,7 +1,5 @@
 """The keys that a moving zone publishes for the other provider, and the errors and warnings about its `move`."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from dns.rdatatype import RdataType

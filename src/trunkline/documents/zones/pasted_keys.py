@@ -3,8 +3,6 @@
 Errors never quote the text, because it may be a private key.
 """
 
-from __future__ import annotations
-
 import binascii
 import re
 from base64 import b64decode

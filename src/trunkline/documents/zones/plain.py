@@ -4,8 +4,6 @@ The results are those of dnspython. Its parsers read a character at a time, and 
 so these functions fill the slots of its objects themselves (decision 20).
 """
 
-from __future__ import annotations
-
 import re
 
 import dns.name

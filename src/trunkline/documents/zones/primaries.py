@@ -1,7 +1,5 @@
 """The servers that a zone is transferred from or to, and keys that sign messages between servers."""
 
-from __future__ import annotations
-
 import base64
 import binascii
 import re

@@ -1,7 +1,5 @@
 """The public key in a DNSKEY record, and its DS record."""
 
-from __future__ import annotations
-
 import hashlib
 import struct
 from base64 import b64encode

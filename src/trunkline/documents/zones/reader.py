@@ -1,7 +1,5 @@
 """Converts the entries of a zone file to record sets, by the same rules as BIND."""
 
-from __future__ import annotations
-
 import re
 import reprlib
 from collections.abc import Callable, Sequence

@@ -1,7 +1,5 @@
 """Parses the data of one record, in the notation of documents and of zone files."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 

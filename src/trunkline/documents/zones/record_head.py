@@ -1,7 +1,5 @@
 """Parses the fields before the data of a record in a zone file: TTL and class in either order, and type."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from typing import NamedTuple

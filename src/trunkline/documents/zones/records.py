@@ -1,7 +1,5 @@
 """Parses the records of a zone, and reports every problem with its field."""
 
-from __future__ import annotations
-
 import dataclasses
 from collections.abc import Collection, Hashable, Iterable, Mapping, Sequence
 from dataclasses import dataclass

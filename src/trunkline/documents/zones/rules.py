@@ -1,7 +1,5 @@
 """Checks that an access domain fits its zone, and that CNAME and ALIAS targets form no loops."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from functools import partial
 

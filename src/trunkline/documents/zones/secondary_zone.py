@@ -4,8 +4,6 @@ When a zone's document is applied again, the stored records of these kinds are k
 If the document does contain such records, they are used only if none are stored. That lets a backup restore them.
 """
 
-from __future__ import annotations
-
 from bisect import bisect
 from collections.abc import Iterable, Mapping, Sequence
 

@@ -8,8 +8,6 @@ the zone's own. Its serial comes from the newest revision of all these documents
 and the same serial always means the same records.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cache

@@ -1,7 +1,5 @@
 """When the keys of a zone may be announced, retired and deleted: only after older answers have expired from caches."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from types import MappingProxyType
 from typing import NamedTuple

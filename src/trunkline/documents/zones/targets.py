@@ -1,7 +1,5 @@
 """Finds records that lead back to themselves, or point to names in the zone that do not exist or have no address."""
 
-from __future__ import annotations
-
 import ipaddress
 from collections.abc import Callable, Iterator, Mapping
 from enum import Enum

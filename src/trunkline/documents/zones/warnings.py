@@ -1,7 +1,5 @@
 """Warnings about valid zones that probably do not do what the operator expects."""
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from functools import partial

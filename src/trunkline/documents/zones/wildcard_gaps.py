@@ -4,8 +4,6 @@ A name exists if it has records of any type, or if a name below it does. For exa
 _acme-challenge.shop.example.com, *.example.com does not answer shop.example.com.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import pairwise
 from typing import NamedTuple

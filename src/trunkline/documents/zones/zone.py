@@ -1,7 +1,5 @@
 """Zones and their records."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Mapping, Sequence
 from functools import cached_property
 from itertools import compress, count

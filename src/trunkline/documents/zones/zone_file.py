@@ -4,8 +4,6 @@ The result has the records, names and TTLs that BIND would load. Entries that BI
 and so are non-standard entries in the exports of other servers.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from dataclasses import dataclass

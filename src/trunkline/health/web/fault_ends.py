@@ -1,7 +1,5 @@
 """Decides when a fault that is no longer seen is over, and whether it was repaired. All times are monotonic."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from trunkline.health.web.name_faults import CERTIFICATE_TYPES, MAX_ENDING_SECONDS, FaultKey, NameFaults, can_show

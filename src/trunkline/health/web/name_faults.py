@@ -8,8 +8,6 @@ A reported fault stays for as long as its server gives no response that shows th
 is a fault. All times are monotonic.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Container, Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from http import HTTPStatus

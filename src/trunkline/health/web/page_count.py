@@ -5,8 +5,6 @@ servers have been asked too, and so are scattered ones that make the page unstea
 Times are monotonic.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Set
 from dataclasses import dataclass, field
 from math import inf

@@ -3,8 +3,6 @@
 The record of faults, the trial of a change and the ends of alerts all read this value, and no result of a check.
 """
 
-from __future__ import annotations
-
 import re
 from enum import IntEnum
 from http import HTTPStatus

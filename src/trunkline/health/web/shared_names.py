@@ -1,7 +1,5 @@
 """Finds the names whose home pages nodes ask for besides the health checks, and says how often they do."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
 from functools import cache

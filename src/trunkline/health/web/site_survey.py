@@ -1,7 +1,5 @@
 """Finds the sites that work on no server, and the shared names of which nothing is known."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
 from typing import NamedTuple
 

@@ -7,8 +7,6 @@ If nobody types a name, each server answers it with a default site of its own. S
 same server must have been seen without the symptom.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Set
 from enum import StrEnum
 from http import HTTPStatus

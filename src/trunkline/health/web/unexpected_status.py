@@ -3,8 +3,6 @@
 Such a check reaches a redirect, the wrong virtual host, a missing page or a cache, so it stays up while the site fails.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from http import HTTPStatus
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The requests that show whether a site works for its users: those for shared names, and checks over HTTP or TLS."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import cache
 from hashlib import sha256

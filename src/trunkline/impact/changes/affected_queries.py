@@ -3,8 +3,6 @@
 Nothing is judged here: a comparison before and after decides. Queries are written as in `snapshot.sources`.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from itertools import product

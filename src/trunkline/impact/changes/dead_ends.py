@@ -5,8 +5,6 @@ fallbacks, targets that lack one type of address, and access domains in the chai
 operators see is corrected.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from functools import partial

@@ -1,7 +1,5 @@
 """The answers that a node will give after a change of the configuration. It takes the same steps as the node."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from dataclasses import replace
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Describes the harm of a change for users: which names are affected and how, and which settings are lost."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from hashlib import sha256
 from heapq import nsmallest

@@ -10,8 +10,6 @@
 Names and their record types are written as the keys of access domains, such as www.example.com/A.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """The outage that planned maintenance would cause with the present health."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from trunkline.documents.pool import Override

@@ -1,7 +1,5 @@
 """Finds the names whose clients a change takes from the active member of a list to another machine."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator
 
 from dns.rdata import Rdata

@@ -3,8 +3,6 @@
 Each function lists what one configuration has. What is listed before a change, and not after it, is lost.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping
 from typing import NamedTuple
 

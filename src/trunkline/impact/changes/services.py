@@ -1,7 +1,5 @@
 """What the clients of a name get in the end, after all CNAME records that lead to hosted names."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from enum import IntEnum
 from typing import NamedTuple

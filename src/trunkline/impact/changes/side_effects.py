@@ -1,7 +1,5 @@
 """Warns of what a change does besides what it says: to names below a wildcard, and to lists that do not move back."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 
 from trunkline.errors import Problem

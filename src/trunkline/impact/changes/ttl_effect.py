@@ -3,8 +3,6 @@
 The forecast assumes that resolvers ask as soon as an answer expires, so it is the most that the change can do.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, replace
 

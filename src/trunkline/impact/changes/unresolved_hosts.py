@@ -3,8 +3,6 @@
 A host that had this use before does not count: its failure must not stand in the way of other changes.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Container, Iterator, Mapping, Sequence
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The last mile: whether the names that users type lead to the access domains, at another DNS provider."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 
 from trunkline.documents.access_domain import AccessDomain

@@ -1,7 +1,5 @@
 """Gaps in where servers are checked from."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 from itertools import count

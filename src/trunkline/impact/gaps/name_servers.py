@@ -1,7 +1,5 @@
 """Gaps on the way from resolvers to the nodes: too few name servers, wrong NS records, and the delegation."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from ipaddress import ip_address
 from typing import Any, NamedTuple

@@ -1,7 +1,5 @@
 """Gaps through which the loss of a whole data centre takes longer to detect than the printed time."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
 from math import ceil

@@ -1,7 +1,5 @@
 """The gap of checks that take a noticeable part of a small server's capacity."""
 
-from __future__ import annotations
-
 from itertools import islice
 
 from trunkline.documents.access_domain import AccessDomain

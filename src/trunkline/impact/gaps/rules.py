@@ -4,8 +4,6 @@ A new rule needs a row in RULES, a text `because_of_CODE` for its consequence, a
 docs/reference/doctor.md. Its code is part of the API, and stored when a gap is accepted.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Container, Iterable, Mapping
 
 from trunkline.documents.accepted_gap import AcceptedGap

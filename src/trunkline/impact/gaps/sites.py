@@ -1,7 +1,5 @@
 """Sites that work on no server, and names of which nobody would learn that they fail."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Set
 from itertools import islice
 

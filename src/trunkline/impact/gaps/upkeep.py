@@ -1,7 +1,5 @@
 """Gaps in what operators must keep up: alerts, tokens, certificates, backups and the line table."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from datetime import UTC, datetime
 

@@ -1,7 +1,5 @@
 """The share of the time in which the users of a name had service, for each line."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 

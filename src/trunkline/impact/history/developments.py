@@ -1,7 +1,5 @@
 """Finds which failures have begun or got worse between two states of the engine."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Finds the users whose answers have a failing server, or no working one."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Collection, Hashable, Iterable, Iterator, Mapping, Sequence, Set
 from functools import cache

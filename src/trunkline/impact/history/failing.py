@@ -1,7 +1,5 @@
 """Tells from the status of an address whether it fails, and for which lines and IP addresses."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Records the users who had a failing server or page, and have got another answer."""
 
-from __future__ import annotations
-
 import math
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence

@@ -1,7 +1,5 @@
 """Begins and ends the failures of addresses and of their pages."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from dataclasses import replace
 from itertools import chain

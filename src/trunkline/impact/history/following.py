@@ -3,8 +3,6 @@
 Only what differs from the previous state is examined, so the time does not grow with the failures that merely last.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Collection, Container, Iterable, Mapping, Sequence, Set
 from dataclasses import dataclass

@@ -18,8 +18,6 @@ followed a revision, once that revision is undone or replaced.
 Locations report one after the other, so this is decided again whenever an episode grows.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime

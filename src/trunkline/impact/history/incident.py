@@ -1,7 +1,5 @@
 """One incident at one moment: who is hurt, and what its failures share."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence, Set
 from dataclasses import replace
 from functools import cached_property

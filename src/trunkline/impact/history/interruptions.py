@@ -1,7 +1,5 @@
 """Records the users who have no service although the node knows of the failure, until they have it again."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import replace

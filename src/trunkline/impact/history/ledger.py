@@ -1,7 +1,5 @@
 """What the parts of the tracker write together."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from trunkline.impact.history.failures import Failure, Interruption

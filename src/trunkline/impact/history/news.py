@@ -1,7 +1,5 @@
 """What an alert says about users: who is affected when addresses fail, and for how long when they recover."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Sequence
 from dataclasses import dataclass
 from functools import cache, partial

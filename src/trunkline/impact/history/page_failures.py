@@ -1,7 +1,5 @@
 """Remembers to which recorded failure each failing page belongs. That failure lasts as long as one of its pages."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Container, Iterable
 

@@ -1,7 +1,5 @@
 """When a failure began that only some checks find, and how many of them it fails."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterable, Sequence
 from typing import NamedTuple

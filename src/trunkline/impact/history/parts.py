@@ -3,8 +3,6 @@
 Failures that begin together are one incident, whoever owns the servers. A team must not read of another one's outage.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import replace
 from functools import cache

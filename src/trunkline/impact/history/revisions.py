@@ -1,7 +1,5 @@
 """Remembers the recent changes of the configuration, to find the one that may have caused a failure."""
 
-from __future__ import annotations
-
 from collections import deque
 from typing import NamedTuple
 

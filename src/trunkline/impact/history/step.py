@@ -1,7 +1,5 @@
 """One new state of the engine, with what all parts of the tracker need to know about it."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from functools import cached_property

@@ -1,7 +1,5 @@
 """Sums up the failures of an incident: who had no service, and why."""
 
-from __future__ import annotations
-
 import math
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Sequence

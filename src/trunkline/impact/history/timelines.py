@@ -1,7 +1,5 @@
 """Finds out when, and for how long, the users on each line had no service."""
 
-from __future__ import annotations
-
 import math
 from bisect import bisect_right
 from collections.abc import Iterable, Iterator, Mapping, Sequence

@@ -3,8 +3,6 @@
 This module has no clock: times are arguments, in seconds since the epoch.
 """
 
-from __future__ import annotations
-
 import math
 from collections import defaultdict
 from collections.abc import Callable, Collection, Hashable, Iterable, Mapping, Sequence

@@ -1,7 +1,5 @@
 """The queries of the last minute by access domain and line, at one node or at all."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from trunkline.health.demand import Counts, Rates

@@ -1,7 +1,5 @@
 """The loads of addresses and pools from the answers that were counted."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The capacities that follow from the load that servers state, for previews."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from trunkline.impact.load.counted import Counted

@@ -1,7 +1,5 @@
 """Turns counted queries into the loads of addresses and pools. Every figure that operators see is made here."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping, Sequence, Set
 from dataclasses import dataclass, replace
 from math import sqrt

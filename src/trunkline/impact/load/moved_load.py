@@ -1,7 +1,5 @@
 """Finds how many queries a failure has moved, and to which addresses."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field, replace
 

@@ -1,7 +1,5 @@
 """Lists where spill-over is in effect, for the list of problems, alerts and metrics."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 

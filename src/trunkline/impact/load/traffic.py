@@ -1,7 +1,5 @@
 """Divides queries among addresses and pools, as the engine does with the choices of a compilation."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """Finds the names that have failed over alone. All nodes find the same ones, because the failures are stored."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Set
 from dataclasses import dataclass
 from typing import Protocol

@@ -1,7 +1,5 @@
 """What failing addresses change for clients, compared with the answers if they were up."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Sequence, Set
 from dataclasses import dataclass, field

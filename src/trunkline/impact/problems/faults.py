@@ -1,7 +1,5 @@
 """Tells a dead server from a name that fails on servers which also have other names."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Set
 from functools import cache
 from typing import ClassVar, NamedTuple

@@ -1,7 +1,5 @@
 """Makes the picture of a problem: lines against servers, with what the users on each line get now."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import cache

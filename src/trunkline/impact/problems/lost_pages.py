@@ -3,8 +3,6 @@
 Problems, statuses, incidents and alerts all read it. No answer depends on it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence, Set
 from dataclasses import dataclass, field, replace
 from functools import cache, cached_property

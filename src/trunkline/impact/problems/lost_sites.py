@@ -1,7 +1,5 @@
 """Names failed servers by their site: "Frankfurt is down: its users get Virginia and Singapore"."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
 from trunkline.documents.config import Config

@@ -4,8 +4,6 @@ An access domain is a DNS name that is answered from pools of addresses. If it h
 or pools are the problems. The access domain itself is a problem only if it has no pool.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass
 from functools import lru_cache

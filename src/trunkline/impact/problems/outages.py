@@ -1,7 +1,5 @@
 """Finds the names that have no working server, for all clients or for some lines, and groups them by cause."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from itertools import chain

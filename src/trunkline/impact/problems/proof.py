@@ -4,8 +4,6 @@ A silent server fails all its names. A response proves only what was asked: a 5x
 a 4xx may be meant for the check alone. Alerts, problems, reports and availability all take this from here.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Container, Iterable, Iterator, Mapping
 from functools import cache, partial
 from http import HTTPStatus

@@ -1,7 +1,5 @@
 """Turns outages, the problems of objects and flapping into rows of the list of problems. Each cause gets one row."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, Mapping, Sequence, Set
 from contextlib import AbstractContextManager, nullcontext

@@ -1,7 +1,5 @@
 """Finds the names on shared pools that nothing asks for, and says where the others are asked for."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator
 from functools import cache

@@ -1,7 +1,5 @@
 """The health checks before or after a change, and what is known of their responses."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from operator import attrgetter

@@ -1,7 +1,5 @@
 """Collects what a trial has found, and words it in a few warnings for any number of names and servers."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from http import HTTPStatus

@@ -1,7 +1,5 @@
 """Finds which users a change moves from one endpoint to another, whichever objects it changes."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple

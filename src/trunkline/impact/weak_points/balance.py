@@ -5,8 +5,6 @@ addresses, and a failure changes only some of them. The result is that of `steer
 because it also decides who goes where.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Collection, Container, Iterable, Mapping
 from itertools import pairwise

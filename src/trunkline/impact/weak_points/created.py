@@ -4,8 +4,6 @@ For each access domain, the number of weak points before and after the change is
 of a name does not count as a new weak point.
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Callable, Collection, Iterable, Iterator
 from dataclasses import replace

@@ -5,8 +5,6 @@ addresses. "Two monitored servers in sequence" is one layout, whichever servers 
 access domains with the same layout and the same addresses. `steering.choose` runs for only one example of each layout.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field

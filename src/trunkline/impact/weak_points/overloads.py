@@ -1,7 +1,5 @@
 """Finds the addresses that a failure would overload."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Container, Hashable, Iterable, Mapping
 from dataclasses import replace

@@ -1,8 +1,6 @@
 """Turns the findings of a search into a report for users. Findings that affect the most queries come first, and notes
 say what the report leaves out."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from heapq import nsmallest

@@ -1,8 +1,6 @@
 """Tries failures one after another, and collects those that leave clients without a server, overload a server, or go
 unnoticed. The search is a generator of short steps, so that its caller can pause and end it."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Collection, Container, Hashable, Iterable, Iterator, Mapping, Sequence, Set
 from dataclasses import dataclass

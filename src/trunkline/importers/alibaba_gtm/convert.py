@@ -1,7 +1,5 @@
 """Converts the access domains of GTM 3.0, with the pools and addresses that they use. All keep their names."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 from typing import NamedTuple

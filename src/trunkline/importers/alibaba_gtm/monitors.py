@@ -1,7 +1,5 @@
 """Converts a monitor template of GTM 3.0."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from typing import NamedTuple

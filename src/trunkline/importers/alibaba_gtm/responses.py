@@ -1,7 +1,5 @@
 """Collects the objects of GTM 3.0 from all responses. Each response has only some fields of an object."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable
 from dataclasses import dataclass, field

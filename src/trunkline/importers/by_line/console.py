@@ -1,7 +1,5 @@
 """Reads the Chinese or English tables that the providers' consoles export. Each row becomes a record as in the API."""
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from collections.abc import Iterator, Sequence

@@ -1,7 +1,5 @@
 """Lines that the provider's customer has defined by ranges of IP addresses."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from ipaddress import ip_address, ip_network, summarize_address_range
 from typing import NamedTuple

@@ -4,8 +4,6 @@ A provider's line is mapped only to a line with the same clients. For example, C
 Mobile, but is not mapped to `mobile`: that would send all users of China Mobile to the servers for Tietong.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from functools import cache

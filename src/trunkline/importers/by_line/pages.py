@@ -1,7 +1,5 @@
 """Joins the pages of a list, which may come in any order and overlap."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from trunkline.importers.export import ExportFile, refused, require_all

@@ -1,7 +1,5 @@
 """Reads single records, whose fields are nearly the same at both providers."""
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
 from collections import defaultdict
 from collections.abc import Iterable, Sequence

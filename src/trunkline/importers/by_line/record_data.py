@@ -1,7 +1,5 @@
 """Turns the value of a record, as the providers' consoles show it, into the notation of zone files."""
 
-from __future__ import annotations
-
 import re
 
 import dns.exception

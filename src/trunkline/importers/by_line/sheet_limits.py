@@ -1,7 +1,5 @@
 """Refuses CSV and xlsx files that are too large before they are parsed, which would take minutes and gigabytes."""
 
-from __future__ import annotations
-
 import re
 import zipfile
 from collections.abc import Iterable, Iterator

@@ -1,7 +1,5 @@
 """Reads CSV and xlsx files as rows of text."""
 
-from __future__ import annotations
-
 import csv
 import io
 import re

@@ -1,7 +1,5 @@
 """Converts the records of one name, which may be on several lines, to what trunkline answers."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """F5 BIG-IP DNS (GTM): `bigip_gtm.conf`, or the output of `tmsh list gtm`."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 
 from trunkline.documents.values.dns_name import normalize_name, with_parents

@@ -4,8 +4,6 @@ BIG-IP can draw one of several pools, each of which has a chain of its own. An a
 less, so such a draw is rewritten as a single chain.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from fractions import Fraction

@@ -1,7 +1,5 @@
 """Addresses and ports as tmsh writes them: 192.0.2.1:https, 2001:db8::1.443, 10.0.0.1%2:80, *:*."""
 
-from __future__ import annotations
-
 import re
 import socket
 from ipaddress import ip_address

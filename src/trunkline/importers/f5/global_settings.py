@@ -1,7 +1,5 @@
 """The settings that apply to all wide IPs."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from trunkline.importers.f5.objects import Objects, is_on

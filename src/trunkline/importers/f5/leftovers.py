@@ -1,7 +1,5 @@
 """Reads or lists the objects that no wide IP uses."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from functools import partial
 

@@ -1,7 +1,5 @@
 """Converts the monitors of BIG-IP to checks that give the same results."""
 
-from __future__ import annotations
-
 import re
 from base64 import b64encode
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """The objects of a BIG-IP configuration by kind and name."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Reads pools, and arranges the members of each in a chain according to its preferred, alternate and fallback modes."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 from typing import NamedTuple

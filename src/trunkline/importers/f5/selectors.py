@@ -4,8 +4,6 @@ A client, pool or member is described by its *traits*: its lines, the subnets th
 centre. Everything has the trait `default`.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass, field

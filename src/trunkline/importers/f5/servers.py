@@ -1,7 +1,5 @@
 """Virtual servers: their addresses, whether they are enabled, and the checks of all levels that decide their health."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """How a wide IP chooses among its pools, expressed as the steering of an access domain."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 

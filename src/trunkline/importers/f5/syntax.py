@@ -3,8 +3,6 @@
 That output may have been made with the option `one-line`, and may have been copied from a terminal.
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple

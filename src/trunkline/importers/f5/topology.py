@@ -1,7 +1,5 @@
 """Topology records: the score of each pool or member for a client, and the lines that follow from the scores."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Collection, Hashable, Iterable, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Wide IPs: their names, pools and persistence."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass, field, replace
 

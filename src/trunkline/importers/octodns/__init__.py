@@ -9,8 +9,6 @@ steered           reads the records that have `dynamic` or `geo`
 route53_aliases   the type Route53Provider/ALIAS
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from pathlib import Path
 from typing import Any

@@ -5,8 +5,6 @@ both. The provider includes this file through a link, and runs without trunkline
 library of Python 3.10.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field

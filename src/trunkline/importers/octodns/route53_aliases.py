@@ -1,7 +1,5 @@
 """The type Route53Provider/ALIAS: a name that answers one type of query as another name does."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 

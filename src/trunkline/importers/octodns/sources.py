@@ -3,8 +3,6 @@
 Missing files are only named. Reading them would let a configuration that others have written publish private files.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Collection, Iterator, Sequence
 from pathlib import Path

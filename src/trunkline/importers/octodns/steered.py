@@ -1,7 +1,5 @@
 """Records with `dynamic` or the older `geo`: reads their settings, and adds what they mean to the conversion."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import Any
 

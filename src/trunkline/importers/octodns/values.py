@@ -1,7 +1,5 @@
 """The values of octoDNS's record types, in the notation of zone files."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Mapping
 

@@ -7,8 +7,6 @@ such as `1.10`.
 A key may be repeated, and `!include` inserts another file.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """Finds the zone of each file, and what octoDNS's own configuration says about that zone."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass

@@ -4,8 +4,6 @@
 tree to the `rules` for one client, and `groups` turns the rules of all clients into pools.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from trunkline.importers.conversion import Conversion

@@ -1,7 +1,5 @@
 """The locations of CIDR collections, for IP-based routing."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """When Route 53 considers a record set healthy, in terms of trunkline's checks."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 

@@ -1,7 +1,5 @@
 """Route 53's countries, continents and regions, and their lines."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping
 from functools import cache, lru_cache
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Turns the rules of each line into the two levels of an access domain: pools, and the addresses in them."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Converts Route 53's health checks. A check names its own endpoint, which need not be the server in the record."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from trunkline.importers.answers import Body, Check

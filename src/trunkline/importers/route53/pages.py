@@ -1,7 +1,5 @@
 """Reads the files of an export, whether they have whole responses or only list elements. Refuses missing pages."""
 
-from __future__ import annotations
-
 import json
 import re
 from base64 import b64decode

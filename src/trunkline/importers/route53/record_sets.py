@@ -1,7 +1,5 @@
 """Reads record sets, and builds a tree for each name by following its aliases."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field, replace

@@ -1,7 +1,5 @@
 """Applies Route 53's routing policies to the tree of a name, for each class of clients."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Sequence
 from dataclasses import dataclass

@@ -4,8 +4,6 @@ A rule either answers or fails. The functions that build rules simplify them wit
 trees of aliases end as a list that pools can express. None stands for a rule that always fails.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, replace

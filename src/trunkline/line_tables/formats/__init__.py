@@ -13,8 +13,6 @@ To add a format, add a module with a FORMAT. The rows of a file become a layer (
 combined into a line table.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from functools import cache
 from importlib import import_module

@@ -3,8 +3,6 @@
 In this module, a "line" is a set of clients such as `telecom`. A line of the file is called its `text`, or a row.
 """
 
-from __future__ import annotations
-
 import csv
 import re
 from collections.abc import Iterator, Mapping

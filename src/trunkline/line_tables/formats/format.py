@@ -1,7 +1,5 @@
 """The definition of a file format for imports."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from pathlib import Path

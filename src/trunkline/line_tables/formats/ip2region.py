@@ -17,8 +17,6 @@ more fields at the end.
     country|province|city|owner|code        since 2026; `code` is the country code, and names abroad are in English
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from functools import lru_cache, partial

@@ -10,8 +10,6 @@ There are these kinds of rows:
 The kind of a row is detected from its fields.
 """
 
-from __future__ import annotations
-
 import csv
 from functools import lru_cache
 

@@ -1,7 +1,5 @@
 """Tables of iptoasn.com. The fields are separated by tabs: first address, last address, AS number, country, name."""
 
-from __future__ import annotations
-
 from functools import lru_cache
 
 from trunkline.line_tables.formats.names import country_code, network_facts

@@ -1,7 +1,5 @@
 """Finds the networks in the rows of a list, which may be the configuration of a name server, firewall or router."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from unicodedata import normalize

@@ -16,8 +16,6 @@ and one for addresses whose next bit is 1. What such a number means depends on h
     higher    it points to a data record
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import closing
 from dataclasses import dataclass, replace

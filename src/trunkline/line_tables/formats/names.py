@@ -1,7 +1,5 @@
 """Finds carriers and cloud vendors by AS number or the owner's name, and countries and provinces by code or name."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import replace

@@ -1,8 +1,6 @@
 """Passes each alert to the delivery once, with the others of its cause. After a restart, sends the alerts that were not
 delivered."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections import deque

@@ -1,7 +1,5 @@
 """Notices that the clock was set or the process was paused, so that the times of incidents stay true."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Callable

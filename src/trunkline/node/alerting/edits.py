@@ -1,7 +1,5 @@
 """Tells what an operator's edit has done to a status from what checks have found."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 

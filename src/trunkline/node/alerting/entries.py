@@ -2,8 +2,6 @@
 
 The size of the queue is limited, but the newest statuses are never dropped."""
 
-from __future__ import annotations
-
 from collections import ChainMap, deque
 from collections.abc import Hashable, Iterator, Mapping, Sequence
 from dataclasses import asdict, dataclass, field, replace

@@ -1,7 +1,5 @@
 """The time by which logs and history expire. It follows no step of the clock, so a wrong clock deletes nothing."""
 
-from __future__ import annotations
-
 from trunkline.reasons.durations import DAY
 
 TRUSTED_AFTER = 7 * DAY

@@ -1,7 +1,5 @@
 """The times in which this node had no evidence: about one location, about the users on a line, or at all."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import replace
 from itertools import islice

@@ -11,8 +11,6 @@ The kinds of entries:
     day        written daily, so that the oldest entry shows since when the log is complete
 """
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import asdict

@@ -1,7 +1,5 @@
 """The incidents that this node has seen. They are kept in memory, and in the event log for the next process."""
 
-from __future__ import annotations
-
 import math
 import time
 from collections.abc import Callable, Collection, Container, Iterable, Mapping, Sequence

@@ -1,7 +1,5 @@
 """Writes events, incidents and the results of deliveries to the logs, as soon as the store can be written."""
 
-from __future__ import annotations
-
 import asyncio
 from collections import deque
 from collections.abc import Iterable, Iterator, Sequence

@@ -4,8 +4,6 @@ One failure can change the answers of thousands of access domains. Without a sum
 and count all these log entries.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Sequence
 from functools import cache
 from typing import Any

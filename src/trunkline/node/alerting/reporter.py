@@ -1,7 +1,5 @@
 """Turns changes into alerts and incidents. Sends the alerts at once, and passes everything on to the event log."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections import deque

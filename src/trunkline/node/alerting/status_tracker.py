@@ -3,8 +3,6 @@
 Also writes a log message for each change of an address, a pool or an answer.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
 from functools import cache

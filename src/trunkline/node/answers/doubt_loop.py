@@ -4,8 +4,6 @@ It does not wake the publish loop, which saves and notifies at each turn. It wor
 loop has nothing to do, so that failovers come first.
 """
 
-from __future__ import annotations
-
 import asyncio
 
 from trunkline.node.answers.publish_loop import PublishLoop

@@ -1,7 +1,5 @@
 """What an update of the engine has changed. `Publisher` passes it to the other parts of the node."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from dataclasses import dataclass
 

@@ -4,8 +4,6 @@ Most nodes have a stored table, which an upgrade leaves alone. A cluster on etcd
 table in the package. So each start leaves a copy of that table in the state folder, where the next release finds it.
 """
 
-from __future__ import annotations
-
 import json
 import lzma
 from array import array

@@ -1,8 +1,6 @@
 """Remembers the answers that stay in caches for longer than the present configuration shows: their TTL was lowered,
 or their name has stopped using the server. A drain waits for them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from typing import NamedTuple
 

@@ -15,8 +15,6 @@ the same error would end the process again after each restart. So the node rejec
 earlier answers until the documents are corrected.
 """
 
-from __future__ import annotations
-
 import asyncio
 import math
 import time

@@ -3,8 +3,6 @@
 Only changes are sent. A change that health checks caused is saved before it is sent.
 """
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Awaitable, Callable, Collection

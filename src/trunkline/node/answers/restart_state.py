@@ -1,7 +1,5 @@
 """Collects state from the parts of a node for the next process. At a start, hands the saved state back to the parts."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 from pathlib import Path

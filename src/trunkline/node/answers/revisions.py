@@ -1,7 +1,5 @@
 """Lets writers wait until their revision has arrived at this node, and until the engine answers from it."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from trunkline.documents.config import Config

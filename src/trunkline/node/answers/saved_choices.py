@@ -1,7 +1,5 @@
 """The choices that the brake holds, as JSON. Their explanations are left out, because the brake gives its own."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping
 from math import inf
 from typing import Any

@@ -1,7 +1,5 @@
 """What a node keeps across restarts besides its answers, as rows of a journal."""
 
-from __future__ import annotations
-
 import json
 import time
 from collections import defaultdict

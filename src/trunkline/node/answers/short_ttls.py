@@ -1,7 +1,5 @@
 """Keeps track of the short TTLs that the engine has on top of the published snapshot. See `snapshot.short_ttl`."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 from dataclasses import replace
 from itertools import islice

@@ -1,7 +1,5 @@
 """Saves the published snapshot and the state that belongs to it, so that a restarted node answers at once."""
 
-from __future__ import annotations
-
 import asyncio
 import threading
 import time

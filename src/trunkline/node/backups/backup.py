@@ -1,7 +1,5 @@
 """Saves all that decides a node's answers in one file: its store and its line table."""
 
-from __future__ import annotations
-
 import hashlib
 import os
 import shutil

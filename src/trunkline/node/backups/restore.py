@@ -6,8 +6,6 @@ restoring/old/       the files that they replace
 before-restore-N/    the same, after the restore
 """
 
-from __future__ import annotations
-
 import asyncio
 import shutil
 import time

@@ -1,8 +1,6 @@
 """Stores the active members of sequences and the last available addresses, after each publication that changes them.
 Reports the names on their standby, and the lists for which nodes have used different active members."""
 
-from __future__ import annotations
-
 import asyncio
 from collections import defaultdict
 from collections.abc import Callable, Collection, Sequence

@@ -1,7 +1,5 @@
 """Reports the channels that fail, and so keep alerts from reaching people."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 from collections.abc import Callable, Container, Mapping

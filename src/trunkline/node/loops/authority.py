@@ -1,7 +1,5 @@
 """Makes the node trust the stored authority, and creates the first authority for a node that needs one."""
 
-from __future__ import annotations
-
 import asyncio
 
 from trunkline.authority import KeyPair, endorse, make_authority

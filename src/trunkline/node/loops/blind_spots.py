@@ -1,7 +1,5 @@
 """Reports a problem wherever failover has stopped working; see `health.blind_spots`."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Callable, Collection, Hashable, Mapping, Sequence
 

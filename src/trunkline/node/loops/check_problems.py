@@ -1,7 +1,5 @@
 """Reports problems of this machine that prevent health checks, such as a network that is down."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Collection, Mapping
 

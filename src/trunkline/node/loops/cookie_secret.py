@@ -1,7 +1,5 @@
 """Rotates the secret of DNS cookies, and deletes the previous secret when its cookies have expired."""
 
-from __future__ import annotations
-
 import secrets
 
 from trunkline.node.loops.loop import DerivedChange, Now, Outcome, StoreLoop

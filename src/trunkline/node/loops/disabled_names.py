@@ -4,8 +4,6 @@ The engine counts queries only for enabled access domains. So while any access d
 empty responses among sampled queries.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Reads from the history when an access domain has existed, and when it was disabled."""
 
-from __future__ import annotations
-
 from math import inf
 from typing import NamedTuple
 

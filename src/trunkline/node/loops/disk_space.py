@@ -1,7 +1,5 @@
 """Reports that the disk of the state folder is nearly full, while the store can still be written."""
 
-from __future__ import annotations
-
 import shutil
 from collections.abc import Callable
 from contextlib import suppress

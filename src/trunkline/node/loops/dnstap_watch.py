@@ -1,7 +1,5 @@
 """Reports that dnstap messages cannot be written, or are lost."""
 
-from __future__ import annotations
-
 import errno
 import os
 from collections.abc import Callable

@@ -5,8 +5,6 @@ finding is stored, so that it outlasts a restart and is the same at all nodes. A
 so in the zone's remark.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 

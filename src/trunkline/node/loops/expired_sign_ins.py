@@ -3,8 +3,6 @@
 Tokens that an admin has created stay in the list.
 """
 
-from __future__ import annotations
-
 from trunkline.documents.sign_in import SIGN_IN_AUTHOR
 from trunkline.documents.token import Token
 from trunkline.node.loops.loop import DerivedChange, Now, Outcome, StoreLoop, Trigger

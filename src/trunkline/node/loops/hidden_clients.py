@@ -4,8 +4,6 @@ Rootless containers, NAT and load balancers do that. The loop judges rounds of s
 after many queries on the default line, so that the engine seldom samples for it.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterable, Mapping, Sequence
 

@@ -1,7 +1,5 @@
 """Reports the flattened hosts that cannot be resolved, or not as their users need it."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping
 
 from trunkline.alerts.recipients import DNS_NAME

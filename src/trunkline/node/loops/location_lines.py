@@ -1,7 +1,5 @@
 """Finds the lines of locations from their IP addresses, and stores the lines, because all nodes must agree on them."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterable, Mapping, Sequence
 from math import inf

@@ -7,8 +7,6 @@
 A loop never sleeps or retries, and does not handle errors of the store: `runner.py` does all that.
 """
 
-from __future__ import annotations
-
 import asyncio
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Sequence

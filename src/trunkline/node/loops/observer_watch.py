@@ -1,7 +1,5 @@
 """Reports the observers that fail, because alerts or records may be missing."""
 
-from __future__ import annotations
-
 from trunkline.node.loops.loop import Loop, Now, Outcome, Trigger
 from trunkline.node.problems import Finding
 from trunkline.reasons.reason import Reason

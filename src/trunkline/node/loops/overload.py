@@ -1,7 +1,5 @@
 """Reports overload: of this node, and of addresses that exceed their `capacity`, for example after a failover."""
 
-from __future__ import annotations
-
 import asyncio
 import math
 from collections.abc import Callable, Mapping, Sequence

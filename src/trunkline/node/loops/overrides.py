@@ -1,7 +1,5 @@
 """Ends overrides and silences when they expire, and starts planned maintenance."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Collection, Mapping
 from typing import ClassVar, NamedTuple

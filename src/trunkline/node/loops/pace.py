@@ -4,8 +4,6 @@ Unlike other watches, it does not wait for a failover or for spare CPU time: it 
 So its steps must stay cheap.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 from math import inf

@@ -3,8 +3,6 @@
 The sender of such a message gets no response, so it cannot learn why the message was dropped.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """Takes readings of this node's query counts. The readings are sent to the other nodes."""
 
-from __future__ import annotations
-
 import asyncio
 import secrets
 import time

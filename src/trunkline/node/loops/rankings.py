@@ -1,7 +1,5 @@
 """Keeps the rankings of the policy `fastest` up to date."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Mapping, Sequence
 from functools import cache, partial

@@ -1,8 +1,6 @@
 """Deletes history and log entries that are older than the settings allow. If the logs are too large, also deletes their
 oldest entries."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from trunkline.node.loops.loop import Now, Outcome, StoreLoop

@@ -1,7 +1,5 @@
 """Runs the loops: decides when each takes a step, writes and reports its outcome, and handles its errors."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections import Counter

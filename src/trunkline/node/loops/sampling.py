@@ -1,7 +1,5 @@
 """Makes the engine sample queries, as it does for the query log, while a part of the node needs samples."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Callable, Iterator, Sequence

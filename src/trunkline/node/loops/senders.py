@@ -1,7 +1,5 @@
 """Finds the large senders in sampled queries: for spill-over, and the one that makes most of an address's demand."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict, deque
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from functools import cache

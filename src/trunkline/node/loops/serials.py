@@ -4,8 +4,6 @@ That can happen after a write by a node of an older release. It can also happen 
 node was promoted without them or the store was restored from a backup.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from functools import partial
 

@@ -3,8 +3,6 @@
 Also reports zones whose move from one provider to another takes too long.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Collection, Mapping, Sequence
 from typing import NamedTuple

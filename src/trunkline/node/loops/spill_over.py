@@ -1,7 +1,5 @@
 """Decides the demand from which spill-over computes its shares, and reports spills and missing figures."""
 
-from __future__ import annotations
-
 import asyncio
 import math
 from collections.abc import Callable, Mapping, Sequence

@@ -1,7 +1,5 @@
 """The problem that names are on their standby. Each change of an active member causes a new alert about it."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from trunkline.documents.access_domain import AccessDomain

@@ -1,7 +1,5 @@
 """Follows the utilisation that servers state in the header `load_header` of their monitors."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence, Set
 from functools import partial
 from typing import NamedTuple

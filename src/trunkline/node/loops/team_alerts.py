@@ -4,8 +4,6 @@ A node has one problem of each type, such as one overload of all full servers. F
 that team's own objects. So a problem that one team tolerates neither hides nor repeats the alerts of another.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable, Collection, Sequence
 from dataclasses import dataclass, field, replace

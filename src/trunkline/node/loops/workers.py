@@ -1,7 +1,5 @@
 """Knows the workers of this node and of the agents that report to it, and reports lost ones."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Mapping
 

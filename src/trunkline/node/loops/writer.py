@@ -1,7 +1,5 @@
 """Writes the changes that loops derive."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """Runs the health checks of this location, and collects the reports and verdicts of all locations."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping

@@ -6,8 +6,6 @@
 Lookups are sent between nodes, and saved, together with the reports of health checks. They create no revisions.
 """
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping

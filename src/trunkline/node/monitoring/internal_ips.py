@@ -4,8 +4,6 @@ They come from a resolver with an internal view, with DNS64, or behind a proxy t
 answered, because a zone may be meant for an internal network.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from functools import lru_cache
 from ipaddress import ip_address, ip_network

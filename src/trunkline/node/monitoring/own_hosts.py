@@ -3,8 +3,6 @@
 That needs no resolver that passes client subnets on, and works before the zone is delegated.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 
 import dns.message

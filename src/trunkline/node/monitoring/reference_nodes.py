@@ -1,7 +1,5 @@
 """The other nodes as reference addresses: a node that reaches no server and no other node is probably cut off."""
 
-from __future__ import annotations
-
 from collections import Counter
 
 from trunkline.documents.config import Config

@@ -7,8 +7,6 @@
 A channel for critical alerts learns of each way out of the critical state as an end.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from heapq import nsmallest

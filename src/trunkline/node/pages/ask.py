@@ -4,8 +4,6 @@ Each node asks for itself, so that it can explain a fault, and knows it when ano
 alerts asks at the full rate, and the others divide the same rate among them.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable, Mapping
 from functools import cache, partial

@@ -1,7 +1,5 @@
 """Counts the responses for the names that may fail over alone, and says which requests to repeat."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Sequence, Set
 from functools import cache
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Writes the messages about the names whose pages fail together. An end is written from their incident."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence, Set
 from dataclasses import dataclass
 from functools import cached_property

@@ -1,7 +1,5 @@
 """Saves the faults of web sites, and what has worked. A restart then neither forgets a fault nor repeats its alert."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Iterator, Mapping, Set
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """Decides when one server is asked for which shared name. Times are monotonic."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Container, Sequence
 from math import inf
 

@@ -3,8 +3,6 @@
 They move no users, because the other servers may have the same fault.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass

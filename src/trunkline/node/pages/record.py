@@ -1,7 +1,5 @@
 """Keeps the faults of web sites across changes of the configuration and across restarts."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable, Mapping, Set
 from functools import partial

@@ -1,7 +1,5 @@
 """Keeps the record of failing pages up to date, and shows it as problems."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable, Iterable, Mapping, Set
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Stores where the pages of names with `fail_over_alone` fail, so that all nodes answer alike."""
 
-from __future__ import annotations
-
 import asyncio
 from collections import Counter
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence

@@ -1,7 +1,5 @@
 """Words the faults of web sites. Names with the same fault on the same servers share a sentence."""
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterable, Iterator, Mapping, Sequence, Set
 
 from trunkline.documents.access_domain import AccessDomain

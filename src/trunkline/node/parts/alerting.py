@@ -1,7 +1,5 @@
 """The part of a node that sends alerts, and records events and incidents."""
 
-from __future__ import annotations
-
 import asyncio
 import platform
 import time

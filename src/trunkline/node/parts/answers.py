@@ -1,7 +1,5 @@
 """The part of a node that turns documents, health and demand into answers, and saves them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from trunkline.documents.config import Config

@@ -1,7 +1,5 @@
 """What every part of a node may use."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Set
 from dataclasses import dataclass
 from pathlib import Path

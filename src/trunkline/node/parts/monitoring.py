@@ -1,7 +1,5 @@
 """The part of a node that checks servers and looks up flattened hosts."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from trunkline.checks.host_query import Resolve

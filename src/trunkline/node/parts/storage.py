@@ -1,7 +1,5 @@
 """The part of a node that has its documents."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 
 from trunkline.documents.config import Config

@@ -1,7 +1,5 @@
 """The part of a node that counts queries."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from trunkline.node.parts.common import Common

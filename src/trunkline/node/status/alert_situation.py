@@ -1,7 +1,5 @@
 """Finds what alerts say about the state of a node: what clients get instead, and where the load moves."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Collection, Mapping, Set
 

@@ -4,8 +4,6 @@ Only the problems of the nodes themselves travel: all nodes find the same proble
 use the joined list, because each node sends and exports its own problems.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The ranked list of everything that is wrong now. `cluster_problems` adds the problems of other nodes."""
 
-from __future__ import annotations
-
 import time
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence

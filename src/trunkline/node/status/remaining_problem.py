@@ -1,7 +1,5 @@
 """Finds what is still wrong with the names of a recovery."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Sequence, Set
 
 from trunkline.alerts.alert import Alert, Remaining

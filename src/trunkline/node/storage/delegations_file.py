@@ -1,7 +1,5 @@
 """Saves the results of checks of delegations, so that a restart neither forgets a problem nor repeats its alert."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from pathlib import Path

@@ -4,8 +4,6 @@ Each write of the store appends a group of rows, which ends with the write's rev
 saved as a row of the kind REPLACED, which has only the replacements in the document's text.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping

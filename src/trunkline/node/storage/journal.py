@@ -9,8 +9,6 @@ documents. After a crash the last group may have no end marker, and is then igno
 This module has few imports, because a starting node reads a journal before it has loaded everything else.
 """
 
-from __future__ import annotations
-
 import json
 import os
 from collections.abc import Iterable, Iterator, Mapping

@@ -4,8 +4,6 @@ Every node that has a shared change tries to write it, because the node of its a
 the revision at which the history was read, so only one of them succeeds.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """Notes where another node has used another active member than this node."""
 
-from __future__ import annotations
-
 import time
 from collections import deque
 from collections.abc import Mapping

@@ -1,7 +1,5 @@
 """The form in which a node passes on and saves the changes that the store does not have yet."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import Any

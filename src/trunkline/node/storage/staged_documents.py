@@ -7,8 +7,6 @@ The nodes in `settings.rollout.first`, called the first nodes, apply new documen
 earlier documents until the first nodes answer correctly. Overrides take effect at once on all nodes.
 """
 
-from __future__ import annotations
-
 import time
 from collections import deque
 from collections.abc import Callable, Collection

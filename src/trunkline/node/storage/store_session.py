@@ -4,8 +4,6 @@ Without a store the node uses the last documents that it knows. These are in mem
 to the snapshot.
 """
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Mapping, Sequence

@@ -13,8 +13,6 @@ Tokens have stricter rules, which need neither clocks nor revisions. Both may di
 - A revocation is about one secret. It lasts as long as the store has that secret under the token's name.
 """
 
-from __future__ import annotations
-
 import hashlib
 import math
 import secrets

@@ -1,8 +1,6 @@
 """Saves the revocations and active members that the store lacks, so that a restart neither makes a revoked token valid
 again nor undoes a failover."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor

@@ -1,7 +1,5 @@
 """The lock that lets one change at a time read and write the configuration of a node."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager, suppress

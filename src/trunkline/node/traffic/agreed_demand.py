@@ -4,8 +4,6 @@ One node decides the demand. Every node keeps the highest version that it has se
 end up with the same demand, no matter which node decided it or what their clocks say.
 """
 
-from __future__ import annotations
-
 import secrets
 from collections.abc import Callable
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """The answers of the last minute by access domain and address, from the engine's counts of records."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field

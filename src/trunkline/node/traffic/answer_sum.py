@@ -1,7 +1,5 @@
 """Adds up the answers that several nodes have given."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
 

@@ -1,7 +1,5 @@
 """The queries of the last minute by access domain and line, and their answers, from the counters of the engine."""
 
-from __future__ import annotations
-
 import time
 from collections import deque
 from collections.abc import Iterable, Mapping, Sequence

@@ -1,7 +1,5 @@
 """Finds the addresses behind the records that the engine has counted."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 
 from trunkline.documents.host import Host

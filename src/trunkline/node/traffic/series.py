@@ -3,8 +3,6 @@
 Each value is a mean: an amount, such as queries or latencies, divided by a divisor, such as seconds or responses.
 """
 
-from __future__ import annotations
-
 import json
 import zlib
 from array import array

@@ -3,8 +3,6 @@
 Everything here runs in threads of its own, so that it delays neither health checks nor the publication of answers.
 """
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections import defaultdict

@@ -1,7 +1,5 @@
 """The rate of all queries of a node, whatever they ask for."""
 
-from __future__ import annotations
-
 from collections import deque
 
 from trunkline.node.traffic.query_rates import WINDOW

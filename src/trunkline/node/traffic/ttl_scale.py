@@ -4,8 +4,6 @@ An answer with a flattened host has the host's TTL if that is lower, and resolve
 not take that for more users, or a spill to a CDN would feed itself.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from math import fsum, inf

@@ -3,8 +3,6 @@
 `log.py` lists the keys in etcd.
 """
 
-from __future__ import annotations
-
 import json
 import time
 from dataclasses import dataclass, replace

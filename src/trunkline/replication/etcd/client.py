@@ -1,7 +1,5 @@
 """A client for the JSON gateway of etcd (/v3, etcd 3.4 and later), with the few operations that a store needs."""
 
-from __future__ import annotations
-
 import asyncio
 import itertools
 import json

@@ -4,8 +4,6 @@ Current versions of etcd let only the role root compact the history. If the node
 configured to compact automatically.
 """
 
-from __future__ import annotations
-
 import math
 import time
 from collections.abc import Callable

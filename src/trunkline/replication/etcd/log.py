@@ -10,8 +10,6 @@ A transaction adds a write and updates `head`, on condition that `head` has not 
 several nodes write at the same time, only one succeeds.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 import time

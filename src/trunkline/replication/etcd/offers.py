@@ -7,8 +7,6 @@ might never succeed. It therefore leaves its request in etcd as an *offer*. The 
 next write, and makes the offered write too.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """The URL of etcd in `--store`, and the move of a store file to that URL."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import re

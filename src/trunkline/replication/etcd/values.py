@@ -1,7 +1,5 @@
 """Keys and values under a prefix in etcd. A value that is too large for one request is stored in parts."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Copies a store file of any format. A node may be using the file meanwhile."""
 
-from __future__ import annotations
-
 import os
 import sqlite3
 from contextlib import closing

@@ -3,8 +3,6 @@
 They are in one more table, which nodes ignore. So a backup is still a store that earlier releases can open.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 import sqlite3

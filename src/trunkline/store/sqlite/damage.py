@@ -3,8 +3,6 @@
 The store's own connection caches pages, so it would not notice that they were damaged on the disk.
 """
 
-from __future__ import annotations
-
 import asyncio
 import sqlite3
 from contextlib import closing

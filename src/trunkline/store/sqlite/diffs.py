@@ -4,8 +4,6 @@ Diffs are undone on a later whole text. After a run of diffs the history keeps s
 an old change costs no more than reading a recent one. Everything runs in the store's thread.
 """
 
-from __future__ import annotations
-
 import sqlite3
 import zlib
 from collections.abc import Mapping

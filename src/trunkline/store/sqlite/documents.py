@@ -1,7 +1,5 @@
 """The current documents in a SQLite store. All functions run in the store's thread."""
 
-from __future__ import annotations
-
 import sqlite3
 from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path

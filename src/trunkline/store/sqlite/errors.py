@@ -1,7 +1,5 @@
 """Runs transactions, and translates errors of SQLite and of the file system into errors with a cause and a remedy."""
 
-from __future__ import annotations
-
 import os
 import sqlite3
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Opens the SQLite file of a store: creates it, locks it against other processes, checks and converts it."""
 
-from __future__ import annotations
-
 import fcntl
 import os
 import sqlite3

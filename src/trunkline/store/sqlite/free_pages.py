@@ -1,7 +1,5 @@
 """SQLite keeps the pages of deleted rows in its file. This module measures them, and returns them to the disk."""
 
-from __future__ import annotations
-
 import shutil
 import sqlite3
 from pathlib import Path

@@ -6,8 +6,6 @@ column `members` has the entries as compressed JSON. The columns `kinds` and `wo
 kind and each string of the entries once.
 """
 
-from __future__ import annotations
-
 import json
 import sqlite3
 import zlib

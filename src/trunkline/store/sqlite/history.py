@@ -3,8 +3,6 @@
 Everything runs in the store's thread.
 """
 
-from __future__ import annotations
-
 import sqlite3
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The idempotency keys that were used in a SQLite store. Everything runs in the store's thread."""
 
-from __future__ import annotations
-
 import sqlite3
 from collections.abc import Iterable, Sequence
 from dataclasses import astuple

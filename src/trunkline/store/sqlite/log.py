@@ -4,8 +4,6 @@ Entries of GROUPED_LOGS are written in groups (see groups.py). Each entry of ano
 `entries`. A grouped log can have rows in `entries` too, if the store was converted from an older format.
 """
 
-from __future__ import annotations
-
 import math
 import sqlite3
 from collections.abc import Iterator, Sequence

@@ -1,7 +1,5 @@
 """The texts of large documents in the table `document_parts`, so that a change writes only the parts that differ."""
 
-from __future__ import annotations
-
 import json
 import sqlite3
 from collections.abc import Collection, Mapping, Sequence

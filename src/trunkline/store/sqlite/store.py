@@ -1,7 +1,5 @@
 """A store in one SQLite file, for one node. Acknowledged writes survive a crash. Only one process may use the file."""
 
-from __future__ import annotations
-
 import asyncio
 import sqlite3
 import time

@@ -4,8 +4,6 @@ Each time that Python calls SQLite, it releases the GIL and then has to wait to 
 handles many rows: while a node is busy with health checks, a statement for each row would take five times as long.
 """
 
-from __future__ import annotations
-
 import sqlite3
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import chain, islice

@@ -1,7 +1,5 @@
 """The thread that runs all SQL of a store, one operation after the other, so that SQL never blocks the event loop."""
 
-from __future__ import annotations
-
 import asyncio
 import math
 import sqlite3

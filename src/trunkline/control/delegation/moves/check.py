@@ -1,8 +1,6 @@
 """The check of a move. It queries all servers, and reports their records, whether validating resolvers accept the
 zone, and the next step."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Collection, Iterable, Iterator
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Queries the name servers that take part in a move: the parent zone's, the other provider's, and trunkline's nodes."""
 
-from __future__ import annotations
-
 import asyncio
 import warnings
 from collections.abc import Iterable, Mapping, Sequence

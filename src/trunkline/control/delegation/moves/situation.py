@@ -1,7 +1,5 @@
 """What the answers of all servers mean for a move: where the zone is delegated, and which records are missing."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass
 from functools import cached_property

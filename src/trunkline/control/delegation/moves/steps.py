@@ -8,8 +8,6 @@ is no longer done, the wait starts again. If the parent has no DS record, resolv
 and the change of the NS records remain.
 """
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Iterable
 from typing import NamedTuple

@@ -4,8 +4,6 @@ Every node checks by itself, so each has a recent result. Only one node stores t
 different records would restart each other's waits.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
