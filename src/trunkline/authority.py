@@ -4,8 +4,6 @@
 
 Members verify the authority instead of the host in a URL, so a new address or NAT needs no new certificate. A replaced
 authority endorses its successor, so a member that knows only the former one can still connect and learn the new one.
-
-`cryptography` is imported late: it is large, and a member that only verifies does not need it.
 """
 
 import hashlib
@@ -15,11 +13,19 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from ipaddress import ip_address
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
-if TYPE_CHECKING:
-    from cryptography import x509
-    from cryptography.hazmat.primitives.asymmetric import ec
+lazy from cryptography import x509
+lazy from cryptography.exceptions import UnsupportedAlgorithm
+lazy from cryptography.hazmat.primitives.asymmetric import ec
+lazy from cryptography.hazmat.primitives.hashes import SHA256
+lazy from cryptography.hazmat.primitives.serialization import (
+    Encoding,
+    NoEncryption,
+    PrivateFormat,
+    PublicFormat,
+    load_pem_private_key,
+)
 
 NODE_NAME = "node.trunkline.invalid"
 """The name in the certificates of all nodes. No public authority may issue a certificate for it (RFC 6761)."""
@@ -68,8 +74,6 @@ def endorse(successor: KeyPair, former: KeyPair) -> str:
 
 def sign_node(authority: KeyPair, now: float, hosts: Iterable[str] = ()) -> KeyPair:
     """A new key and certificate for a node. It is also valid for `hosts`, for clients that verify the host of a URL."""
-    from cryptography import x509
-
     key = _new_key()
     validity = datetime.fromtimestamp(now - CLOCK_SKEW, UTC), datetime.fromtimestamp(now + NODE_LIFETIME, UTC)
     names = [_alternative_name(host) for host in dict.fromkeys((NODE_NAME, *hosts))]
@@ -83,10 +87,6 @@ def sign_node(authority: KeyPair, now: float, hosts: Iterable[str] = ()) -> KeyP
 def key_hash(certificate_pem: str) -> str:
     """The SHA-256 hash of a certificate's public key, in hexadecimal. Raises ValueError unless the text is exactly one
     certificate: a second one would be trusted too, although the hash does not cover it."""
-    from cryptography import x509
-    from cryptography.exceptions import UnsupportedAlgorithm
-    from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
-
     if certificate_pem.count("-----BEGIN") != 1:
         raise ValueError("the text is not exactly one certificate")
     try:
@@ -145,8 +145,6 @@ def _draft(
     name: x509.Name, key: ec.EllipticCurvePrivateKey, validity: tuple[datetime, datetime], *, is_authority: bool
 ) -> x509.CertificateBuilder:
     """A certificate without its issuer, with the extensions that strict verification requires."""
-    from cryptography import x509
-
     start, end = validity
     usage = x509.KeyUsage(
         digital_signature=not is_authority,
@@ -173,24 +171,16 @@ def _draft(
 
 
 def _sign(draft: x509.CertificateBuilder, issuer: x509.Name, issuer_key: ec.EllipticCurvePrivateKey) -> str:
-    from cryptography import x509
-    from cryptography.hazmat.primitives.hashes import SHA256
-    from cryptography.hazmat.primitives.serialization import Encoding
-
     key_identifier = x509.AuthorityKeyIdentifier.from_issuer_public_key(issuer_key.public_key())
     certificate = draft.issuer_name(issuer).add_extension(key_identifier, critical=False).sign(issuer_key, SHA256())
     return certificate.public_bytes(Encoding.PEM).decode()
 
 
 def _name(common_name: str) -> x509.Name:
-    from cryptography import x509
-
     return x509.Name([x509.NameAttribute(x509.NameOID.COMMON_NAME, common_name)])
 
 
 def _alternative_name(host: str) -> x509.GeneralName:
-    from cryptography import x509
-
     try:
         return x509.IPAddress(ip_address(host))
     except ValueError:
@@ -198,27 +188,18 @@ def _alternative_name(host: str) -> x509.GeneralName:
 
 
 def _new_key() -> ec.EllipticCurvePrivateKey:
-    from cryptography.hazmat.primitives.asymmetric import ec
-
     return ec.generate_private_key(ec.SECP256R1())
 
 
 def _key_text(key: ec.EllipticCurvePrivateKey) -> str:
-    from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat
-
     return key.private_bytes(Encoding.PEM, PrivateFormat.PKCS8, NoEncryption()).decode()
 
 
 def _read_key(pem: str) -> ec.EllipticCurvePrivateKey:
-    from cryptography.hazmat.primitives.asymmetric import ec
-    from cryptography.hazmat.primitives.serialization import load_pem_private_key
-
     key = load_pem_private_key(pem.encode(), password=None)
     assert isinstance(key, ec.EllipticCurvePrivateKey), "only this module makes the keys"
     return key
 
 
 def _read_certificate(pem: str) -> x509.Certificate:
-    from cryptography import x509
-
     return x509.load_pem_x509_certificate(pem.encode())

@@ -36,11 +36,10 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, overload
 
-if TYPE_CHECKING:  # a restarting node answers queries before it imports these
-    from pydantic import GetCoreSchemaHandler, GetJsonSchemaHandler
-    from pydantic_core import CoreSchema
+lazy from pydantic import GetCoreSchemaHandler, GetJsonSchemaHandler
+lazy from pydantic_core import CoreSchema, core_schema
 
-    from trunkline.reasons.reason import Reason
+from trunkline.reasons.reason import Reason, text
 
 
 @dataclass(frozen=True, slots=True)
@@ -81,8 +80,6 @@ class Problem:
     @property
     def located_reason(self) -> Reason:
         """The whole problem as one reason, with its place and field in front."""
-        from trunkline.reasons.reason import Reason
-
         where = ": ".join(filter(None, (self.place, self.field)))
         return Reason("located", where=where, cause=self.reason) if where else self.reason
 
@@ -95,8 +92,6 @@ class Problem:
     @classmethod
     def __get_pydantic_core_schema__(cls, source: Any, handler: GetCoreSchemaHandler) -> CoreSchema:
         """Makes Pydantic serialize a problem as its `texts`."""
-        from pydantic_core import core_schema
-
         schema = handler.generate_schema(ProblemTexts)
         serializer = core_schema.plain_serializer_function_ser_schema(
             lambda problem: problem.texts, return_schema=schema
@@ -217,8 +212,6 @@ class LayerRefused(_TakesReason, TrunklineError):
 
         Programs may pass plain texts, with a `remedy`.
         """
-        from trunkline.reasons.reason import Reason, text
-
         reason = Reason("located", where=place, cause=message) if message else place
         if remedy or not isinstance(reason, Reason):
             reason = text(str(reason), remedy)

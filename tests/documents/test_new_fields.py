@@ -5,6 +5,7 @@ from importlib.resources import files
 
 import pytest
 
+import trunkline.api.app  # noqa: F401  # imports all models
 from tests.support import given
 from trunkline.documents.document import Part
 from trunkline.documents.pool import Address
@@ -35,8 +36,6 @@ def test_settings_have_the_fields_that_earlier_clients_accept() -> None:
 
 
 def test_established_fields_are_listed_under_the_present_names_of_their_classes() -> None:
-    import trunkline.api.app  # noqa: F401  # imports all models
-
     listed = json.loads(files("trunkline.documents").joinpath("data", "always_serialized.json").read_text())
     models = [Part]
     for model in models:

@@ -1,4 +1,4 @@
-"""No modules import each other in a circle. Imports in functions and under TYPE_CHECKING count too."""
+"""No modules import each other in a circle. Lazy imports count too."""
 
 from graphlib import CycleError, TopologicalSorter
 

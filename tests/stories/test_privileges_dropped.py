@@ -12,6 +12,7 @@ import pytest
 from tests.stories.as_nobody import NOBODY, command, threads_run_as_nobody
 from tests.stories.programs import Program, running_program
 from tests.support.waiting import eventually
+from trunkline.serve.privileges import _change_to, find_identity
 
 HOST = "127.0.0.153"
 
@@ -49,8 +50,6 @@ def test_nobody_could_not_open_such_a_port() -> None:
     child = os.fork()
     if child == 0:
         with suppress(BaseException):
-            from trunkline.serve.privileges import _change_to, find_identity
-
             _change_to(find_identity("nobody"))
             with socket.socket() as client:
                 try:

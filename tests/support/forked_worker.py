@@ -16,6 +16,7 @@ from typing import IO, Any, NoReturn
 
 from trunkline.line_tables import tables
 from trunkline.lines import embedded
+lazy from trunkline.line_tables.worker import main
 
 
 def fork_workers() -> None:
@@ -76,8 +77,6 @@ def _work(command: tuple[str, ...], *streams: int) -> NoReturn:
         sys.stdout = open(1, "w")  # noqa: SIM115
         sys.stderr = open(2, "w")  # noqa: SIM115
         sys.argv = ["worker", *command[-2:]]
-        from trunkline.line_tables.worker import main
-
         main()
         code = 0
     except SystemExit as end:

@@ -20,6 +20,7 @@ from trunkline.runtime.destinations import DEFAULT, Destinations
 from trunkline.runtime.optional_parts import ALERTS, has_alerts
 from trunkline.runtime.read_limit import ReadLimit
 from trunkline.runtime.threads import in_daemon_thread
+lazy from trunkline.alerts.send import error_of, guarding
 
 TIMEOUT = 20.0
 """Seconds that one attempt may take. A message to Lark takes six seconds, because Apprise waits for its rate limit."""
@@ -45,8 +46,6 @@ def sender(destinations: Destinations) -> Send:
     def send(url: str, write: ComposeMessage, message_type: MessageType) -> str | None:
         if not has_alerts():
             return f"alerts are not installed on this node: pip install {ALERTS}"
-        from trunkline.alerts.send import error_of, guarding
-
         with guarding(destinations):
             return READ_LIMIT.call(error_of, url, write, message_type)
 

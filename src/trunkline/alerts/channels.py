@@ -11,6 +11,7 @@ from trunkline.documents.values.alert_services import CHATS, channel_url, servic
 from trunkline.errors import Problem
 from trunkline.reasons.reason import Reason
 from trunkline.runtime.optional_parts import ALERTS, has_alerts
+lazy from trunkline.alerts.send import known_schemes, plugin_of
 
 FORMS = {
     "dingtalk": "dingtalk://TOKEN, or dingtalk://SECRET@TOKEN for a robot that wants signatures",
@@ -84,8 +85,6 @@ def with_apprise_urls(group: ContactGroup) -> ContactGroup:
 def _with_apprise_url(channel: Channel) -> Channel:
     if scheme_of(channel.url) not in ("http", "https") or not has_alerts():
         return channel
-    from trunkline.alerts.send import plugin_of
-
     if plugin_of(channel.url) is not None:
         return channel
     try:
@@ -115,8 +114,6 @@ def url_problem(url: str) -> Reason | None:
 
     The reason quotes only the scheme and special characters of the URL.
     """
-    from trunkline.alerts.send import plugin_of
-
     plugin = plugin_of(url)
     if credentials_problem := misread_credentials(url, plugin):
         return credentials_problem
@@ -132,8 +129,6 @@ def url_problem(url: str) -> Reason | None:
 
 def _refusal_reason(url: str) -> Reason:
     """The likely reason why Apprise cannot use a URL, with a remedy if there is one."""
-    from trunkline.alerts.send import known_schemes
-
     scheme = scheme_of(url)
     if scheme in ("http", "https"):
         service = service_of(url)

@@ -7,10 +7,8 @@ import json
 import math
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
-if TYPE_CHECKING:  # Apprise takes half a second to import
-    from apprise import NotifyBase
+lazy from apprise import NotifyBase
 
 Size = Callable[[str], int]
 """A function that measures a text as a service does."""

@@ -27,6 +27,7 @@ from urllib.parse import quote, unquote
 
 import requests
 from apprise import Apprise, AppriseAsset, NotifyBase, NotifyFormat, NotifyType
+lazy from apprise.manager_plugins import NotificationManager  # an internal, which sending must not depend on
 
 from trunkline.alerts.alert import FinalError, PartialError, TooLargeError
 from trunkline.alerts.connections import Adapter, ProxyFailed, default_context
@@ -247,8 +248,6 @@ def _lacks_tls_mode(url: str, plugin: NotifyBase) -> bool:
 
 def known_schemes() -> list[str]:
     """Every scheme that Apprise supports."""
-    from apprise.manager_plugins import NotificationManager  # an internal, which sending must not depend on
-
     return sorted(NotificationManager().schemas())  # type: ignore[no-untyped-call]
 
 

@@ -12,6 +12,8 @@ from itertools import chain
 from math import inf
 from typing import cast
 
+lazy from cryptography import x509
+
 from trunkline.checks.errors import BadReply, HungUp
 from trunkline.checks.handshake import open_socket
 from trunkline.documents.monitors.requests import TlsOptions
@@ -168,8 +170,6 @@ def _is_valid_sni(name: str) -> bool:
 @lru_cache(MAX_CONTEXTS)
 def _expiry_of(certificates: str) -> float:
     """The expiry time of the first certificate in a PEM text, in seconds since the epoch."""
-    from cryptography import x509  # a large module that few monitors need
-
     return x509.load_pem_x509_certificate(certificates.encode()).not_valid_after_utc.timestamp()
 
 

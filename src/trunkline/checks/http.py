@@ -26,6 +26,7 @@ from trunkline.documents.monitors.requests import NO_COST, HttpReply, HttpReques
 from trunkline.errors import CannotProbe
 from trunkline.reasons.reason import Reason
 from trunkline.runtime.browser_view import server_certificate
+lazy from trunkline.checks import http2
 
 DEFAULT_PORT = {"http": 80, "https": 443}
 DEFAULT_HEADERS = {"User-Agent": "trunkline", "Accept": "*/*", "Accept-Encoding": "identity", "Connection": "close"}
@@ -155,8 +156,6 @@ async def _send(
     try:
         certificate = _certificate_of(connection, hop) or earlier
         if request.http2:
-            from trunkline.checks import http2  # few monitors use it
-
             headers = [(":scheme", hop.scheme), (":authority", hop.host), *request.headers.items()]
             reply = await http2.exchange(connection, request, headers, began)
         else:

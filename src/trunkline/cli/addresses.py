@@ -5,7 +5,7 @@ from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
-from typing import TYPE_CHECKING, Annotated
+from typing import Annotated
 
 import typer
 
@@ -25,13 +25,11 @@ from trunkline.documents.values.ip_text import is_address
 from trunkline.errors import DocumentError, NotFound, NotReady, TrunklineError
 from trunkline.reasons.reason import reason_of
 from trunkline.reasons.shell import shell_arguments, shell_word
-
-if TYPE_CHECKING:
-    from trunkline.documents.pool import Override
-    from trunkline.results.documents import ApplyResult, Plan
-    from trunkline.results.servers import ServerStatus, SiteServers
-    from trunkline.results.status import AddressStatus
-
+lazy from trunkline.documents.pool import Override
+lazy from trunkline.documents.reading.read import read_document
+lazy from trunkline.results.documents import ApplyResult, Plan
+lazy from trunkline.results.servers import ServerStatus, SiteServers
+lazy from trunkline.results.status import AddressStatus
 
 MAX_NAMED = 3
 """The most addresses that a notice names."""
@@ -83,9 +81,6 @@ def override_document(
     address: str, state: str, reason: str, duration: str | None, now: float, tag: str | None = None
 ) -> Override:
     """An override of an address, starting at `now`. Raises a usage error or DocumentError if an option is invalid."""
-    from trunkline.documents.pool import Override  # slow to import
-    from trunkline.documents.reading.read import read_document
-
     if not reason.strip():
         command = f"trunkline override --reason '…' {shell_arguments(address, state)}"
         raise typer.BadParameter(f"a reason is required: {command}")

@@ -11,6 +11,7 @@ from trunkline.cli.errors import EXIT_CODES
 from trunkline.cli.help_text import SHARED_OPTIONS, parameter_rows, section
 from trunkline.cli.root_command import create_root_class
 from trunkline.cli.usage import CONTEXT_SETTINGS
+lazy from trunkline.cli.session import shared_options
 
 ABOUT = "Authoritative DNS: each user gets a healthy address, by carrier or nearest site."
 
@@ -36,8 +37,6 @@ def create_cli(local: Groups | None = None) -> typer.Typer:
 
 def _details() -> str:
     """What `trunkline --help` prints below the commands."""
-    from trunkline.cli.session import shared_options  # slow to import
-
     sections = [
         section(f"{SHARED_OPTIONS}, after any command that uses a node", parameter_rows(shared_options())),
         section("Options without a command", ROOT_OPTIONS),

@@ -3,7 +3,7 @@
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
-from typing import TYPE_CHECKING, Annotated
+from typing import Annotated
 
 import typer
 from rich.text import Text
@@ -18,14 +18,13 @@ from trunkline.cli.titles import name_of, sentence
 from trunkline.cli.traffic import render_loads
 from trunkline.client.answer_groups import AnswerGroup, answer_text, group_answers
 from trunkline.errors import Problem, TrunklineError
-
-if TYPE_CHECKING:
-    from trunkline.results.answers import AnswerChange
-    from trunkline.results.diagnostics import Fallback, LostLine
-    from trunkline.results.documents import ApplyResult, DocumentChange, HistoryEntry, Plan, RecordedChange
-    from trunkline.results.harm import Harm
-    from trunkline.results.logs import LoggedSwitch
-    from trunkline.results.nodes import Member
+lazy from trunkline.documents.editing.differences import difference_lines
+lazy from trunkline.results.answers import AnswerChange
+lazy from trunkline.results.diagnostics import Fallback, LostLine
+lazy from trunkline.results.documents import ApplyResult, DocumentChange, HistoryEntry, Plan, RecordedChange
+lazy from trunkline.results.harm import Harm
+lazy from trunkline.results.logs import LoggedSwitch
+lazy from trunkline.results.nodes import Member, RolloutState
 
 SIGNS = {"created": "+", "changed": "~", "deleted": "-"}
 
@@ -229,8 +228,6 @@ def groups_of[R: (AnswerChange, Fallback, LostLine, LoggedSwitch)](
 
 def _document_changes(changes: Iterable[DocumentChange]) -> Iterator[Text]:
     """Each changed document, with the values of its fields before and after."""
-    from trunkline.documents.editing.differences import difference_lines  # slow to import
-
     changed = [change for change in changes if change.what in SIGNS]
     for change in changed[:MAX_ROWS]:
         is_own_name = change.kind == "address" and change.what != "changed"  # a file or a rename has given it
@@ -280,7 +277,6 @@ def _wait_for_nodes(session: Session, revision: int, *, is_override: bool) -> bo
     Returns whether all reachable nodes do. An override takes effect on a node as soon as the node has received it.
     The wait ends after NODES_TIMEOUT, unless a staged rollout is still due to reach a node.
     """
-    from trunkline.results.nodes import RolloutState  # slow to import
 
     def is_behind(node: Member) -> bool:
         revision_in_effect = node.followed if is_override else node.published

@@ -10,12 +10,12 @@ import re
 import shlex
 import sys
 from collections.abc import Callable, Iterable, Mapping
-from typing import TYPE_CHECKING
+
+lazy import typer
+lazy from typer._completion_classes import BashComplete
+lazy from typer.main import get_command
 
 from trunkline.cli.command_table import Entry
-
-if TYPE_CHECKING:
-    import typer
 
 REQUEST_VARIABLE = "_TRUNKLINE_COMPLETE"
 """The environment variable by which a shell asks for completions."""
@@ -100,9 +100,6 @@ def _split(line: str) -> list[str]:
 
 def _ask_typer(cli: typer.Typer, earlier_words: list[str], incomplete: str) -> dict[str, str]:
     """The options, subcommands or values that fit, each with its description on one line."""
-    from typer._completion_classes import BashComplete
-    from typer.main import get_command
-
     completer = BashComplete(get_command(cli), {}, "trunkline", REQUEST_VARIABLE)
     items = completer.get_completions(earlier_words, incomplete)
     return {item.value: " ".join((item.help or "").split()) for item in items}

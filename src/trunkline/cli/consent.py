@@ -5,12 +5,13 @@ import sys
 from contextlib import suppress
 from dataclasses import dataclass
 from functools import cached_property
-from typing import TYPE_CHECKING, Annotated, TypeGuard
+from typing import Annotated, TypeGuard
 
 import typer
 
-if TYPE_CHECKING:
-    from trunkline.results.harm import Harm
+lazy from trunkline.documents.values.dns_name import normalize_name
+lazy from trunkline.documents.values.words import items_of
+lazy from trunkline.results.harm import Harm
 
 Yes = Annotated[bool, typer.Option("--yes", "-y", help="Accept all harm: names may stop working, or settings be lost.")]
 AcceptLoss = Annotated[
@@ -52,9 +53,6 @@ class Consent:
         """The names that may be lost. Raises a usage error for a text that is no name."""
         if not self.accept_loss:
             return []
-        from trunkline.documents.values.dns_name import normalize_name  # slow to import
-        from trunkline.documents.values.words import items_of
-
         try:
             return [normalize_name(name) for text in self.accept_loss for name in items_of(text)]
         except ValueError as error:

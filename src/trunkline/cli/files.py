@@ -5,7 +5,6 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 import typer
 
@@ -24,9 +23,8 @@ from trunkline.documents.zones.zone import Zone
 from trunkline.errors import DocumentError, Problem
 from trunkline.reasons.reason import Reason, text
 from trunkline.runtime.memory import gc_paused
-
-if TYPE_CHECKING:
-    from trunkline.cli.newer_objects import NewerObjects
+lazy from trunkline.cli.newer_objects import NewerObjects
+lazy from trunkline.cli.progress import SLOW_TEXT_LENGTH, progress_bar
 
 _RECORD_OR_DIRECTIVE = re.compile(
     r"^(\$(TTL|ORIGIN|INCLUDE|GENERATE)\s|[^#:{\n]*\s(IN|\d+)\s+[A-Z][A-Z0-9]*\s)", re.MULTILINE
@@ -142,8 +140,6 @@ def _read_yaml(
 
 
 def _parse_texts(texts: Sequence[tuple[str, str]], newer: NewerObjects | None) -> tuple[ParsedDocument, ...]:
-    from trunkline.cli.progress import SLOW_TEXT_LENGTH, progress_bar  # slow to import
-
     total_length = sum(len(content) for _, content in texts)
     try:
         with progress_bar(is_needed=total_length >= SLOW_TEXT_LENGTH) as progress:

@@ -16,6 +16,7 @@ from trunkline.documents.reading.json_text import read_json
 from trunkline.documents.reading.text_length import MAX_BODY
 from trunkline.errors import DocumentError, Problem
 from trunkline.reasons.reason import text
+lazy from trunkline.documents.reading.yaml_text import read_yaml
 
 ZONE_SUFFIX = ".zone"
 SUFFIXES = (".yaml", ".yml", ".json", ZONE_SUFFIX)
@@ -166,8 +167,6 @@ def _is_configuration(path: Path) -> bool:
 def _has_objects(content: str) -> bool:
     if not re.search(_SECTION, content):  # spares most files the parser
         return False
-    from trunkline.documents.reading.yaml_text import read_yaml  # slow to import
-
     try:
         data = read_json(content) or read_yaml("", ascii_punctuation(content))
     except DocumentError:

@@ -8,7 +8,7 @@ import sys
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
 from dataclasses import replace
-from typing import TYPE_CHECKING, NoReturn
+from typing import NoReturn
 
 import typer
 
@@ -19,10 +19,9 @@ from trunkline.cli.output import display_key
 from trunkline.errors import HarmRefused, NotFound, NotReady
 from trunkline.reasons.reason import Reason, reason_of
 from trunkline.reasons.shell import shell_word
-
-if TYPE_CHECKING:
-    from trunkline.results.documents import ApplyResult, Plan
-    from trunkline.results.harm import Harm
+lazy from trunkline.client.harm import accepting_harm, refusing_harm, without_trial
+lazy from trunkline.results.documents import ApplyResult, Plan
+lazy from trunkline.results.harm import Harm, confirms
 
 MAX_EXAMPLES = 3
 
@@ -56,8 +55,6 @@ def confirm_harm(
 
 def guard_of(consent: Consent, confirmed: Harm | None = None) -> AbstractContextManager[None]:
     """A write in this block raises HarmRefused if it does other harm than the user has confirmed."""
-    from trunkline.client.harm import accepting_harm, refusing_harm  # slow to import
-
     return accepting_harm() if consent.accepts_all else refusing_harm(confirmed, accept_loss=consent.names)
 
 
@@ -79,8 +76,6 @@ def guarded(consent: Consent, confirmed: Harm | None = None) -> Iterator[None]:
 def previewing(consent: Consent, *, dry_run: bool = False) -> AbstractContextManager[None]:
     """For the preview that a command prints before its write. It waits for a trial only if the user can act on that:
     the node tries the write anyway."""
-    from trunkline.client.harm import without_trial  # slow to import
-
     return nullcontext() if dry_run or consent.refuse_harm or consent.asks else without_trial()
 
 
@@ -115,8 +110,6 @@ def _ask_until_agreed(plan: Plan, make_plan: Callable[[], Plan], consent: Consen
 
 def _ask(harm: Harm) -> None:
     """Prints the harm, and ends the command unless the user types its confirmation."""
-    from trunkline.results.harm import confirms  # slow to import
-
     print_harm(harm)
     subject = {0: "this word", 1: "the name"}.get(harm.count, "the number of names")
     print_error(f"To continue, type {subject} ({harm.confirmation}): ", end="")

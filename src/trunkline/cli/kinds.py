@@ -17,6 +17,8 @@ from trunkline.documents.kind_names import ACCESS_DOMAIN_TYPES, KINDS_WITH_SECRE
 from trunkline.errors import NotFound, TrunklineError
 from trunkline.reasons.reason import Reason, reason_of
 from trunkline.reasons.shell import shell_word
+lazy from trunkline.documents.secrets import body_without_secrets
+lazy from trunkline.documents.values.dns_name import normalize_name
 
 CAN_BE_DISABLED = ("access_domain", "pool", "address")
 """The kinds that have the field `enabled`."""
@@ -130,8 +132,6 @@ def keys_behind(client: Client, text: str) -> list[str]:
 
 def _normalized(name: str) -> str:
     """A domain name in its normal form; an invalid one stays as it is."""
-    from trunkline.documents.values.dns_name import normalize_name  # slow to import
-
     with suppress(ValueError):
         return normalize_name(name)
     return name
@@ -288,6 +288,4 @@ def hide_secrets(kind: str, body: Json) -> Json:
     """An object with placeholders for its secrets. The output of commands ends up in tickets and logs."""
     if kind not in KINDS_WITH_SECRETS or not body:
         return body
-    from trunkline.documents.secrets import body_without_secrets  # slow to import
-
     return body_without_secrets(kind, body)

@@ -1,7 +1,5 @@
 """What `trunkline undo` says without a revision: the last change, and the command that undoes it."""
 
-from typing import TYPE_CHECKING
-
 from trunkline.cli.change_output import changed_objects
 from trunkline.cli.hints import hint
 from trunkline.cli.output import Output, format_time, grid
@@ -10,9 +8,7 @@ from trunkline.client import Client
 from trunkline.client.user_writes import MAX_PAGES, PAGE, is_by_user, recent_writes
 from trunkline.errors import NotFound
 from trunkline.reasons.reason import Reason
-
-if TYPE_CHECKING:
-    from trunkline.results.documents import HistoryEntry
+lazy from trunkline.results.documents import HistoryEntry
 
 MAX_NAMED = 5
 """The most objects of the change that are named."""

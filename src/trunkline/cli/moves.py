@@ -2,17 +2,15 @@
 
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
-from typing import TYPE_CHECKING
 
 from rich.text import Text
 
 from trunkline.cli.output import Output, count, display_key, first_names, more
 from trunkline.client.answer_groups import answer_text
 from trunkline.results.shares import listed_shares
-
-if TYPE_CHECKING:
-    from trunkline.results.answers import AnswerChange
-    from trunkline.results.documents import Plan
+lazy from trunkline.documents.regions import population_within
+lazy from trunkline.results.answers import AnswerChange
+lazy from trunkline.results.documents import Plan
 
 MAX_MOVES = 4
 
@@ -34,8 +32,6 @@ def move_lines(answers: Sequence[AnswerChange], plan: Plan) -> Output:
 
 def _size(changes: Sequence[AnswerChange]) -> tuple[int, int]:
     """The people in the summarised regions, and the number of answers."""
-    from trunkline.documents.regions import population_within  # slow to import
-
     return sum(population_within(change.line) for change in changes if change.regions), len(changes)
 
 

@@ -22,6 +22,7 @@ from trunkline.reasons.reason import Reason
 from trunkline.reasons.shell import shell_word
 from trunkline.runtime.destinations import is_local, shown_url, split_urls
 from trunkline.runtime.image import container_serves
+lazy from trunkline.runtime.member_file import read_member
 
 DEFAULT_URL = "http://127.0.0.1:8300"
 DEFAULT_STATE = Path(".trunkline")
@@ -140,8 +141,6 @@ def token_for(node: NodeAddress, token: str | None, state: Path) -> str | None:
 
 def _refuse_folder_of_agent(state: Path) -> None:
     """Raises Unreachable. The usual advice, to start a node, would be wrong on an agent's machine."""
-    from trunkline.runtime.member_file import read_member  # imported late: most commands find their node
-
     member = read_member(state)
     if member and member.role == "agent":
         raise Unreachable(Reason("command_at_agent", name=member.name))

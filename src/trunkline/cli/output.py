@@ -12,6 +12,7 @@ from rich.text import Text
 
 from trunkline.cli.errors import escape
 from trunkline.reasons.times import date_of
+lazy from trunkline.documents.values.dns_name import unicode_name
 
 Output = Iterator[RenderableType]
 """What a command prints, part by part."""
@@ -175,8 +176,6 @@ def display_key(key: str) -> str:
     """A key as it is printed. An internationalized domain name is in Unicode, followed by its ASCII form."""
     if "xn--" not in key:
         return key
-    from trunkline.documents.values.dns_name import unicode_name  # few names need it, and it takes long to load
-
     name, slash, type_ = key.partition("/")
     in_unicode = unicode_name(name)
     return key if in_unicode == name else f"{in_unicode}{slash}{type_} ({key})"

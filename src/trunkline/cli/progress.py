@@ -3,13 +3,11 @@
 import sys
 from collections.abc import Iterator
 from contextlib import AbstractContextManager, contextmanager
-from typing import TYPE_CHECKING
 
 from rich.console import Console
 from rich.progress import BarColumn, Progress, TaskProgressColumn, TextColumn
 
-if TYPE_CHECKING:
-    from trunkline.client import line_table
+lazy from trunkline.client import line_table
 
 SLOW_TEXT_LENGTH = 2_000_000
 """A text of this many characters takes about a second to read, so a progress bar is useful."""

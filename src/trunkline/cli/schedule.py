@@ -5,7 +5,7 @@ import time
 from collections.abc import Mapping
 from enum import StrEnum
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated
+from typing import Annotated
 
 import typer
 
@@ -13,9 +13,9 @@ from trunkline.cli.options import LATER_EXAMPLES, read_later_time
 from trunkline.cli.output import format_time
 from trunkline.reasons.reason import Reason
 from trunkline.reasons.times import date_of
-
-if TYPE_CHECKING:
-    from trunkline.documents.maintenance import Maintenance
+lazy from trunkline.documents.maintenance import Maintenance
+lazy from trunkline.documents.reading.read import read_document
+lazy from trunkline.documents.values.time_zones import find_time_zone
 
 
 class Repeat(StrEnum):
@@ -38,10 +38,6 @@ def read_schedule(
 ) -> Maintenance:
     """The maintenance with these `fields` that starts `at` and lasts `seconds`. Raises a usage error, or
     DocumentError."""
-    from trunkline.documents.maintenance import Maintenance  # slow to import
-    from trunkline.documents.reading.read import read_document
-    from trunkline.documents.values.time_zones import find_time_zone
-
     if repeat and not time_zone:
         time_zone = _local_time_zone()
     zone = find_time_zone(time_zone) if time_zone else None
@@ -56,8 +52,6 @@ def read_schedule(
 
 def _local_time_zone() -> str:
     """The IANA name of this machine's time zone. Raises a usage error if it has none."""
-    from trunkline.documents.values.time_zones import find_time_zone  # slow to import
-
     setting = os.environ.get("TZ", "").removeprefix(":") or "/etc/localtime"
     if setting.startswith("/"):
         if not Path(setting).exists():  # as on a minimal system, whose local time is then UTC

@@ -2,7 +2,6 @@
 
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
-from typing import TYPE_CHECKING
 
 import typer
 from rich.text import Text
@@ -16,9 +15,8 @@ from trunkline.documents.values.ip_text import is_address
 from trunkline.errors import DocumentError, NotFound, NotReady, Problem
 from trunkline.reasons.reason import Reason
 from trunkline.reasons.shell import shell_arguments
-
-if TYPE_CHECKING:
-    from trunkline.results.servers import ServerOrder, ServerStatus
+lazy from trunkline.results.servers import ServerOrder, ServerStatus
+lazy from trunkline.results.traffic import rate_text
 
 MAX_NAMED = 20
 MAX_NAMED_ADDRESSES = 4
@@ -42,8 +40,6 @@ ORDER_TITLES = {"up": "forced up", "down": "forced down"}
 
 def show_servers(session: Session, filters: Mapping[str, str | bool]) -> None:
     """Prints one row for each server. If they are too many, those in trouble come first."""
-    from trunkline.results.traffic import rate_text  # slow to import
-
     servers = _matching_servers(session.client, dict(filters))
     left_out = len(servers) - MAX_TABLE_ROWS
     shown = sorted(servers, key=lambda server: RANKS.get(server.word, 0)) if left_out > 0 else servers
@@ -78,8 +74,6 @@ def _matching_servers(client: Client, filters: dict[str, str | bool]) -> Sequenc
 
 def show_server(session: Session, server: ServerStatus) -> None:
     """Prints a server with the price of its checks."""
-    from trunkline.results.traffic import rate_text  # slow to import
-
     price = session.client.price(server.addresses[0])
     left_out = server.name_count - MAX_NAMED
     rows = [

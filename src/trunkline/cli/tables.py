@@ -3,7 +3,7 @@
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import partial
 from operator import attrgetter
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from rich.console import Group, RenderableType
 from rich.text import Text
@@ -13,10 +13,13 @@ from trunkline.cli.hints import hint
 from trunkline.cli.titles import location_title, name_of, sentence
 from trunkline.client import Json
 from trunkline.reasons.shell import shell_arguments
-
-if TYPE_CHECKING:
-    from trunkline.results.checks import LocationStatus
-    from trunkline.results.status import AddressStatus, DomainStatus, OtherDrain, OverrideStatus, PoolStatus
+lazy from trunkline.cli.commands.export import to_yaml
+lazy from trunkline.documents.contact_group import Channel
+lazy from trunkline.documents.line_summary import merge_regions
+lazy from trunkline.documents.maintenance import Maintenance
+lazy from trunkline.documents.reading.newer import read_known_fields
+lazy from trunkline.results.checks import LocationStatus
+lazy from trunkline.results.status import AddressStatus, DomainStatus, OtherDrain, OverrideStatus, PoolStatus
 
 URGENT_HEALTH = ("no page", "exceptional", "partly down", "ok_alert", "unchecked", "overloaded", "flapping")
 """The kinds of health with which an address is listed first, the worst first."""
@@ -44,8 +47,6 @@ def _many_access_domains(rows: Iterable[DomainStatus]) -> RenderableType:
 def _access_domains(rows: Sequence[DomainStatus]) -> RenderableType:
     if len(rows) > MAX_DOMAINS_WITH_LINES:
         return _many_access_domains(rows)
-    from trunkline.documents.line_summary import merge_regions  # slow to import
-
     result = output.table("access domain", "state", "line", "answer", "reason")
     for row in rows:
         name = _with_team(f"{row.name}/{row.type}", row.team)
@@ -230,8 +231,6 @@ def health_filter(text: str) -> str:
 
 
 def _settings(rows: Iterable[Json]) -> RenderableType:
-    from trunkline.cli.commands.export import to_yaml  # slow to import
-
     rows = list(rows)
     if not rows:
         return Text("all settings have their defaults: see docs/reference/documents.md")
@@ -239,8 +238,6 @@ def _settings(rows: Iterable[Json]) -> RenderableType:
 
 
 def _channel_titles(bodies: Iterable[Json]) -> str:
-    from trunkline.documents.contact_group import Channel  # slow to import
-
     titles = []
     for body in bodies:
         channel = Channel.model_construct(**body)  # not validated, because a newer node may have further fields
@@ -251,9 +248,6 @@ def _channel_titles(bodies: Iterable[Json]) -> str:
 
 def _maintenance(rows: Iterable[Json]) -> RenderableType:
     """Planned maintenance. A series has the times of its next occurrence."""
-    from trunkline.documents.maintenance import Maintenance  # slow to import
-    from trunkline.documents.reading.newer import read_known_fields
-
     result = output.table(
         "address", output.time_column("starts"), output.time_column("ends"), "repeats", "by", "reason"
     )

@@ -8,6 +8,7 @@ from typing import Annotated
 
 import typer
 from rich.text import Text
+lazy from rich.live import Live
 
 from trunkline.cli.errors import print_error
 from trunkline.cli.output_encoding import print_data
@@ -36,8 +37,6 @@ def watch(session: Session, show: Callable[[], None], *, is_repeated: bool) -> N
     if not is_repeated:
         show()
         return
-    from rich.live import Live  # slow to import
-
     in_place = session.terminal.is_terminal and not session.as_json
     # Rich's Live changes what its console prints, so it gets a console of its own.
     live = Live(console=terminal(), auto_refresh=False) if in_place else None

@@ -3,7 +3,6 @@
 import re
 import time
 from collections.abc import Callable, Iterator, Sequence, Set
-from typing import TYPE_CHECKING
 
 import typer
 
@@ -14,11 +13,9 @@ from trunkline.client import Client
 from trunkline.errors import Conflict
 from trunkline.reasons.check_results import CANNOT_CHECK
 from trunkline.reasons.reason import UNNAMED, Reason
-
-if TYPE_CHECKING:
-    from trunkline.results.checks import CheckedTask
-    from trunkline.results.documents import Plan
-    from trunkline.results.status import AddressStatus, TaskStatus
+lazy from trunkline.results.checks import CheckedTask
+lazy from trunkline.results.documents import Plan
+lazy from trunkline.results.status import AddressStatus, TaskStatus
 
 NEW_CHECKS = 2
 """The results that each location must have added. The first may still be a response of the former release."""

@@ -4,7 +4,6 @@ from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from trunkline.cli.limited_file import name_of, read_limited
 from trunkline.documents.document import Document
@@ -16,10 +15,8 @@ from trunkline.documents.zones.zone import Zone
 from trunkline.documents.zones.zone_file import keep_fields, read_zone_file
 from trunkline.errors import DocumentError, NotFound, Problem
 from trunkline.reasons.reason import Reason
-
-if TYPE_CHECKING:
-    from trunkline.cli.newer_objects import NewerObjects
-    from trunkline.client import Client, Json
+lazy from trunkline.cli.newer_objects import NewerObjects
+lazy from trunkline.client import Client, Json
 
 MAX_SINGLE_REQUESTS = 100
 """Up to this many zones are fetched from the node one by one. For more, the list of all zones is fetched."""

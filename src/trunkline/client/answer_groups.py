@@ -2,17 +2,13 @@
 
 from collections.abc import Callable, Hashable, Iterable, Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
 from trunkline import results
 from trunkline.reasons.causes import causes_in
-
-if TYPE_CHECKING:
-    from trunkline.reasons.reason import Reason
-    from trunkline.results.answers import AnswerChange
-    from trunkline.results.diagnostics import Fallback, LostLine
-    from trunkline.results.logs import LoggedSwitch
-
+lazy from trunkline.reasons.reason import Reason
+lazy from trunkline.results.answers import AnswerChange
+lazy from trunkline.results.diagnostics import Fallback, LostLine
+lazy from trunkline.results.logs import LoggedSwitch
 
 MAX_TIME_APART = 1.0
 """A change joins a group only if it happened within this many seconds of the group's first change."""

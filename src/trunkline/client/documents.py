@@ -5,7 +5,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cache
 from operator import methodcaller
-from typing import TYPE_CHECKING, Any
+from typing import Any
 from urllib.parse import quote
 
 import httpx
@@ -17,10 +17,10 @@ from trunkline.documents.kind_names import SECTION_OF
 from trunkline.documents.reading.text_length import MAX_BODY
 from trunkline.errors import DocumentError, NotTrunkline, Problem
 from trunkline.reasons.reason import Reason
-
-if TYPE_CHECKING:
-    from trunkline.documents.document import Document
-
+lazy from trunkline.documents.access_domain import AccessDomain
+lazy from trunkline.documents.document import Document
+lazy from trunkline.documents.reading.read import read_texts
+lazy from trunkline.policies import policies_with
 
 Documents = Iterable["Document"] | Mapping[str, Sequence[Json]]
 """Documents as objects, or as JSON by section. The client does not validate the JSON form; the node does."""
@@ -318,8 +318,6 @@ def read_documents(text: str, source: str = "text") -> list[Document]:
 
     Raises DocumentError, whose problems name `source` and a line.
     """
-    from trunkline.documents.reading.read import read_texts  # most commands read no files
-
     return [parsed.document for parsed in read_texts([(source, text)])]
 
 
@@ -331,9 +329,6 @@ def sections_of(
     `short` omits all defaults. That suits a file, but not a request: a node of another release has other defaults.
     `with_modes` states the mode of each sequence all the same, as databases need it.
     """
-    from trunkline.documents.access_domain import AccessDomain  # slow to import
-    from trunkline.policies import policies_with
-
     with_active_member = policies_with("keeps_active")
     sections: dict[str, list[Json]] = {section: [] for section in SECTION_OF.values()}
     fields_of = methodcaller("without_defaults" if short else "for_any_release")

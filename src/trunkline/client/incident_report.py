@@ -8,6 +8,7 @@ from trunkline.reasons.durations import duration
 from trunkline.reasons.reason import Reason
 from trunkline.results.incidents import Bounds, LineAvailability, LoggedIncident, NameAvailability, Timeline
 from trunkline.results.incidents import length_of as length_of
+lazy from trunkline.documents.line_summary import merge_regions
 
 
 def report_of(incident: LoggedIncident) -> Reason:
@@ -83,8 +84,6 @@ def merged_timelines(incident: LoggedIncident) -> list[Timeline]:
 
 def availability_rows(availability: NameAvailability) -> list[tuple[LineAvailability, Reason | None]]:
     """The availability of each line. Regions with the same figures share a row, which has their summary."""
-    from trunkline.documents.line_summary import merge_regions  # slow to import
-
     lines = availability.lines if availability.was_enabled else ()
     return merge_regions(lines, attrgetter("line"), attrgetter("seconds", "interrupted", "unknown"))
 

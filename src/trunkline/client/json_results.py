@@ -9,6 +9,8 @@ from dataclasses import fields
 from functools import cache, partial
 from typing import Any, SupportsIndex, cast
 
+lazy from yaml.representer import Representer, SafeRepresenter
+
 
 def with_json[T](result: T, body: Any) -> T:
     """Makes a result, and every result in it, also usable as the JSON `body` that it was decoded from."""
@@ -134,8 +136,6 @@ class ResultList(list[Any]):
 @cache
 def register_with_yaml() -> None:
     """Lets PyYAML write results. By default it refuses subclasses of dict and list."""
-    from yaml.representer import Representer, SafeRepresenter  # imported late, because most commands do not need it
-
     for representer in (SafeRepresenter, Representer):
         representer.add_multi_representer(_ResultDict, lambda dumper, result: dumper.represent_dict(dict.copy(result)))
         representer.add_representer(ResultList, SafeRepresenter.represent_list)

@@ -1,13 +1,10 @@
 """The changes that users have made, without the writes that nodes make by themselves."""
 
 from collections.abc import Iterator
-from typing import TYPE_CHECKING
 
 from trunkline.client.documents import DocumentClient
 from trunkline.documents.kind_names import SECTION_OF
-
-if TYPE_CHECKING:
-    from trunkline.results.documents import HistoryEntry
+lazy from trunkline.results.documents import HistoryEntry
 
 NODE_ITSELF = "trunkline"
 """The author of writes that a node makes by itself, such as the end of a drain."""

@@ -13,6 +13,8 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
 from pathlib import Path
 
+import uvicorn
+
 from trunkline.client import plain_http_warning
 from trunkline.console.pacing import Pacing
 from trunkline.documents.values.ip_text import join_host_port
@@ -24,6 +26,8 @@ from trunkline.runtime.memory import CONSOLE_GC_THRESHOLDS, tune_gc
 from trunkline.runtime.tls import Certificate
 from trunkline.runtime.tls_files import TlsFiles
 from trunkline.runtime.trusted_proxies import ProxyNetworks, trusted_peers
+lazy from trunkline.console.app import create_console  # NiceGUI must not be imported before `run_console`
+lazy from trunkline.console.browser_login import remove_former_logins
 
 MAX_REQUESTS = 32
 """The maximum number of simultaneous requests to the node. Further requests wait."""
@@ -70,11 +74,6 @@ def run_console(settings: Settings) -> None:
     os.umask(0o077)  # the folder contains logins
     settings.folder.mkdir(parents=True, exist_ok=True)
     os.environ["NICEGUI_STORAGE_PATH"] = str(settings.folder)  # NiceGUI reads it when it is imported
-    import uvicorn
-
-    from trunkline.console.app import create_console
-    from trunkline.console.browser_login import remove_former_logins
-
     os.nice(NICE)
     if os.sched_getscheduler(0) != os.SCHED_IDLE:  # which is even lower, and which only root may leave
         os.sched_setscheduler(0, os.SCHED_BATCH, os.sched_param(0))  # never preempts the processes that answer queries

@@ -3,15 +3,12 @@
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import replace
 from itertools import compress
-from typing import TYPE_CHECKING
 
 from trunkline.documents.line_names import is_state
 from trunkline.lines.layer import Layer
 from trunkline.lines.splice import LineRange
 from trunkline.lines.table import LineTable
-
-if TYPE_CHECKING:  # keeps the import light: a node loads this module before its first answer
-    from trunkline.documents.line import CustomLine
+lazy from trunkline.documents.line import CustomLine
 
 AddressRange = tuple[int, int, int]
 """(32 or 128 bits, first address, last address)."""

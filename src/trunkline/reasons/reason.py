@@ -12,14 +12,13 @@ from datetime import UTC
 from functools import cache
 from string import Formatter
 from types import UnionType
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
+
+lazy from pydantic_core import CoreSchema, core_schema
 
 from trunkline.reasons.catalogue import CHINESE_TEMPLATES, TEMPLATES, without_marks
 from trunkline.reasons.shell import shell_arguments
 from trunkline.reasons.times import date_of
-
-if TYPE_CHECKING:
-    from pydantic_core import CoreSchema
 
 MAX_DEPTH = 32
 """The deepest nesting of reasons and lists that is decoded from JSON. Real reasons have up to about 20 levels."""
@@ -102,8 +101,6 @@ class Reason:
     @classmethod
     def __get_pydantic_core_schema__(cls, source: Any, handler: Any) -> CoreSchema:
         """Makes pydantic use `as_json`."""
-        from pydantic_core import core_schema  # imported late, so that a starting node answers DNS sooner
-
         serializer = core_schema.plain_serializer_function_ser_schema(_shared_json)
         return core_schema.is_instance_schema(cls, serialization=serializer)
 

@@ -5,7 +5,7 @@ from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 from uuid import uuid4
 
 from pydantic import TypeAdapter, ValidationError
@@ -37,10 +37,7 @@ from trunkline.runtime.threads import in_daemon_thread
 from trunkline.runtime.trusted_authority import TrustedAuthority
 from trunkline.store.contract import IdempotencyKey, Recheck, Revision, Write
 from trunkline.store.sqlite.store import SqliteStore
-
-if TYPE_CHECKING:
-    from trunkline.client.http import HttpConnection
-
+lazy from trunkline.client.http import HttpConnection
 
 LONG_POLL_SECONDS = 2.0
 """How long the other node waits for new writes or reports before it returns an empty response. The time is short,
@@ -93,8 +90,6 @@ class RemoteNode:
     def __init__(
         self, url: str, token: str | None, process: str = "", authority: TrustedAuthority | None = None
     ) -> None:
-        from trunkline.client.http import HttpConnection  # imported late, because most nodes run alone
-
         self.url = url
         self.name = shown_url(url)
         self.diff_base: SqliteStore | None = None

@@ -3,11 +3,11 @@
 from ipaddress import IPv4Address, IPv6Address, ip_address
 from pathlib import Path
 
+lazy import ifaddr
+
 
 def machine_addresses() -> list[IPv4Address | IPv6Address]:
     """The addresses of all interfaces, each once, without link-local ones."""
-    import ifaddr  # slow to import
-
     addresses = []
     for adapter in ifaddr.get_adapters():
         for entry in adapter.ips:
@@ -21,8 +21,6 @@ def main_address() -> IPv4Address | IPv6Address | None:
 
     Addresses at the interface of the default route come first, then IPv4 addresses, then public ones.
     """
-    import ifaddr  # slow to import
-
     routed_interfaces = _interfaces_of_default_routes()
     routed_adapters = [adapter for adapter in ifaddr.get_adapters() if adapter.name in routed_interfaces]
     routed_texts = {entry.ip for adapter in routed_adapters for entry in adapter.ips}

@@ -7,16 +7,17 @@ from contextlib import suppress
 from datetime import UTC, datetime
 from functools import cache, lru_cache
 from ipaddress import ip_address
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
+
+lazy import certifi
+lazy from cryptography import x509
+lazy from cryptography.exceptions import InvalidSignature, UnsupportedAlgorithm
 
 from trunkline.documents.monitors.requests import SeenCertificate
 from trunkline.reasons.durations import DAY
 from trunkline.reasons.reason import Reason
 from trunkline.runtime.certificate_names import names_of, uncovered
 from trunkline.runtime.trust import trusting_context, web_context
-
-if TYPE_CHECKING:  # cryptography is large, and only monitors with TLS need it
-    from cryptography import x509
 
 MAX_CACHED = 4096
 
@@ -66,8 +67,6 @@ def _examine(chain: tuple[bytes, ...], name: str, own_roots: str | None, day: in
 def _refusal(
     leaf: x509.Certificate, intermediates: list[x509.Certificate], name: str, own_roots: str | None
 ) -> Reason | None:
-    from cryptography import x509
-
     if uncovered([name], names_of(leaf)):
         return Reason("certificate_of_other_name", name=name)
     own_authorities = x509.load_pem_x509_certificates(own_roots.encode()) if own_roots else []
@@ -95,8 +94,6 @@ def _leads_to_authority(
 
 
 def _has_issued(issuer: x509.Certificate, certificate: x509.Certificate) -> bool:
-    from cryptography.exceptions import InvalidSignature, UnsupportedAlgorithm
-
     try:
         certificate.verify_directly_issued_by(issuer)
     except ValueError, TypeError, InvalidSignature, UnsupportedAlgorithm:
@@ -107,8 +104,6 @@ def _has_issued(issuer: x509.Certificate, certificate: x509.Certificate) -> bool
 @cache
 def _authorities() -> list[x509.Certificate]:
     """The authorities that checks trust, or the public ones if there is only a folder, which OpenSSL does not list."""
-    import certifi
-
     listed: list[bytes] = []
     with suppress(OSError):  # an unreadable SSL_CERT_FILE must not fail a check that does not verify
         listed = web_context().get_ca_certs(binary_form=True)
@@ -121,8 +116,6 @@ CACHES_OF_ROOTS = _authorities, _examine
 
 def _read(certificate: bytes) -> x509.Certificate | None:
     """None if cryptography refuses it: that library is stricter than OpenSSL, and warns of some old authorities."""
-    from cryptography import x509
-
     with warnings.catch_warnings(action="ignore"), suppress(ValueError, x509.InvalidVersion):
         return x509.load_der_x509_certificate(certificate)
     return None

@@ -2,16 +2,13 @@
 
 from collections.abc import Iterable, Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING
 
-if TYPE_CHECKING:
-    from cryptography.x509 import Certificate
+lazy from cryptography import x509
+lazy from cryptography.x509 import Certificate
 
 
 def names_in(path: Path) -> tuple[str, ...] | None:
     """The host names and IP addresses of the first certificate in a file; None if they cannot be read."""
-    from cryptography import x509  # large, and not needed without TLS
-
     try:
         return names_of(x509.load_pem_x509_certificate(path.read_bytes()))
     except OSError, ValueError, x509.InvalidVersion:
@@ -20,8 +17,6 @@ def names_in(path: Path) -> tuple[str, ...] | None:
 
 def names_of(certificate: Certificate) -> tuple[str, ...] | None:
     """The host names and IP addresses of a certificate; None if they cannot be read."""
-    from cryptography import x509
-
     try:
         names = certificate.extensions.get_extension_for_class(x509.SubjectAlternativeName).value
     except x509.ExtensionNotFound:

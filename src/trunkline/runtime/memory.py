@@ -5,6 +5,7 @@ import gc
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from operator import is_
+lazy import ctypes
 
 GC_THRESHOLDS = (10_000, 4, 250)
 """The thresholds of gc.set_threshold(). A collection stops all threads, also health checks. With these values almost
@@ -74,8 +75,6 @@ def return_large_blocks() -> None:
     table for each thread that ever wrote a table. Call this before large blocks are allocated. With other C libraries
     it has no effect.
     """
-    import ctypes  # only nodes need it
-
     with suppress(AttributeError):
         ctypes.CDLL(None).mallopt(M_MMAP_THRESHOLD, LARGE_BLOCK_BYTES)
 

@@ -6,25 +6,21 @@ networks in NO_PROXY.
 
 from contextlib import suppress
 from ipaddress import ip_address, ip_network
-from typing import TYPE_CHECKING
 from urllib.parse import SplitResult, urlsplit
 from urllib.request import getproxies_environment
+
+lazy import httpx
 
 from trunkline.errors import Unreachable
 from trunkline.reasons.reason import Reason
 from trunkline.runtime.destinations import is_local
 from trunkline.runtime.trust import trusting_context
 
-if TYPE_CHECKING:
-    import httpx
-
 DEFAULT_PORTS = {"http": 80, "https": 443}
 
 
 def proxy_for(url: str) -> httpx.Proxy | None:
     """The proxy for requests to this URL, or None. Raises Unreachable if its variable cannot be used."""
-    import httpx  # imported late, so that a starting node answers DNS sooner
-
     scheme = _proxy_scheme(url)
     if scheme is None:
         return None

@@ -9,6 +9,8 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
+lazy from cryptography import x509
+
 from trunkline.authority import NO_CERTIFICATE_YET, NODE_NAME
 from trunkline.errors import PrivilegeError
 from trunkline.reasons.reason import Reason
@@ -142,8 +144,6 @@ def _choose_by_name(
 
 def validity(path: Path) -> tuple[float, float]:
     """The start and the end of the validity of the first certificate in a file, in seconds since the epoch."""
-    from cryptography import x509  # large, and not needed without TLS
-
     try:
         certificate = x509.load_pem_x509_certificate(path.read_bytes())
     except OSError, ValueError:  # the file was replaced again, or `cryptography` refuses what OpenSSL accepted

@@ -6,6 +6,8 @@ from collections.abc import Callable
 from contextlib import suppress
 from pathlib import Path
 
+lazy import certifi
+
 VERIFY_FLAGS = ssl.VERIFY_X509_TRUSTED_FIRST | ssl.VERIFY_X509_PARTIAL_CHAIN
 """The flags that curl uses: a trusted intermediate certificate is enough. VERIFY_X509_STRICT, a default since Python
 3.13, is not used: it refuses private authorities that were created with `openssl req -x509`."""
@@ -42,8 +44,6 @@ def _load_authorities_of_machine(context: ssl.SSLContext) -> None:
         with suppress(ssl.SSLError):  # it is empty
             context.load_verify_locations(bundle)
     elif not (bundle or _has_authorities(paths)):
-        import certifi  # the public authorities, which come with httpx
-
         context.load_verify_locations(certifi.where())
 
 
@@ -59,8 +59,6 @@ def _has_authorities(paths: ssl.DefaultVerifyPaths) -> bool:
 def web_context() -> ssl.SSLContext:
     """A context that also trusts Mozilla's authorities, unless the environment names others. A system may lack the
     newest ones, and a check must not refuse a server that browsers accept."""
-    import certifi
-
     context = trusting_context()
     if not _environment_names_authorities():
         context.load_verify_locations(certifi.where())

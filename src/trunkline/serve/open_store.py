@@ -18,6 +18,8 @@ from trunkline.runtime.logs import log
 from trunkline.serve.settings import Settings
 from trunkline.store.contract import Store
 from trunkline.store.sqlite.store import SqliteStore
+lazy from trunkline.replication.etcd.source import EtcdSource
+lazy from trunkline.replication.etcd.url import EtcdUrl
 
 SNAPSHOT = "snapshot.bin"
 STORE = "store.sqlite"
@@ -55,10 +57,6 @@ async def _trust_stored_authority(store: Store, settings: Settings) -> None:
 async def _start(store: ReplicatedStore, settings: Settings) -> bool:
     """Begins to follow other nodes or etcd, if there are any. Returns whether the store is shared."""
     if settings.store:
-        # These modules load an HTTP client, which most nodes do not need.
-        from trunkline.replication.etcd.source import EtcdSource
-        from trunkline.replication.etcd.url import EtcdUrl
-
         await EtcdSource(EtcdUrl.parse(settings.store).write_log(), store).start()
         return True
     roles = NodeRoles(store, settings.place, settings.follow, partial(connect, settings))

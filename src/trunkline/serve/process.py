@@ -12,6 +12,8 @@ from contextlib import closing, contextmanager
 from importlib import import_module
 from pathlib import Path
 
+lazy from pydantic import BaseModel
+
 from trunkline.checks.local_cause import raise_descriptor_limit
 from trunkline.engine import DnstapDestination, Engine
 from trunkline.node.storage.journal import Journal
@@ -32,6 +34,8 @@ from trunkline.serve.settings import Settings
 from trunkline.serve.systemd import Systemd, has_terminal
 from trunkline.serve.xdp import XdpInterfaces
 from trunkline.store.sqlite import history as sqlite_history
+lazy from trunkline.node.backups.restore import finish_restore
+lazy from trunkline.serve.assembly import run
 
 
 def serve_forever(settings: Settings) -> None:
@@ -134,8 +138,6 @@ def _change_user(settings: Settings) -> None:
 def _finish_restore(state: Path) -> None:
     """Completes an interrupted restore, because the folder may have parts of two states, or no store."""
     if (state / "restoring").exists():
-        from trunkline.node.backups.restore import finish_restore  # slow to import
-
         finish_restore(state)
 
 
@@ -168,12 +170,8 @@ def load_node() -> Callable[..., None]:
     """
     gc.disable()
     import_without("rich", "structlog")  # structlog imports Rich for tracebacks that are not used
-    from pydantic import BaseModel
-
     BaseModel.model_config["defer_build"] = True  # each model gets its validator when it is first used
-    from trunkline.serve.assembly import run
-
-    return run
+    return run  # this first use imports all the rest
 
 
 def import_without(optional: str, module: str) -> None:

@@ -8,6 +8,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Self
+lazy import asyncio
 
 
 @dataclass(frozen=True, slots=True)
@@ -52,8 +53,6 @@ class Systemd:
 
     async def run_watchdog(self) -> None:
         """Sends a keep-alive message twice per timeout, as long as the event loop runs."""
-        import asyncio  # imported late, so that a starting node answers DNS sooner
-
         while self.address and self.watchdog_timeout:
             self.notify(WATCHDOG=1)
             await asyncio.sleep(self.watchdog_timeout / 2)

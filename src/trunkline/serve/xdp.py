@@ -7,6 +7,7 @@ import os
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from ipaddress import IPv4Address, IPv6Address, ip_address
+lazy import asyncio
 
 from trunkline.engine import Engine, XdpDestination, XdpSockets
 from trunkline.reasons.reason import Reason, several
@@ -132,8 +133,6 @@ class XdpInterfaces:
 
     async def follow(self, report: Callable[[Reason | None], None]) -> None:
         """Updates the engine after each change of interfaces or addresses, and reports the result, until cancelled."""
-        import asyncio  # slow to import, and the first answers do not wait for it
-
         with interfaces.changes() as changes:
             while True:
                 report(await asyncio.to_thread(self.update))

@@ -4,6 +4,8 @@ import json
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+lazy from pydantic import PlainSerializer
+
 from trunkline.errors import EntryUnreadable
 from trunkline.reasons.reason import Reason
 
@@ -95,12 +97,7 @@ def fields_of(body: Mapping[str, Any]) -> Mapping[str, Any]:
 
 
 class AsDictionary:
-    """An annotation that makes Pydantic serialize a body as a dictionary.
-
-    Pydantic is imported late, because a starting node needs this module to answer DNS, and Pydantic loads slowly.
-    """
+    """An annotation that makes Pydantic serialize a body as a dictionary."""
 
     def __get_pydantic_core_schema__(self, source: Any, handler: Any) -> Any:
-        from pydantic import PlainSerializer
-
         return PlainSerializer(fields_of).__get_pydantic_core_schema__(source, handler)

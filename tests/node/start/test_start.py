@@ -22,7 +22,7 @@ from trunkline.node.storage import store_session
 from trunkline.reasons.reason import text
 from trunkline.results.checks import TaskState
 from trunkline.results.line_table import TableInfo
-from trunkline.store.contract import Store
+from trunkline.store.contract import Edit, Store
 
 pytestmark = pytest.mark.anyio
 
@@ -206,8 +206,6 @@ async def test_without_store_and_snapshot_the_node_reports_the_problem(tmp_path:
 
 
 async def test_document_unreadable_for_this_version_ends_the_start_with_an_error(tmp_path: Path) -> None:
-    from trunkline.store.contract import Edit
-
     harness = NodeHarness(tmp_path)
     edit = Edit("pool", "Odd", {"name": "Odd", "shape": "round"})
     await harness.store.write([edit], by="a newer version", why="", at=0.0)

@@ -5,7 +5,7 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, Any
+from typing import Annotated, Any
 
 import typer
 
@@ -18,12 +18,14 @@ from trunkline.cli.options import AllNodes, IfRevision, Origin, Paths, Reason
 from trunkline.cli.session import Session
 from trunkline.errors import DocumentError
 from trunkline.runtime.memory import gc_paused
-
-if TYPE_CHECKING:
-    from trunkline.documents.reading.read import ParsedDocument
-    from trunkline.results.documents import ApplyResult, Plan
-    from trunkline.results.harm import Harm
-
+lazy from trunkline.cli.files import read_paths, reading_warnings, with_source_lines
+lazy from trunkline.cli.newer_objects import NewerObjects, with_upgrade_advice
+lazy from trunkline.cli.progress import waiting_for_node
+lazy from trunkline.cli.zone_files import documents_to_apply
+lazy from trunkline.documents.operations import as_declared
+lazy from trunkline.documents.reading.read import ParsedDocument
+lazy from trunkline.results.documents import ApplyResult, Plan
+lazy from trunkline.results.harm import Harm
 
 Sections = dict[str, list[Any]]
 type Send[R] = Callable[[Sections], R]
@@ -71,9 +73,6 @@ def apply(
 
     For example: trunkline apply gtm.yaml --reason 'a second data centre'
     """
-    from trunkline.cli.files import with_source_lines  # slow to import
-    from trunkline.cli.progress import waiting_for_node
-
     session.refuse_without_token()
     confirmed: Harm | None = None
 
@@ -107,8 +106,6 @@ def plan(
 
     For example: trunkline plan gtm.yaml --prune
     """
-    from trunkline.cli.files import with_source_lines  # slow to import
-
     session.refuse_without_token()
     send = partial(_plan, session, prune=prune, teams=teams)
     result, parsed = _send_files(
@@ -125,8 +122,6 @@ def plan(
 
 
 def _plan(session: Session, sections: Sections, *, prune: bool, teams: Sequence[str] | None) -> Plan:
-    from trunkline.cli.progress import waiting_for_node  # slow to import
-
     with waiting_for_node(_count(sections)):
         return session.client.plan(sections, prune=prune, teams=teams or ())
 
@@ -147,11 +142,6 @@ def _send_files[R: ApplyResult | Plan](
 ) -> tuple[R, Parsed]:
     """Sends the objects in the files. Returns the node's result and the parsed objects. The caller needs the parsed
     objects to add file and line to warnings."""
-    from trunkline.cli.files import read_paths, reading_warnings  # slow to import
-    from trunkline.cli.newer_objects import NewerObjects
-    from trunkline.cli.zone_files import documents_to_apply
-    from trunkline.documents.operations import as_declared
-
     newer = NewerObjects(session.client)
     parsed = read_paths(paths, origin, prune=prune, newer=newer)
     with problems_located(parsed):
@@ -168,9 +158,6 @@ def _send_files[R: ApplyResult | Plan](
 @contextmanager
 def problems_located(parsed: Parsed) -> Iterator[None]:
     """Adds file and line to the problems that the node reports within this block."""
-    from trunkline.cli.files import with_source_lines  # slow to import
-    from trunkline.cli.newer_objects import with_upgrade_advice
-
     try:
         yield
     except DocumentError as error:

@@ -2,7 +2,7 @@
 
 from collections.abc import Sequence
 from itertools import groupby
-from typing import TYPE_CHECKING, Annotated
+from typing import Annotated
 
 import typer
 from rich.text import Text
@@ -15,9 +15,7 @@ from trunkline.cli.titles import name_of
 from trunkline.client import Client
 from trunkline.reasons.shell import shell_word
 from trunkline.reasons.titles import GAP
-
-if TYPE_CHECKING:
-    from trunkline.results.doctor import Checkup, Gap
+lazy from trunkline.results.doctor import Checkup, Gap
 
 MAX_GAPS_OF_RULE = 3
 """The most gaps of one rule that are printed without `--all`."""

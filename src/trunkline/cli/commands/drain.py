@@ -5,7 +5,7 @@ import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from functools import partial
-from typing import TYPE_CHECKING, Annotated
+from typing import Annotated
 
 import typer
 from rich.text import Text
@@ -40,13 +40,10 @@ from trunkline.documents.drains.drain_tags import SITE_TAG, given_tag
 from trunkline.errors import Conflict, HarmRefused, NotReady, Problem
 from trunkline.reasons.reason import Reason, several
 from trunkline.reasons.shell import shell_word
-
-if TYPE_CHECKING:
-    from trunkline.documents.maintenance import Maintenance
-    from trunkline.results.documents import ApplyResult, Plan
-    from trunkline.results.harm import Harm
-    from trunkline.results.status import OtherDrain, OverrideStatus
-
+lazy from trunkline.documents.maintenance import Maintenance
+lazy from trunkline.results.documents import ApplyResult, Plan
+lazy from trunkline.results.harm import Harm
+lazy from trunkline.results.status import OtherDrain, OverrideStatus
 
 COUNTDOWN_INTERVAL = 10.0
 """Seconds between two updates of the countdown."""

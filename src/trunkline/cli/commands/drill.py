@@ -28,6 +28,7 @@ from trunkline.reasons.drills import DRILL, drill_reason
 from trunkline.reasons.reason import Reason, reason_of
 from trunkline.reasons.shell import shell_arguments
 from trunkline.results.status import AddressStatus, DomainStatus, PoolStatus
+lazy from trunkline.documents.line_summary import merge_regions
 
 RECOVERY_TIMEOUT = 30.0
 """Seconds to wait for the server after the drill. If it is still not available then, that is reported."""
@@ -351,8 +352,6 @@ def _table(moved: Sequence[Moved], answers: Answers) -> RenderableType:
 
 def _grouped(moved: Sequence[Moved], answers: Answers) -> Mapping[tuple[str | Reason, str, str], list[str]]:
     """The access domains, grouped by line or summary of regions, old answer and new answer. `answers` has all lines."""
-    from trunkline.documents.line_summary import merge_regions  # slow to import
-
     by_domain: dict[str, dict[str, Moved]] = {}
     unmoved = (Moved(access_domain, line, before=(), after=()) for access_domain, line in sorted(answers))
     for move in (*unmoved, *moved):

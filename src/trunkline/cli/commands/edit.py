@@ -4,7 +4,7 @@ from collections import Counter
 from contextlib import suppress
 from enum import StrEnum
 from functools import partial
-from typing import TYPE_CHECKING, Annotated
+from typing import Annotated
 
 import typer
 from rich.text import Text
@@ -47,9 +47,7 @@ from trunkline.cli.titles import name_of
 from trunkline.documents.kind_names import SECTION_OF
 from trunkline.errors import DocumentError, NotFound, TrunklineError
 from trunkline.reasons.shell import shell_arguments
-
-if TYPE_CHECKING:
-    from trunkline.results.documents import ApplyResult, Plan
+lazy from trunkline.results.documents import ApplyResult, Plan
 
 KindAndName = Annotated[
     list[str],

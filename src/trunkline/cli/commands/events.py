@@ -1,7 +1,7 @@
 """The command `trunkline log events`: the history and the logs in one list."""
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from rich.text import Text
 
@@ -12,10 +12,8 @@ from trunkline.cli.options import Contains, Limit, Since, Until, read_period
 from trunkline.cli.session import Session
 from trunkline.client import Client
 from trunkline.client.answer_groups import AnswerGroup, group_answers
-
-if TYPE_CHECKING:
-    from trunkline.results.documents import HistoryEntry
-    from trunkline.results.logs import LoggedAlert, LoggedStatus, LoggedSwitch
+lazy from trunkline.results.documents import HistoryEntry
+lazy from trunkline.results.logs import LoggedAlert, LoggedStatus, LoggedSwitch
 
 PAGE = 1000
 """The number of log entries that one request fetches."""

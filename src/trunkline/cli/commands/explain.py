@@ -3,7 +3,7 @@
 import time
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
-from typing import TYPE_CHECKING, Annotated
+from typing import Annotated
 
 import typer
 from rich.text import Text
@@ -33,9 +33,8 @@ from trunkline.cli.session import Session
 from trunkline.cli.titles import name_of, sentence
 from trunkline.cli.traffic import render_loads
 from trunkline.errors import NotReady
-
-if TYPE_CHECKING:
-    from trunkline.results.diagnostics import Considered, Explanation, ProbeRow, Simulation
+lazy from trunkline.results.diagnostics import Considered, Explanation, ProbeRow, Simulation
+lazy from trunkline.results.documents import Plan
 
 Name = Annotated[str, typer.Argument(help="Domain name.", autocompletion=names_of("access_domain"))]
 Type = Annotated[
@@ -239,8 +238,6 @@ def simulate(
 
 
 def _moves_between_sites(session: Session, result: Simulation) -> Output:
-    from trunkline.results.documents import Plan  # slow to import
-
     titles = {ip: server.site or server.name for server in session.client.servers() for ip in server.endpoints}
     plan = Plan(result.revision, (), result.answers, traffic=result.traffic, servers=titles)
     yield from render_moves(plan, is_large=True)

@@ -5,7 +5,7 @@ import re
 from collections.abc import Iterable, Iterator
 from functools import lru_cache
 from itertools import chain
-from typing import TYPE_CHECKING, Annotated, Any
+from typing import Annotated, Any
 
 import typer
 import yaml
@@ -19,9 +19,9 @@ from trunkline.documents.kind_names import KINDS_WITH_SECRETS, SECTION_OF
 from trunkline.documents.monitors.known_ports import DATABASE_PORTS
 from trunkline.documents.reading.secrecy import HIDDEN
 from trunkline.runtime.memory import gc_paused
-
-if TYPE_CHECKING:
-    from trunkline.documents.document import Document
+lazy from trunkline.documents.document import Document
+lazy from trunkline.documents.kinds import SECTIONS
+lazy from trunkline.documents.reading.newer import read_if_known
 
 WithSecrets = Annotated[
     bool | None,
@@ -87,9 +87,6 @@ def _has_database(sections: Json) -> bool:
 
 def _list_items(section: str, bodies: list[Json], *, with_modes: bool) -> Iterator[str]:
     """The objects without their defaults. One that only a newer node understands stays as the node has sent it."""
-    from trunkline.documents.kinds import SECTIONS  # slow to import
-    from trunkline.documents.reading.newer import read_if_known
-
     model = SECTIONS.get(section)
     if section == "zones":  # a team's part has no settings, so it must not get those of an earlier release
         bodies = [body if "ttl" in body else {**body, "watch_delegation": True} for body in bodies]

@@ -1,7 +1,7 @@
 """The command fail-back: moves a name back from its standby."""
 
 from functools import partial
-from typing import TYPE_CHECKING, Annotated
+from typing import Annotated
 
 import typer
 
@@ -11,9 +11,7 @@ from trunkline.cli.harm import confirm_harm
 from trunkline.cli.options import AllNodes, DryRun, Reason
 from trunkline.cli.output import Output
 from trunkline.cli.session import Session
-
-if TYPE_CHECKING:
-    from trunkline.results.documents import ApplyResult
+lazy from trunkline.results.documents import ApplyResult
 
 
 def fail_back(

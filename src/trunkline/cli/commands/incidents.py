@@ -4,7 +4,7 @@ import math
 from collections.abc import Callable, Sequence
 from enum import StrEnum
 from functools import partial
-from typing import TYPE_CHECKING, Annotated, Any
+from typing import Annotated, Any
 
 import typer
 from rich.text import Text
@@ -17,9 +17,10 @@ from trunkline.cli.session import Session
 from trunkline.reasons.chinese import chinese_language
 from trunkline.reasons.durations import duration
 from trunkline.reasons.reason import ENGLISH, Language
-
-if TYPE_CHECKING:
-    from trunkline.results.incidents import LoggedIncident, NameAvailability
+lazy from trunkline.client.incident_report import availability_rows, length_of, percent_text, report_of
+lazy from trunkline.documents.line_names import name_of_line
+lazy from trunkline.documents.line_summary import region_in_chinese
+lazy from trunkline.results.incidents import LoggedIncident, NameAvailability
 
 
 class LanguageChoice(StrEnum):
@@ -44,8 +45,6 @@ def incidents(
 
     For example: trunkline log incidents --since 7d --name www.example.com
     """
-    from trunkline.client.incident_report import report_of  # slow to import
-
     client = session.client
     write = _language(language)
     if id is not None:
@@ -68,9 +67,6 @@ def incidents(
 
 def _language(code: LanguageChoice) -> Language:
     """Writes reasons with the names of lines, and with this machine's time zone."""
-    from trunkline.documents.line_names import name_of_line  # slow to import
-    from trunkline.documents.line_summary import region_in_chinese
-
     line_name = partial(name_of_line, in_chinese=code is LanguageChoice.ZH)
     formatters: dict[str, Callable[[Any], str]] = {**ENGLISH.shown, "at": output.format_time, "lines": line_name}
     formatters["line"] = line_name
@@ -104,8 +100,6 @@ def _render(
 
 
 def _render_availability(availability: NameAvailability) -> output.Output:
-    from trunkline.client.incident_report import availability_rows, length_of, percent_text  # slow to import
-
     since = output.format_time(availability.since)
     yield f"{availability.name} since {since}, until {output.format_time(availability.until)}"
     rows = output.table("line", "available at least", "without service", "unknown")

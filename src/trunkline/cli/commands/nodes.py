@@ -15,6 +15,7 @@ from trunkline.cli.output import Output, count, table, time_cell, time_column
 from trunkline.cli.session import Session, create_group
 from trunkline.cli.titles import location_title
 from trunkline.results.nodes import Member, Promoted, RolloutState
+lazy from trunkline.cli.progress import progress_bar
 
 NAMES = ("node", "nodes")
 """The arguments that make `trunkline show` list nodes, as in `trunkline show nodes`."""
@@ -39,8 +40,6 @@ def remove_node(session: Session, name: Annotated[str, typer.Argument(help="Name
 
     For example: trunkline nodes remove ns3
     """
-    from trunkline.cli.progress import progress_bar  # slow to import
-
     with progress_bar(f"checking that {name} has stopped"):
         result = session.client.remove_node(name)
     session.print(result, [Text(f"node {result.name} is removed")])

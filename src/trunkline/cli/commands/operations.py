@@ -1,6 +1,6 @@
 """Commands that operate the running node: brake, cookies, authority, alerts test, healthcheck."""
 
-from typing import TYPE_CHECKING, Annotated
+from typing import Annotated
 
 import typer
 from rich.text import Text
@@ -11,11 +11,9 @@ from trunkline.cli.kinds import names_of
 from trunkline.cli.options import Reason
 from trunkline.cli.output import Output, format_seconds, format_time, grid, table
 from trunkline.cli.session import Session, create_group
-
-if TYPE_CHECKING:
-    from trunkline.results.documents import Released, Rolled
-    from trunkline.results.security import CookieStatus
-    from trunkline.results.status import BrakeStatus
+lazy from trunkline.results.documents import Released, Rolled
+lazy from trunkline.results.security import CookieStatus
+lazy from trunkline.results.status import BrakeStatus
 
 
 def brake(

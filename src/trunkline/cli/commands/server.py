@@ -4,7 +4,7 @@ import sys
 from collections.abc import Callable, Iterable
 from functools import partial
 from itertools import filterfalse
-from typing import TYPE_CHECKING, Annotated, Any
+from typing import Annotated, Any
 
 import typer
 from rich.text import Text
@@ -20,9 +20,7 @@ from trunkline.cli.session import Session, create_group
 from trunkline.documents.values.ip_text import is_address
 from trunkline.documents.values.words import items_of
 from trunkline.errors import DocumentError
-
-if TYPE_CHECKING:
-    from trunkline.results.documents import ApplyResult, Plan
+lazy from trunkline.results.documents import ApplyResult, Plan
 
 USAGE_ERRORS = frozenset({"server_exists", "no_pool_suits", "server_name_is_ip", "beside_or_site"})
 """The codes of the refusals for which scripts expect the exit code of a usage error."""

@@ -19,6 +19,8 @@ from trunkline.cli.session import Session
 from trunkline.client import Client, Fetched, Json
 from trunkline.documents.editing.merge_patch import merge_monitor_patch
 from trunkline.errors import DocumentError
+lazy from trunkline.documents.reading.decode import SURROGATE
+lazy from trunkline.documents.reading.yaml_text import plain_value, read_yaml
 
 YAML_STARTS = ("[", "{", '"', "'")
 """A value that begins otherwise is one plain value, so that `#` and `: ` in a remark or a secret stay text."""
@@ -144,9 +146,6 @@ def read_assignments(assignments: Sequence[str]) -> dict[str, Any]:
 
 
 def _read_value(field: str, text: str) -> Any:
-    from trunkline.documents.reading.decode import SURROGATE  # slow to import
-    from trunkline.documents.reading.yaml_text import plain_value, read_yaml
-
     if SURROGATE.search(field + text):
         raise typer.BadParameter("a change is not valid UTF-8: check the encoding of your terminal")
     if not text:  # often a variable of the shell that is not set

@@ -2,7 +2,7 @@
 
 from functools import partial
 from itertools import chain
-from typing import TYPE_CHECKING, Annotated
+from typing import Annotated
 
 import typer
 from rich.text import Text
@@ -13,9 +13,7 @@ from trunkline.cli.harm import confirm_harm, previewing, print_harm
 from trunkline.cli.options import DryRun, Reason
 from trunkline.cli.output import Output, count
 from trunkline.cli.session import Session
-
-if TYPE_CHECKING:
-    from trunkline.results.documents import ApplyResult, Plan
+lazy from trunkline.results.documents import ApplyResult, Plan
 
 
 def share(

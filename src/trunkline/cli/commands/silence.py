@@ -9,6 +9,8 @@ from trunkline.cli.change_output import print_change, print_warnings
 from trunkline.cli.options import DURATION_EXAMPLES, Reason, read_duration
 from trunkline.cli.output import format_time
 from trunkline.cli.session import Session
+lazy from trunkline.documents.reading.read import read_document
+lazy from trunkline.documents.silence import Silence
 
 
 def silence(
@@ -26,9 +28,6 @@ def silence(
 
     For example: trunkline silence server-mobile --reason 'the carrier is on it' --for 4h
     """
-    from trunkline.documents.reading.read import read_document  # slow to import
-    from trunkline.documents.silence import Silence
-
     client = session.client
     seconds = read_duration(duration)
     selection = select_addresses(client, addresses, pools)

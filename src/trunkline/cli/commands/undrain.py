@@ -3,7 +3,7 @@
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from functools import partial
-from typing import TYPE_CHECKING, Annotated
+from typing import Annotated
 
 import typer
 from rich.text import Text
@@ -33,9 +33,7 @@ from trunkline.documents.drains.drain_tags import SITE_MAINTENANCE_TAG
 from trunkline.errors import NotFound
 from trunkline.reasons.reason import Reason
 from trunkline.results.documents import ApplyResult, ChangeKind, DocumentChange, Plan
-
-if TYPE_CHECKING:
-    from trunkline.documents.maintenance import Maintenance
+lazy from trunkline.documents.maintenance import Maintenance
 
 DEFAULT_TIMEOUT = "5m"
 """Leaves room for the two minutes for which an unsteady server stays out."""

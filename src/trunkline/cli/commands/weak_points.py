@@ -2,7 +2,7 @@
 
 from collections.abc import Sequence
 from enum import StrEnum
-from typing import TYPE_CHECKING, Annotated
+from typing import Annotated
 
 import typer
 from rich.text import Text
@@ -11,9 +11,7 @@ from trunkline.cli.errors import TEST_FAILED
 from trunkline.cli.output import Output, count, display_key
 from trunkline.cli.session import Session
 from trunkline.results.traffic import rate_text
-
-if TYPE_CHECKING:
-    from trunkline.results.weak_points import WeakPoint, WeakPoints
+lazy from trunkline.results.weak_points import MAX_ROWS_OF_SORT, WeakPoint, WeakPoints
 
 STYLES = {"no_server": "red", "overload": "red", "unnoticed": "yellow"}
 
@@ -40,8 +38,6 @@ Check = Annotated[
 
 def show_weak_points(session: Session, kinds: Sequence[Kind], *, pairs: bool, check: bool, list_all: bool) -> None:
     """Searches for weak points and prints them."""
-    from trunkline.results.weak_points import MAX_ROWS_OF_SORT  # slow to import
-
     limit = MAX_ROWS_OF_SORT if list_all else None
     result = session.client.weak_points([kind.value for kind in kinds], pairs=pairs, limit=limit)
     session.print(result, _render(result))

@@ -8,6 +8,9 @@ from collections.abc import Sequence
 from contextlib import suppress
 from typing import Any
 
+lazy from joserfc import jwk, jws
+lazy from joserfc.errors import JoseError
+
 from trunkline.control.sign_in.provider import MAX_RESPONSE, JsonObject, json_object, quoted
 from trunkline.documents.sign_in import SignIn
 from trunkline.documents.token import MAX_SUBJECT_LENGTH, User
@@ -53,10 +56,6 @@ def verify(id_token: str, keys: Sequence[JsonObject], settings: SignIn, nonce: s
 
 
 def _signed_claims(id_token: str, keys: Sequence[JsonObject]) -> JsonObject:
-    # Imported late, because most nodes have no provider.
-    from joserfc import jwk, jws
-    from joserfc.errors import JoseError
-
     header = _header(id_token)
     if header.get("alg") not in ALGORITHMS:
         raise Unauthorized(Reason("id_token_algorithm", algorithm=quoted(header.get("alg"))))

@@ -8,6 +8,7 @@ from functools import lru_cache
 from typing import Annotated, Any, ClassVar
 
 from pydantic import Field, StringConstraints
+lazy import re2
 
 from trunkline.documents.field_problem import FieldProblem, FieldProblems
 from trunkline.documents.monitors.monitor import PortMonitor
@@ -74,8 +75,6 @@ class PatternMonitor(PortMonitor):
 @lru_cache(1024)
 def _compiled(pattern: str, is_binary: bool) -> Any:
     """The pattern for searches in bytes. Raises ValueError with the reason if it is invalid or too large."""
-    import re2  # few monitors need it
-
     options = re2.Options()
     options.encoding = options.Encoding.LATIN1 if is_binary else options.Encoding.UTF8
     options.max_mem = MAX_PATTERN_MEMORY

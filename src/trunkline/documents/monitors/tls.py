@@ -3,6 +3,9 @@
 from typing import Annotated, Self
 
 from pydantic import AfterValidator, Field, model_validator
+lazy from cryptography import x509
+lazy from cryptography.exceptions import UnsupportedAlgorithm
+lazy from cryptography.hazmat.primitives.serialization import load_pem_private_key
 
 from trunkline.documents.field_problem import FieldProblem, FieldProblems
 from trunkline.documents.monitors.host import server_name
@@ -92,9 +95,6 @@ class TlsMonitor(PortMonitor):
 def _client_problems(certificates: str, key: str) -> FieldProblems:
     """Problems if the client certificate or its key cannot be read, or if they do not belong together. If the key is a
     placeholder, it is checked later, when the stored key has replaced it."""
-    from cryptography.exceptions import UnsupportedAlgorithm  # a large package that few monitors need
-    from cryptography.hazmat.primitives.serialization import load_pem_private_key
-
     certified_key = first_public_key(certificates)
     if not certified_key:
         yield FieldProblem("client_certificate", Reason("not_pem_certificate"))
@@ -114,9 +114,6 @@ def _client_problems(certificates: str, key: str) -> FieldProblems:
 
 def first_public_key(certificates: str) -> object | None:
     """The public key of the first certificate; None unless all certificates can be read."""
-    from cryptography import x509  # a large package that few monitors need
-    from cryptography.exceptions import UnsupportedAlgorithm
-
     try:
         return x509.load_pem_x509_certificates(certificates.encode())[0].public_key()
     except ValueError, UnsupportedAlgorithm, x509.InvalidVersion:
@@ -127,8 +124,6 @@ def validities(certificates: str | None) -> list[tuple[float, float]]:
     """From when and until when each certificate is valid, in seconds since the epoch; empty unless all can be read."""
     if not (certificates and first_public_key(certificates)):
         return []
-    from cryptography import x509  # a large package that few monitors need
-
     chain = x509.load_pem_x509_certificates(certificates.encode())
     return [(member.not_valid_before_utc.timestamp(), member.not_valid_after_utc.timestamp()) for member in chain]
 
@@ -137,8 +132,6 @@ def excludes_clients(certificates: str | None) -> bool:
     """Whether the first certificate lists its purposes, and lacks clientAuth (RFC 5280 section 4.2.1.12)."""
     if not (certificates and first_public_key(certificates)):
         return False
-    from cryptography import x509  # a large package that few monitors need
-
     certificate = x509.load_pem_x509_certificates(certificates.encode())[0]
     try:
         purposes = certificate.extensions.get_extension_for_class(x509.ExtendedKeyUsage).value

@@ -24,6 +24,7 @@ from trunkline.documents.reading.value_errors import coerced_booleans, short_rep
 from trunkline.documents.settings import Settings
 from trunkline.errors import DocumentError, Problem
 from trunkline.reasons.reason import Reason
+lazy from trunkline.documents.reading.yaml_text import YamlLines, read_yaml
 
 MAX_PROBLEMS = 100
 """Reading stops after this many problems. Describing a problem takes far longer than reading a valid document."""
@@ -332,8 +333,6 @@ def suggest_similar(word: str, known: Sequence[str]) -> Reason:
 
 
 def _raw_from_text(source: str, text: str, *, any_section: bool = False) -> Iterator[RawDocument]:
-    from trunkline.documents.reading.yaml_text import YamlLines, read_yaml  # slow to import
-
     data = read_json(text) or read_yaml(source, text)
     return iter(()) if data is None else _raw_from_sections(data, YamlLines(source, text), any_section=any_section)
 

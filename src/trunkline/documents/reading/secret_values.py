@@ -7,6 +7,7 @@ from typing import Any
 
 from trunkline.documents.reading.secrecy import HIDDEN
 from trunkline.reasons.reason import Reason
+lazy from trunkline.documents.monitors.monitor import GUARDED_FIELDS
 
 _FIELDS_CONTAINING_SECRETS = frozenset({"channels", "updates", "contact_groups", "sign_in"})
 """Fields that have secret fields inside. The value of such a field is never shown as a whole, but an inner field that
@@ -32,8 +33,6 @@ _QUOTING_PARAMETERS = ("word", "found", "given", "tag", "name")
 
 def _secret_fields() -> set[str]:
     """The fields whose values are never shown. This includes everything that is nested in them."""
-    from trunkline.documents.monitors.monitor import GUARDED_FIELDS  # slow, and most commands need no models
-
     of_monitors = {name for name, mark in GUARDED_FIELDS.items() if not mark.is_quoted}
     return of_monitors | {"url", "url_env", "secret", "tsig", "key", "token", "password", "client_secret"}
 

@@ -9,6 +9,8 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import islice
 from typing import NamedTuple
 
+lazy import openpyxl
+
 from trunkline.documents.reading.filled_lines import filled_lines
 from trunkline.errors import DocumentError
 from trunkline.importers.by_line.sheet_limits import MAX_CSV_CELLS, MAX_ROWS, SMALLER_FILE, check_rows, check_workbook
@@ -126,8 +128,6 @@ def _check_archive(file: ExportFile) -> None:
 
 
 def _worksheets(file: ExportFile) -> Iterator[Sheet]:
-    import openpyxl  # it loads slowly, and only xlsx files need it
-
     workbook = openpyxl.load_workbook(io.BytesIO(file.data), read_only=True, data_only=True, keep_links=False)
     for worksheet in workbook.worksheets:
         worksheet.reset_dimensions()  # some programs state too few rows

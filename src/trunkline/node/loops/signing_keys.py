@@ -7,6 +7,8 @@ import asyncio
 from collections.abc import Collection, Mapping, Sequence
 from typing import NamedTuple
 
+lazy from cryptography.hazmat.primitives.asymmetric import ec
+
 from trunkline.documents.config import Config
 from trunkline.documents.zones.keys import SigningKey, ZoneKeys
 from trunkline.documents.zones.signing_schedule import MAX_MOVE_DAYS, schedule
@@ -84,8 +86,6 @@ class SigningKeys(StoreLoop):
 
 def new_key(now: float, others: Collection[SigningKey] = ()) -> SigningKey:
     """A random key whose tag differs from the tags of the other keys."""
-    from cryptography.hazmat.primitives.asymmetric import ec  # large, and only needed here
-
     used_tags = {key.tag for key in others}
     while True:
         numbers = ec.generate_private_key(ec.SECP256R1()).private_numbers()

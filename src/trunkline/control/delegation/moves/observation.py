@@ -14,6 +14,7 @@ import dns.rdata
 import dns.rrset
 from dns.rdataclass import IN
 from dns.rdatatype import RdataType
+lazy from dns import dnssec
 
 from trunkline.control.delegation.check import addresses_of_server, nameservers_in
 from trunkline.control.delegation.parent_zone import parent_not_found, query_ds
@@ -205,8 +206,6 @@ def _signers(answer: _Answer, dnskeys: dns.rrset.RRset) -> frozenset[PublicKey]:
     """The keys among `dnskeys` that have validly signed the answer. Only a limited number of keys and signatures is
     tried, so that a server cannot cause unbounded work."""
     warnings.filterwarnings("ignore", "DSA is deprecated")  # the import would print it in the log
-    import dns.dnssec  # large, and only needed here
-
     signers = []
     signatures = dns.rrset.RRset(dnskeys.name, IN, RdataType.RRSIG, answer.records.rdtype)
     for signature in list(answer.signatures)[:MAX_KEYS]:
@@ -214,7 +213,7 @@ def _signers(answer: _Answer, dnskeys: dns.rrset.RRset) -> frozenset[PublicKey]:
     for dnskey in list(dnskeys)[: 2 * MAX_KEYS]:
         trusted = dns.rrset.from_rdata(dnskeys.name, dnskeys.ttl, dnskey)
         try:
-            dns.dnssec.validate(answer.records, signatures, {dnskeys.name: trusted})
+            dnssec.validate(answer.records, signatures, {dnskeys.name: trusted})
         except dns.exception.DNSException:
             continue
         signers.append(dnskey)
