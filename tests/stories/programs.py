@@ -8,7 +8,6 @@ import sys
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from pathlib import Path
-from types import MappingProxyType
 from typing import Any
 
 from tests.support.process_end import end_of
@@ -29,7 +28,7 @@ class Program(Node):
         *options: str,
         host: str = "127.0.0.1",
         command: Sequence[str] = (sys.executable, "-m", "trunkline"),
-        variables: Mapping[str, str] = MappingProxyType({}),
+        variables: Mapping[str, str] = frozendict(),
         **more: Any,
     ) -> None:
         self.host = host

@@ -71,8 +71,7 @@ class Connection(asyncio.Protocol):
             await self._reader
         if self._error and not self._received:
             raise self._error
-        data = bytes(self._received)
-        self._received.clear()
+        data = self._received.take_bytes()
         if self._paused and not self._closed:
             self._paused = False
             self.transport.resume_reading()

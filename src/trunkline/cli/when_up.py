@@ -3,6 +3,7 @@
 import re
 import time
 from collections.abc import Callable, Iterator, Sequence, Set
+from itertools import batched
 
 import typer
 
@@ -96,8 +97,8 @@ def _checked_addresses(client: Client, selection: Selection, returning: Set[str]
 
 
 def _last_checks(client: Client, names: Sequence[str]) -> Iterator[CheckedTask]:
-    for start in range(0, len(names), ADDRESSES_PER_REQUEST):
-        yield from client.checks(names[start : start + ADDRESSES_PER_REQUEST], last=NEW_CHECKS)
+    for batch in batched(names, ADDRESSES_PER_REQUEST, strict=False):
+        yield from client.checks(batch, last=NEW_CHECKS)
 
 
 def _id_of(task: CheckedTask) -> _CheckId:

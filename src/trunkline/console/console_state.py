@@ -1,7 +1,7 @@
 """What the pages show of the node: status rows and documents."""
 
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from functools import cached_property
 from typing import NamedTuple, cast
 
@@ -65,10 +65,10 @@ class ConsoleState:
     """
 
     status: NodeStatus | None = None
-    rows: Mapping[DocumentId, ObjectStatus] = field(default_factory=dict)
+    rows: Mapping[DocumentId, ObjectStatus] = frozendict()
     """The status of documents, as in the API's status lists."""
     locations: tuple[LocationStatus, ...] = ()
-    documents: Mapping[DocumentId, Document] = field(default_factory=dict)
+    documents: Mapping[DocumentId, Document] = frozendict()
     revision: int = 0
     read_at: float = 0.0
     """The Unix time at which the feed read this state."""

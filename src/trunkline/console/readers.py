@@ -6,7 +6,7 @@ from concurrent.futures import Future
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import partial
-from itertools import chain, islice
+from itertools import batched, chain, islice
 from threading import Lock
 from typing import Any
 
@@ -124,8 +124,8 @@ class NodeReader:
             for key in keys_by_kind.pop(kind)
         ]
         for kind, keys in keys_by_kind.items():
-            for first in range(0, len(keys), MAX_KEYS_PER_REQUEST):
-                fetched = self._client.dependencies(kind, keys[first : first + MAX_KEYS_PER_REQUEST])
+            for batch in batched(keys, MAX_KEYS_PER_REQUEST, strict=False):
+                fetched = self._client.dependencies(kind, batch)
                 documents |= stored_documents(fetched.body.documents)
                 rows |= _rows_by_id(fetched.body.status)
                 revision = fetched.revision

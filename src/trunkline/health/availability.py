@@ -6,7 +6,7 @@ With `by_line` in the settings, an address or a pool can be up for the clients o
 
 from collections import Counter
 from collections.abc import Callable, Collection, Container, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, replace
 from functools import cached_property
 
 from trunkline.documents.access_domain import AccessDomain, SharedSettings, SteeringSettings
@@ -48,8 +48,8 @@ class Availability:
     `resolutions` has the IP addresses that the flattened hosts had when these statuses were determined.
     """
 
-    addresses: Mapping[str, Status] = field(default_factory=dict)
-    pools: Mapping[str, Status] = field(default_factory=dict)
+    addresses: Mapping[str, Status] = frozendict()
+    pools: Mapping[str, Status] = frozendict()
     resolutions: Resolutions = NOTHING_RESOLVED
 
     @classmethod

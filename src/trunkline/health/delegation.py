@@ -5,7 +5,7 @@ not found it. So a lost packet, or a change that has not reached all servers of 
 """
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, replace
 from typing import NamedTuple
 from zlib import crc32
 
@@ -60,7 +60,7 @@ class Observation:
     """Why the check is incomplete; None if it is complete."""
     has_nameservers: bool = True
     """Whether the parent has answered the query for NS records. If so, only the DS records can be unknown."""
-    addresses: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
+    addresses: Mapping[str, tuple[str, ...]] = frozendict()
     """The addresses of each name server."""
 
     @property
@@ -90,9 +90,9 @@ class DelegationState:
     in_order: bool
     reason: Reason
     """The result of the last check."""
-    faults: Mapping[str, tuple[Fault, float]] = field(default_factory=dict)
+    faults: Mapping[str, tuple[Fault, float]] = frozendict()
     """The confirmed faults by their keys, each with the time of its confirmation."""
-    contradictions: Mapping[str, int] = field(default_factory=dict)
+    contradictions: Mapping[str, int] = frozendict()
     """By the key of a fault: how many checks in a row have found an unconfirmed fault, or missed a confirmed one."""
     incomplete_checks: int = 0
     """How many checks in a row were incomplete."""

@@ -30,13 +30,13 @@ class Demand:
     """The figures from which spill-over computes its shares. All nodes use the same figures, so they answer alike."""
 
     rates: Rates = field(default_factory=dict)
-    capacities: Mapping[str, float] = field(default_factory=dict)
+    capacities: Mapping[str, float] = frozendict()
     """For each address whose server states its utilisation: the queries per second at a utilisation of 100 %."""
-    ceilings: Mapping[str, float] = field(default_factory=dict)
+    ceilings: Mapping[str, float] = frozendict()
     """For each address that its shares have overloaded: the largest part of its competition's queries that it gets."""
     too_coarse: frozenset[str] = frozenset()
     """The addresses that stay overloaded, because no shares were found with which all resolvers fit."""
-    salts: Mapping[str, int] = field(default_factory=dict)
+    salts: Mapping[str, int] = frozendict()
     """For the addresses of a competition: a number that changes which client networks make up each share."""
 
     def __bool__(self) -> bool:

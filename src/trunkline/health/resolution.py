@@ -78,8 +78,8 @@ PENDING = Resolution()
 class Resolutions:
     """The resolutions of all flattened hosts. Together with the documents and health, they determine the answers."""
 
-    hosts: Mapping[Host, Resolution] = field(default_factory=dict)
-    serial_offsets: Mapping[str, int] = field(default_factory=dict)
+    hosts: Mapping[Host, Resolution] = frozendict()
+    serial_offsets: Mapping[str, int] = frozendict()
     """The offset of each zone's serial, by the name of the zone; see `SerialOffset`."""
 
     def of(self, host: Host) -> Resolution:

@@ -1,7 +1,7 @@
 """Everything that previews read of a node, as one value that never changes."""
 
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from functools import cached_property
 
 from trunkline.documents.config import Config
@@ -32,11 +32,11 @@ class Present:
     counted: Counted = NO_QUERIES
     waiting: Config | None = None
     """The stored configuration, while a staged rollout holds it back at this node."""
-    learned: Mapping[str, float] = field(default_factory=dict)
+    learned: Mapping[str, float] = frozendict()
     """See `learned_capacities`."""
-    new_hosts: Mapping[Host, Resolution] = field(default_factory=dict)
+    new_hosts: Mapping[Host, Resolution] = frozendict()
     """The hosts that a change adds, as they resolve now."""
-    parent_has_ds: Mapping[str, bool] = field(default_factory=dict)
+    parent_has_ds: Mapping[str, bool] = frozendict()
     """For the zones whose signing a change ends, as far as their parents have answered."""
     lost_pages: LostPages = NO_LOST_PAGES
 

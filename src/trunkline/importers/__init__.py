@@ -20,7 +20,6 @@ from collections.abc import Mapping
 from functools import cache
 from importlib import import_module
 from pkgutil import iter_modules
-from types import MappingProxyType
 
 from trunkline.importers.export import Provider
 
@@ -31,4 +30,4 @@ def providers() -> Mapping[str, Provider]:
     modules = (import_module(f"{__name__}.{module.name}") for module in iter_modules(__path__))
     defined: list[Provider] = [module.PROVIDER for module in modules if hasattr(module, "PROVIDER")]
     defined.sort(key=lambda provider: provider.name)
-    return MappingProxyType({provider.name: provider for provider in defined})
+    return frozendict({provider.name: provider for provider in defined})

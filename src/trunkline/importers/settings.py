@@ -18,7 +18,7 @@ ANY_VALUE: Final = None
 NoEffect = Mapping[str, Collection[object] | None]
 """The settings that do not change answers. Each maps to the values that have no effect, or to ANY_VALUE."""
 
-_REQUIRED: Any = object()
+_REQUIRED = sentinel("_REQUIRED")
 _WHOLE_NUMBER = re.compile(r"\s*-?[0-9]{1,18}\s*")
 _FLAGS = {"true": True, "false": False}
 

@@ -18,7 +18,6 @@ from dataclasses import dataclass
 from enum import IntEnum
 from functools import cache, lru_cache
 from importlib.resources import files
-from types import MappingProxyType
 
 from trunkline.documents.line_names import code_of_line
 from trunkline.lines.western_us import WEST
@@ -64,7 +63,7 @@ DEFAULT = "default"
 US_WEST = "os_namerica_us_west"
 """The line of the 13 western states of the US."""
 
-AREAS = MappingProxyType(
+AREAS = frozendict(
     {
         "dongbei": ("Northeast China", "东北"),
         "huabei": ("North China", "华北"),
@@ -84,7 +83,7 @@ CARRIERS_WITH_AREAS = (*LARGE_CARRIERS, "region")
 stands for mainland China regardless of the carrier, as in cn_region_huanan."""
 CARRIERS_WITH_PROVINCES = ("edu", "drpeng", "btvn")
 """The carriers whose lines are divided directly into provinces."""
-ALIASES = MappingProxyType({"cn_region_shannxi": "cn_region_shaanxi"})
+ALIASES = frozendict({"cn_region_shannxi": "cn_region_shaanxi"})
 """Misspelled codes that were published and are still accepted, each with its correct code."""
 
 
@@ -107,7 +106,7 @@ def catalogue() -> Mapping[str, Line]:
         state = states()[row["iso"]]
         parent = US_WEST if state.part == WEST else country_line(state.country)
         lines[state.line] = Line(state.line, row["name"], row["zh"], parent, Category.REGION)
-    return MappingProxyType(lines)
+    return frozendict(lines)
 
 
 @cache

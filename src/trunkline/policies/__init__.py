@@ -5,7 +5,6 @@ from difflib import get_close_matches
 from functools import cache
 from importlib import import_module
 from pkgutil import iter_modules
-from types import MappingProxyType
 
 from trunkline.policies.policy import Policy
 from trunkline.reasons.reason import Reason
@@ -17,7 +16,7 @@ def all_policies() -> Mapping[str, Policy]:
     modules = (import_module(f"{__name__}.{module.name}") for module in iter_modules(__path__))
     policies: list[Policy] = [module.POLICY for module in modules if hasattr(module, "POLICY")]
     policies.sort(key=lambda policy: policy.name)
-    return MappingProxyType({policy.name: policy for policy in policies})
+    return frozendict({policy.name: policy for policy in policies})
 
 
 def find_policy(name: str) -> Policy:

@@ -231,7 +231,7 @@ class Language:
 
     templates: Mapping[str, str]
     """The template for each code."""
-    shown: Mapping[str, Callable[[Any], str]] = field(default_factory=dict)
+    shown: Mapping[str, Callable[[Any], str]] = frozendict()
     """Functions that format the values of certain parameters, by the name of the parameter."""
     quotation_marks: tuple[str, str] = ("`", "`")
     """What stands before and after a command."""

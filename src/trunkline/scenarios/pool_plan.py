@@ -1,7 +1,7 @@
 """The pools and servers that a scenario plans, before they get their names and become documents."""
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, replace
 from typing import Any
 
 from trunkline.documents.document import Weight
@@ -30,7 +30,7 @@ class PoolPlan:
     title: str
     servers: Sequence[Server]
     policy: str = DEFAULT_POLICY
-    reference: Mapping[str, Any] = field(default_factory=dict)
+    reference: Mapping[str, Any] = frozendict()
     site: str | None = None
 
 

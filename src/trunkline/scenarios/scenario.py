@@ -5,7 +5,7 @@ also create a monitor, addresses and pools, unless they share those of another n
 """
 
 from collections.abc import Container, Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, replace
 from typing import Annotated, Any, ClassVar, Self, cast
 
 from pydantic import Field, PrivateAttr, model_validator
@@ -40,7 +40,7 @@ class Fit:
     public_names: tuple[str, ...] = ()
     label: str = ""
     """What the names of objects begin with, if not the first label."""
-    copied_pools: Mapping[RecordType, Sequence[PoolPlan]] = field(default_factory=dict)
+    copied_pools: Mapping[RecordType, Sequence[PoolPlan]] = frozendict()
     """With `servers_of`: these replace the record types and pools from the parameters."""
     copied_path: str | None = None
     sharing_domains: tuple[Document, ...] = ()

@@ -102,7 +102,7 @@ class Competitions:
     """All competitions of a configuration."""
 
     all: Sequence[Competition] = ()
-    by_key: Mapping[str, tuple[Competition, int]] = field(default_factory=dict)
+    by_key: Mapping[str, tuple[Competition, int]] = frozendict()
     """For each access domain: its competition, and the position of its competitor in it."""
     _sources: Sequence[object] = ()
     """The parts of the configuration that the competitions depend on. `of` uses them to notice a change."""

@@ -66,12 +66,12 @@ class Compiled:
 
     config: Config
     snapshot: Snapshot
-    choices: Mapping[str, Choices] = field(default_factory=dict)
+    choices: Mapping[str, Choices] = frozendict()
     count: int = 0
     """The number of answers of all access domains together, as the brake counts them."""
-    copied: Mapping[str, int] = field(default_factory=dict)
+    copied: Mapping[str, int] = frozendict()
     """See `copied_revisions`."""
-    failures: Mapping[Key, Reason] = field(default_factory=dict)
+    failures: Mapping[Key, Reason] = frozendict()
     resolutions: Resolutions = NOTHING_RESOLVED
     """The IP addresses that the snapshot has in place of the host names in `choices`."""
     spill: SpillState = field(default_factory=SpillState)

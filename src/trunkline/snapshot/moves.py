@@ -5,7 +5,7 @@ Access domains with the same settings share their choices and their history, so 
 
 from collections import Counter
 from collections.abc import Callable, Iterable, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from typing import NamedTuple
 
 from trunkline.health.availability import Availability
@@ -22,7 +22,7 @@ NO_HISTORY: History = {}
 class Moves:
     """The history of each access domain whose answers have changed lately."""
 
-    by_key: Mapping[str, History] = field(default_factory=dict)
+    by_key: Mapping[str, History] = frozendict()
 
     def since(self, start: float) -> Moves:
         """Without the moves up to that time."""

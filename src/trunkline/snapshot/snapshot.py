@@ -204,8 +204,8 @@ class Snapshot:
     """
 
     client_classes: ClientClasses
-    zones: Mapping[bytes, ZoneRecords] = field(default_factory=dict)
-    steered: Mapping[SteeredKey, Steered] = field(default_factory=dict)
+    zones: Mapping[bytes, ZoneRecords] = frozendict()
+    steered: Mapping[SteeredKey, Steered] = frozendict()
     server_options: ServerOptions = ServerOptions()
     limits: Limits = Limits()
     steps: tuple[tuple[object, Collection[SteeredKey]], ...] = field(default=(), compare=False, repr=False)
@@ -238,12 +238,12 @@ class SnapshotChange:
     """
 
     client_classes: ClientClasses | None = None
-    zones: Mapping[bytes, ZoneRecords] = field(default_factory=dict)
-    changed_zones: Mapping[bytes, ChangedNames] = field(default_factory=dict)
+    zones: Mapping[bytes, ZoneRecords] = frozendict()
+    changed_zones: Mapping[bytes, ChangedNames] = frozendict()
     removed_zones: frozenset[bytes] = frozenset()
-    steered: Mapping[tuple[bytes, int], Steered] = field(default_factory=dict)
+    steered: Mapping[tuple[bytes, int], Steered] = frozendict()
     removed_steered: frozenset[tuple[bytes, int]] = frozenset()
-    plan_changes: Mapping[tuple[bytes, int], Plan] = field(default_factory=dict)
+    plan_changes: Mapping[tuple[bytes, int], Plan] = frozendict()
     server_options: ServerOptions | None = None
     limits: Limits | None = None
 

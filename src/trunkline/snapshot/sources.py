@@ -10,7 +10,6 @@ access domain, such as www.example.com/A. The type CNAME stands for A, or for AA
 """
 
 from functools import cache
-from types import MappingProxyType
 from typing import NamedTuple
 
 from dns.rdata import Rdata
@@ -37,7 +36,7 @@ class Source(NamedTuple):
     """What answers a query: the access domain `key` with its `choices`, or `records` of the zone."""
 
     key: str = ""
-    choices: Choices = MappingProxyType({})
+    choices: Choices = frozendict()
     records: tuple[Rdata, ...] = ()
     wildcard: str = ""
     """The wildcard that they belong to, if they are not the name's own."""

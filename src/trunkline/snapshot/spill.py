@@ -25,7 +25,7 @@ class SpillState:
     competitions: Competitions = field(default_factory=Competitions)
     spilling: frozenset[str] = frozenset()
     """The keys of the access domains that send some clients elsewhere."""
-    failures: Mapping[str, Reason] = field(default_factory=dict)
+    failures: Mapping[str, Reason] = frozendict()
     """Internal errors, by the key of a competition's first access domain. Such a competition has no spill-over."""
     clients: CountedClients | None = field(default=None, compare=False)
     """Relates the demand to classes of clients; None without a demand."""

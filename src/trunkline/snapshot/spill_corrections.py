@@ -135,12 +135,12 @@ class Corrector:
 
     trials: tuple[Trial, ...] = ()
     """The overloads of the present search for shares that fit."""
-    lessons: Mapping[str, _Lesson] = field(default_factory=dict)
+    lessons: Mapping[str, _Lesson] = frozendict()
     rest: _Rest = field(default_factory=_Rest)
     servers: frozenset[str] = frozenset()
     """The addresses that have clients without spill-over. A failure changes them, and outdates the search."""
     acted_at: float = -inf
-    overloaded_since: Mapping[str, float] = field(default_factory=dict)
+    overloaded_since: Mapping[str, float] = frozendict()
 
     def after_overload(self, agreed: Demand, learned: Mapping[str, float], figures: Figures) -> Correction | None:
         """Lowers the ceilings of the overloaded addresses; None if there are none. If that has failed too often,

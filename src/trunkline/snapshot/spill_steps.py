@@ -7,7 +7,6 @@ measurement would swing. A failure is not slowed down: it changes the shares at 
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from math import exp, fsum, inf
-from types import MappingProxyType
 from typing import NamedTuple
 
 from trunkline.documents.config import Config
@@ -61,7 +60,7 @@ class Measured(NamedTuple):
     rates: Rates
     utilisation: Mapping[str, float] = {}
     """By address."""
-    answers: Answers = MappingProxyType({})
+    answers: Answers = frozendict()
     sampled: Callable[[], Sampled] = dict
     """Returns the queries that the deciding node has sampled. It is called only when shares are corrected."""
 

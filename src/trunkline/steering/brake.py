@@ -55,7 +55,7 @@ class BrakeHold:
     statuses: Mapping[str, Status]
     answers: HeldAnswers = field(default_factory=dict)
     per_cent: int | None = None
-    moves: Mapping[str, History] = field(default_factory=dict)
+    moves: Mapping[str, History] = frozendict()
 
 
 def answer_count(domain: AccessDomain, config: Config, views: Collection[View]) -> int:

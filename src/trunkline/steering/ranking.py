@@ -95,7 +95,7 @@ class Ranker:
     availability: Availability
     times: Times
     now: float
-    before: Mapping[Gain, float] = field(default_factory=dict)
+    before: Mapping[Gain, float] = frozendict()
     reaches: Reaches = lambda address, line: True
     gains: dict[Gain, float] = field(default_factory=dict)
 

@@ -2,7 +2,6 @@
 
 from collections.abc import Iterable, Mapping
 from functools import lru_cache
-from types import MappingProxyType
 from typing import Any
 
 from pydantic import ValidationError
@@ -99,7 +98,7 @@ def config_of(contents: Contents, known: Config | None = None) -> Config:
 
 
 def config_after(
-    config: Config, written: Write, known: Parsed = MappingProxyType({}), candidate: Config | None = None
+    config: Config, written: Write, known: Parsed = frozendict(), candidate: Config | None = None
 ) -> Config:
     """The config after one more write. The documents in `known` are reused instead of being parsed again.
 

@@ -3,7 +3,7 @@
 from collections import Counter, defaultdict
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from itertools import chain
+from itertools import batched, chain
 from string import ascii_uppercase
 
 from nicegui import ui
@@ -90,8 +90,8 @@ class RegionGrid:
         names = names_by_endpoint(state, name, type)
         self._answers = {}
         lines = layout.lines
-        for first in range(0, len(lines), BATCH_SIZE):
-            rows = await ctx.call(ctx.client.probe, name, type, lines[first : first + BATCH_SIZE])
+        for batch in batched(lines, BATCH_SIZE, strict=False):
+            rows = await ctx.call(ctx.client.probe, name, type, batch)
             self._answers |= {row.line: answer_text(row) for row in rows}
             self._progress.set_text(self._t("{count} of {all} lines queried", count=len(self._answers), all=len(lines)))
             self._show(names)

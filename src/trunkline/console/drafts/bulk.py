@@ -1,7 +1,7 @@
 """Dialogs that change many access domains in one write, each with a preview."""
 
 from collections.abc import Awaitable, Callable, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from functools import partial
 
 from nicegui import ui
@@ -31,7 +31,7 @@ class Selection:
     count: int
     keys: Sequence[str] | None = None
     without: Sequence[str] = ()
-    filters: Mapping[str, Json] = field(default_factory=dict)
+    filters: Mapping[str, Json] = frozendict()
 
 
 async def review_edit(ctx: PageContext, selection: Selection, **changes: Json) -> bool | None:

@@ -2,7 +2,7 @@
 
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, replace
 from operator import attrgetter
 
 from trunkline.client import Json
@@ -45,7 +45,7 @@ class DocumentEdit:
 class Draft:
     """Documents that are written in one transaction, by kind and key."""
 
-    changes: Mapping[DocumentId, DocumentEdit] = field(default_factory=dict)
+    changes: Mapping[DocumentId, DocumentEdit] = frozendict()
 
     def __or__(self, other: Draft) -> Draft:
         return Draft({**self.changes, **other.changes})

@@ -2,7 +2,7 @@
 generated from their schema."""
 
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from typing import Literal
 
 from trunkline.client import Json
@@ -26,7 +26,7 @@ class Field:
     label: str
     hint: str = ""
     unit: str = ""
-    choices: Mapping[Json, str] = field(default_factory=dict)
+    choices: Mapping[Json, str] = frozendict()
     """The label of each value that can be chosen."""
     referenced_kind: str = ""
     """If the input offers the names of documents: their kind."""

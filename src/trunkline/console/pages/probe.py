@@ -5,7 +5,7 @@ Lines that get the same answer for the same reason share one row. The user can e
 
 import time
 from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from typing import NamedTuple
 
 from nicegui import ui
@@ -260,7 +260,7 @@ def _highlight_changes(key: object) -> Callable[[SameAnswer], object]:
 class ProbeRun:
     """The results of one probe (line → row), the revision from which the node answered, and the Unix time."""
 
-    rows: Mapping[str, ProbeRow] = field(default_factory=dict)
+    rows: Mapping[str, ProbeRow] = frozendict()
     revision: int = 0
     at: float = 0.0
 

@@ -6,7 +6,7 @@ Clients reach an access domain only if the delegation leads to trunkline's name 
 import asyncio
 import errno
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, replace
 from ipaddress import ip_address
 
 import dns.exception
@@ -46,7 +46,7 @@ class _AtParent:
     nameservers: frozenset[str] = frozenset()
     problems: Sequence[Reason] = ()
     obstacle: Reason | None = None
-    glue: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
+    glue: Mapping[str, tuple[str, ...]] = frozendict()
     """The addresses in the parent's referral. A name server inside the zone is listed even if it has none."""
     leads_to_zone: bool = True
     """False if it is certain that these records lead to none of the zone's own working servers."""

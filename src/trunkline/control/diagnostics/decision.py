@@ -72,7 +72,7 @@ class DecisionState:
     held: HeldAnswers = field(default_factory=dict)
     verdicts: Verdicts = field(default_factory=dict)
     """The present verdicts. `availability` has the details of the checks that last changed a status."""
-    short_ttls: Mapping[SteeredKey, ShortTtl] = field(default_factory=dict)
+    short_ttls: Mapping[SteeredKey, ShortTtl] = frozendict()
 
     @property
     def is_past(self) -> bool:

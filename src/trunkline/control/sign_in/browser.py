@@ -126,4 +126,4 @@ def _nonce(verifier: str) -> str:
 
 
 def _digest(text: str) -> str:
-    return base64.urlsafe_b64encode(hashlib.sha256(text.encode()).digest()).decode().rstrip("=")
+    return base64.urlsafe_b64encode(hashlib.sha256(text.encode()).digest(), padded=False).decode()

@@ -76,7 +76,7 @@ def _signed_claims(id_token: str, keys: Sequence[JsonObject]) -> JsonObject:
 def _header(id_token: str) -> JsonObject:
     encoded, _, _ = id_token.partition(".")
     try:
-        return json_object(base64.urlsafe_b64decode(encoded + "=="))
+        return json_object(base64.urlsafe_b64decode(encoded))
     except ValueError:
         return {}
 

@@ -44,7 +44,7 @@ def invite(config: Config, ticket: Ticket) -> TerminalInvitation:
     console_url = settings_of(config).console_urls[0]
     key = _keys(config)[0]
     ticket_json = json.dumps(ticket, separators=(",", ":"))
-    content = base64.urlsafe_b64encode(ticket_json.encode()).decode().rstrip("=")
+    content = base64.urlsafe_b64encode(ticket_json.encode(), padded=False).decode()
     signed = f"{content}.{_signature(key, content)}"
     code = _code(key, content)
     half = CODE_LENGTH // 2
@@ -59,7 +59,7 @@ def read_ticket(config: Config, signed: str, now: float, typed_code: str | None 
     key = next((key for key in _keys(config) if _are_equal(signature, _signature(key, content))), None)
     if key is None:
         raise BadRequest(Reason("ticket_invalid"))
-    ticket = Ticket(*json.loads(base64.urlsafe_b64decode(content + "==")))
+    ticket = Ticket(*json.loads(base64.urlsafe_b64decode(content)))
     if now > ticket.created + TICKET_MINUTES * 60:
         raise BadRequest(Reason("ticket_expired", minutes=TICKET_MINUTES))
     if typed_code is not None:

@@ -163,9 +163,9 @@ class HttpReply:
 
     status: int
     latency: float
-    headers: Mapping[str, str] = field(default_factory=dict)
+    headers: Mapping[str, str] = frozendict()
     body: bytes = b""
-    trailers: Mapping[str, str] = field(default_factory=dict)
+    trailers: Mapping[str, str] = frozendict()
     certificate: SeenCertificate | None = None
     is_late: bool = False
     head: bytes = b""
@@ -192,8 +192,8 @@ class HttpRequest(Request[HttpReply]):
     target: str
     method: str = "GET"
     host: str | None = None
-    headers: Mapping[str, str] = field(default_factory=dict)
-    header_env: Mapping[str, str] = field(default_factory=dict)
+    headers: Mapping[str, str] = frozendict()
+    header_env: Mapping[str, str] = frozendict()
     body: bytes = b""
     read: int = 0
     enough: Callable[[HttpReply], bool] = lambda reply: False

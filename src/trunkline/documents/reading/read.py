@@ -4,7 +4,6 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from difflib import get_close_matches
 from functools import partial
 from itertools import filterfalse
-from types import MappingProxyType
 from typing import Any, NamedTuple
 
 from pydantic import ValidationError
@@ -38,7 +37,7 @@ PORTION = 1000
 Known = Mapping[tuple[str, str], Document]
 """Valid documents by kind and key. Data that are exactly those of one of them need no validation, and no memory."""
 
-NONE_KNOWN: Known = MappingProxyType({})
+NONE_KNOWN: Known = frozendict()
 
 
 class RawDocument(NamedTuple):

@@ -88,7 +88,7 @@ def _intact_at(text: str, start: int) -> InvitationText | None:
 
 
 def _decode(payload: str) -> InvitationText:
-    data = base64.urlsafe_b64decode(payload + "==")
+    data = base64.urlsafe_b64decode(payload)
     content = data[:-_CHECKSUM_BYTES]
     if data[-_CHECKSUM_BYTES:] != _checksum(content):
         raise ValueError("wrong checksum")

@@ -11,7 +11,6 @@ and the same serial always means the same records.
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cache
-from types import MappingProxyType
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, Key, differences
@@ -189,7 +188,7 @@ def _raised_skip(before: Config, after: Config) -> SerialSkip | None:
 
 
 def copied_revisions(
-    config: Config, changed: Iterable[str] = (), before: Mapping[str, int] = MappingProxyType({})
+    config: Config, changed: Iterable[str] = (), before: Mapping[str, int] = frozendict()
 ) -> Mapping[str, int]:
     """For each zone with secondary servers, the newest revision of all documents that its copies depend on.
 

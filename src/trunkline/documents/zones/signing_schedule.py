@@ -1,7 +1,6 @@
 """When the keys of a zone may be announced, retired and deleted: only after older answers have expired from caches."""
 
 from collections.abc import Iterator, Mapping
-from types import MappingProxyType
 from typing import NamedTuple
 
 from trunkline.documents.config import Config
@@ -35,7 +34,7 @@ class Schedule(NamedTuple):
     """The zones whose keys are to be deleted."""
     next: float | None
     """When more work will be due, in seconds since the epoch; None if only a change of documents can cause more."""
-    failures: Mapping[str, Reason] = MappingProxyType({})
+    failures: Mapping[str, Reason] = frozendict()
     """The internal errors that occurred, by zone."""
     overdue: tuple[str, ...] = ()
     """The zones whose move takes too long."""

@@ -59,7 +59,7 @@ class _Episode:
     """The number of failures that have not ended."""
     after_revision: FailureId | None = None
     """The newest failure that followed a revision."""
-    shown: Mapping[FailureId, Failure] = field(default_factory=dict)
+    shown: Mapping[FailureId, Failure] = frozendict()
     unshown: dict[FailureId, None] = field(default_factory=dict)
     """The failures that were stored or removed since the last snapshot."""
 

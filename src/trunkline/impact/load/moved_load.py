@@ -1,7 +1,7 @@
 """Finds how many queries a failure has moved, and to which addresses."""
 
 from collections.abc import Collection, Mapping
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, replace
 
 from trunkline.documents.servers import Servers
 from trunkline.health.availability import Availability
@@ -23,8 +23,8 @@ class MovedLoad:
     """Queries per second by address, for the access domains that use failed addresses: `usual` without the failure, and
     `now` with it."""
 
-    usual: Mapping[str, float] = field(default_factory=dict)
-    now: Mapping[str, float] = field(default_factory=dict)
+    usual: Mapping[str, float] = frozendict()
+    now: Mapping[str, float] = frozendict()
 
     def reason(
         self, failed: Collection[str], replacements: Collection[str], servers: Servers, *, has_server: bool = True

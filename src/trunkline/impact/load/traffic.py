@@ -2,7 +2,7 @@
 
 from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 
 from trunkline.health.demand import Counts, Lines
 from trunkline.lines.catalogue import DEFAULT
@@ -20,7 +20,7 @@ class Divided:
     pools: Mapping[str, float]
     estimated: float
     sticky: float = 0.0
-    variances: Mapping[str, float] = field(default_factory=dict)
+    variances: Mapping[str, float] = frozendict()
     """For addresses whose queries are extrapolated from a shorter time: the variance of that figure."""
 
 

@@ -88,7 +88,7 @@ class LostPages:
     pages: Sequence[LostPage] = ()
     everywhere: Set[str] = frozenset()
     left: Sequence[AvoidedPage] = ()
-    doubted: Mapping[str, Doubt] = field(default_factory=dict)
+    doubted: Mapping[str, Doubt] = frozendict()
     unconfirmed: Sequence[FailingPage] = ()
     """Those that were among `pages` or `left`, until it is known what the users of their name get now."""
     is_known: bool = True

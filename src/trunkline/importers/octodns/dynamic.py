@@ -2,7 +2,7 @@
 
 `trunkline import octodns` and the provider octodns-trunkline both use this file, so that a record means the same in
 both. The provider includes this file through a link, and runs without trunkline. So this file may use only the standard
-library of Python 3.10.
+library.
 """
 
 import re

@@ -18,7 +18,6 @@ from functools import cache
 from importlib import import_module
 from pathlib import Path
 from pkgutil import iter_modules
-from types import MappingProxyType
 
 from trunkline.documents.reading.decode import is_packed
 from trunkline.errors import LayerRefused
@@ -33,7 +32,7 @@ def formats() -> Mapping[str, Format]:
     """All formats by name, in alphabetical order."""
     modules = (import_module(f"{__name__}.{module.name}") for module in iter_modules(__path__))
     by_name = {module.FORMAT.name: module.FORMAT for module in modules if hasattr(module, "FORMAT")}
-    return MappingProxyType(dict(sorted(by_name.items())))
+    return frozendict(sorted(by_name.items()))
 
 
 def sniff(path: Path) -> Format:

@@ -5,7 +5,7 @@ import time
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from math import inf
 from pathlib import Path
 from typing import Any
@@ -58,7 +58,7 @@ class SavedState:
     """The answers that the brake holds."""
     table: int | None = EMBEDDED
     """The number of the snapshot's line table."""
-    token_uses: Mapping[str, TokenUse] = field(default_factory=dict)
+    token_uses: Mapping[str, TokenUse] = frozendict()
     """When and from where each token was last used."""
     hosts: tuple[HostNews, ...] = ()
     """The last lookups of flattened hosts, and the offsets of serials."""

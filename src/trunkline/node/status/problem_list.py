@@ -4,7 +4,7 @@ import time
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, nullcontext
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, replace
 from functools import cache, partial
 from threading import Lock
 
@@ -65,9 +65,9 @@ class ProblemSources:
     node_problems: Sequence[NodeProblem]
     overloads: Sequence[Overload]
     flapping: Mapping[str, Flaps]
-    senders: Mapping[str, Reason] = field(default_factory=dict)
+    senders: Mapping[str, Reason] = frozendict()
     """By address: the sender that makes most of its demand."""
-    open_incidents: Mapping[str, Incident] = field(default_factory=dict)
+    open_incidents: Mapping[str, Incident] = frozendict()
     """The recorded incidents that last, by ID."""
     lost_pages: LostPages = NO_LOST_PAGES
     guard: Guard = nullcontext

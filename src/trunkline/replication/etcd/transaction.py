@@ -2,7 +2,7 @@
 
 from base64 import b64decode, b64encode
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from typing import Any
 
 
@@ -69,7 +69,7 @@ class Transaction:
     unchanged: Mapping[str, int]
     put: Mapping[str, bytes]
     proof: str
-    leases: Mapping[str, int] = field(default_factory=dict)
+    leases: Mapping[str, int] = frozendict()
     delete: Sequence[str] = ()
     then: Sequence[Range] = ()
     otherwise: Sequence[Range] = ()

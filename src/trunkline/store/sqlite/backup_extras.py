@@ -8,7 +8,7 @@ import json
 import sqlite3
 from collections.abc import Mapping
 from contextlib import closing
-from dataclasses import asdict, dataclass, field
+from dataclasses import asdict, dataclass
 from pathlib import Path
 
 from trunkline.errors import StoreUnreadable
@@ -34,7 +34,7 @@ class Origin:
     """The node that a backup was made on: its saved name and HTTPS options, and the hash of its folder's token."""
 
     name: str = ""
-    options: Mapping[str, str] = field(default_factory=dict)
+    options: Mapping[str, str] = frozendict()
     token_hash: str = ""
 
 

@@ -3,7 +3,7 @@
 import asyncio
 import warnings
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 
 import dns.exception
 import dns.flags
@@ -66,7 +66,7 @@ class Servers:
 
     answering: Sequence[ZoneServer] = ()
     """One entry for each IP address that has answered."""
-    silent: Mapping[str, Reason] = field(default_factory=dict)
+    silent: Mapping[str, Reason] = frozendict()
     """The name servers that have not answered at any of their addresses, each with the reason."""
 
 
