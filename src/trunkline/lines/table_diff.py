@@ -44,7 +44,7 @@ class LineTableDiff:
     """The number of known IPv4 addresses: those that either table assigns to a line other than `default`."""
     v6: int
     """The number of known IPv6 /48 networks."""
-    lines: Mapping[str, LineTotals] = frozendict()
+    lines: Mapping[str, LineTotals] = field(default_factory=dict)
     """Set only by `limited_to`: the totals of each line in the full diff. To read the totals, call `by_line`."""
     old_sizes: Mapping[str, tuple[int, int]] = field(default_factory=dict, compare=False)
     """For each line, its number of IPv4 addresses and of IPv6 /48 networks in the old table."""

@@ -2,7 +2,7 @@
 
 from abc import ABC, abstractmethod
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any
 
 from trunkline.reasons.reason import SHOWN, Reason
@@ -83,8 +83,8 @@ class TitleTable(Titles):
     """The titles that differ from the names of their addresses, those that are shorter `in_pool`, and the names that
     `pools` have too."""
 
-    alone: Mapping[str, str] = frozendict()
-    in_pool: Mapping[str, str] = frozendict()
+    alone: Mapping[str, str] = field(default_factory=dict)
+    in_pool: Mapping[str, str] = field(default_factory=dict)
     pools: tuple[str, ...] = ()
 
     def title(self, name: str, *, in_pool: bool = False) -> str:
