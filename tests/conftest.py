@@ -5,8 +5,9 @@ import logging
 import os
 import re
 import sys
+import tempfile
 import threading
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from pathlib import Path
 
 import pytest
@@ -15,6 +16,7 @@ from hypothesis import settings
 from hypothesis.internal.conjecture import providers
 
 from tests.support import cpu_time
+from tests.support.checked_reasons import MISTAKES_FILE, check_reasons
 from tests.support.forked_worker import fork_workers
 from tests.support.marks import SKIP_TRANSLATIONS, runs
 from tests.support.memory_folder import keep_files_in_memory
@@ -54,6 +56,9 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 
 
 def pytest_configure(config: pytest.Config) -> None:
+    wrong_reasons = tempfile.NamedTemporaryFile(prefix="trunkline-wrong-reasons-")  # noqa: SIM115
+    config.add_cleanup(wrong_reasons.close)
+    check_reasons(Path(wrong_reasons.name))
     if config.option.markexpr in ("not slow", "not repeated", "slow and not repeated"):
         keep_files_in_memory(config)
     if group := config.getoption("--cpu-time", None):
@@ -129,6 +134,22 @@ def quick_restarts(monkeypatch: pytest.MonkeyPatch) -> None:
 def harmless_pauses(monkeypatch: pytest.MonkeyPatch) -> None:
     """A silent server or a closed connection gives a result, even if a busy machine has paused the test meanwhile."""
     monkeypatch.setattr(TimeLimit, "paused", False)
+
+
+@pytest.fixture(autouse=True)
+def take_wrong_reasons() -> Iterator[Callable[[], str]]:
+    """Fails the test during which a reason was made that does not fit its text, unless the test takes it."""
+    mistakes = Path(os.environ[MISTAKES_FILE])
+
+    def take() -> str:
+        found = mistakes.read_text()
+        if found:
+            mistakes.write_text("")
+        return found
+
+    yield take
+    if found := take():
+        pytest.fail(found, pytrace=False)
 
 
 @pytest.fixture(autouse=True)

@@ -7,6 +7,7 @@ import pytest
 
 from tests.checks.web_servers import responding, serve
 from tests.support import given
+from tests.support.checked_reasons import unchecked_reason
 from tests.support.ports import free_port
 from tests.support.real_servers import program, running_server
 from trunkline.checks.check_state import CheckState
@@ -83,7 +84,7 @@ def report_after(responses: str) -> Report:
         if letter == "l":
             state.note_unable(Reason("cannot_check", cause=Reason("http_rate_limited")), rules)
         else:
-            reason = Reason({"p": "connected", "f": "refused", "r": "http_retry_later"}[letter])
+            reason = unchecked_reason({"p": "connected", "f": "refused", "r": "http_retry_later"}[letter])
             state.count_own(Observation(letter == "p", reason), rules, second)
     return state.report("here", given.monitor(), len(responses), late=0)
 

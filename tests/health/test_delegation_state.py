@@ -12,11 +12,12 @@ from trunkline.results.problem_types import DELEGATION_BROKEN, DELEGATION_FAULTY
 ZONE = "example.com"
 PARENT_SILENT = Reason("parent_silent")
 DS_UNKNOWN = Reason("parent_ds_unknown", address="192.0.2.53")
+UNRESOLVED = Reason("nameserver_unresolved")
 WRONG_DS = Fault(BROKEN, Reason("parent_with_other_ds", name=ZONE))
 
 
-def server_fault(name: str, cause: str = "nameserver_unresolved") -> Fault:
-    return Fault(FAULTY, Reason("nameserver", name=name, cause=Reason(cause, address="192.0.2.1", error="refused")))
+def server_fault(name: str, cause: Reason = UNRESOLVED) -> Fault:
+    return Fault(FAULTY, Reason("nameserver", name=name, cause=cause))
 
 
 def seen(*faults: Fault) -> Observation:
@@ -26,7 +27,7 @@ def seen(*faults: Fault) -> Observation:
 CHECKS = {
     ".": seen(),
     "1": seen(server_fault("ns1")),
-    "s": seen(server_fault("ns1", "nameserver_silent")),
+    "s": seen(server_fault("ns1", Reason("nameserver_silent", address="192.0.2.1", error="refused"))),
     "2": seen(server_fault("ns2")),
     "D": seen(WRONG_DS),
     "?": Observation(PARENT_SILENT, [server_fault("ns1")], PARENT_SILENT, has_nameservers=False),

@@ -5,11 +5,12 @@ from pathlib import Path
 
 import pytest
 
+from tests.support.checked_reasons import unchecked_reason
 from trunkline.documents import monitors
 from trunkline.health.outlook import is_response
 from trunkline.reasons.catalogue import TOPICS
 from trunkline.reasons.check_results import CANNOT_CHECK, CLOSED, KINDS, PASSES, TURNED_AWAY, Kind
-from trunkline.reasons.reason import Reason, read_reason
+from trunkline.reasons.reason import read_reason
 
 CONCLUSIONS = {
     "http_ok": {"passes", "responds"},
@@ -43,7 +44,7 @@ def test_readers_conclude_from_the_kind(codes: str, expected: set[str]) -> None:
     for code in codes.split():
         conclusions = {
             "passes": code in PASSES,
-            "responds": is_response(Reason(code)),
+            "responds": is_response(unchecked_reason(code)),
             "turned away": code in TURNED_AWAY,
             "closed": code in CLOSED,
             "cannot check": code in CANNOT_CHECK,

@@ -1,16 +1,13 @@
 """Reasons are data: every code is rendered in each language, and with the parameters that the code gives it."""
 
-import ast
 import json
 import re
 from collections import Counter
 from collections.abc import Callable, Iterator
-from pathlib import Path
 
 import pytest
 from hypothesis import given
 
-import trunkline
 from tests.support.given import KNOWN_LINES
 from tests.support.random_configs import Situation, situations
 from trunkline.console.i18n import REASONS, Translator
@@ -110,25 +107,6 @@ def test_every_template_is_a_sentence_in_every_language(language: str, names: Ca
 def test_every_reason_has_a_chinese_template() -> None:
     texts = [(name, code, text) for name, topic in TOPICS.items() for code, text in topic.items()]
     assert [f"reasons/texts/{name}.py: {code}" for name, code, text in texts if not text.zh] == []
-
-
-def made_in_the_source() -> Iterator[tuple[str, set[str]]]:
-    """The code and the parameters of each Reason("code", name=…)."""
-    for path in Path(trunkline.__file__).parent.rglob("*.py"):
-        for node in ast.walk(ast.parse(path.read_text())):
-            if isinstance(node, ast.Call) and isinstance(node.func, ast.Name) and node.func.id == "Reason":
-                code = node.args[0]
-                codes = [code.body, code.orelse] if isinstance(code, ast.IfExp) else [code]
-                names = {keyword.arg for keyword in node.keywords if keyword.arg}
-                yield from ((one.value, names) for one in codes if isinstance(one, ast.Constant))
-
-
-@pytest.mark.slow
-def test_reasons_are_made_with_the_parameters_that_their_templates_have() -> None:
-    found = [*made_in_the_source()]
-    assert len(found) > 50
-    for code, names in found:
-        assert required_names(TEMPLATES[code]) <= names <= {*names_in(TEMPLATES[code]), "remedy"}, code
 
 
 EVENTS: dict[Subject, list[Event]] = {

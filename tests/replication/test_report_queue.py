@@ -7,10 +7,11 @@ from dataclasses import replace
 import pytest
 
 from tests.support import given
+from tests.support.checked_reasons import unchecked_reason
 from trunkline.checks.agent_protocol import MAX_SECONDS, Reports
 from trunkline.documents.config import Config
 from trunkline.health.observation import Report, Task
-from trunkline.reasons.reason import Reason, text
+from trunkline.reasons.reason import text
 from trunkline.replication.remote_node import RELAYED, REPORTS
 from trunkline.replication.report_queue import ReportQueue
 from trunkline.results.checks import TaskState
@@ -68,7 +69,7 @@ def test_a_report_that_cannot_be_sent_does_not_block_the_others() -> None:
     now = time.time()
     good = Report(Task("a", "web", 80), "there", TaskState.ALERT, text(""), now, now + 4, checked=now)
     queue = ReportQueue()
-    queue.put([replace(good, place="far", reason=Reason("no_answer")), good])
+    queue.put([replace(good, place="far", reason=unchecked_reason("no_answer")), good])
     assert [message.place for message in queue.take(CONFIG) if message.reports] == ["there"]
     assert queue.take(CONFIG) == ()
 

@@ -13,6 +13,7 @@ from pkgutil import walk_packages
 from nicegui.storage import Storage
 
 import trunkline
+from tests.support.checked_reasons import MISTAKES_FILE, check_reasons
 from trunkline.api import bodies
 from trunkline.api.app import create_bare_app
 from trunkline.api.router import LateRoute
@@ -56,6 +57,8 @@ def _build_routes() -> None:
 
 
 gc.disable()
+if MISTAKES_FILE in os.environ:  # only pytest sets it
+    check_reasons(Path(os.environ[MISTAKES_FILE]))
 _load_modules()
 Storage.path = _StorageFolder()
 upkeep.MAX_TABLE_DAYS = sys.maxsize  # no test may fail because the built-in line table has grown old

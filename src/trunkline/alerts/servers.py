@@ -161,14 +161,14 @@ def _with_united_effects(parts: Sequence[ServerPart]) -> Iterator[ServerPart]:
 
 def _with_united_lines(changes: Iterable[Reason]) -> list[Reason]:
     """Lines whose clients get the same servers share a clause."""
-    lines_of: dict[Reason, dict[str, None]] = {}
+    lines_of: dict[tuple[str, frozendict[str, object]], dict[str, None]] = {}
     for change in changes:
         parameters = dict(change.parameters)
         lines = () if "other_lines" in parameters else parameters.pop("lines", ())
-        lines_of.setdefault(Reason(change.code, **parameters), {}).update(dict.fromkeys(lines))
+        lines_of.setdefault((change.code, frozendict(parameters)), {}).update(dict.fromkeys(lines))
     return [
-        Reason(change.code, **dict(change.parameters), lines=widest_lines(lines)) if lines else change
-        for change, lines in lines_of.items()
+        Reason(code, **others, lines=widest_lines(lines)) if lines else Reason(code, **others)
+        for (code, others), lines in lines_of.items()
     ]
 
 

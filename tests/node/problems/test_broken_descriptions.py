@@ -5,6 +5,7 @@ from dataclasses import replace
 import pytest
 
 from tests.support import given
+from tests.support.checked_reasons import unchecked_reason
 from tests.support.in_process_node import DOWN, UP, NodeHarness, two_names
 from tests.support.waiting import wait_until
 from trunkline.api.errors import AccessLog
@@ -15,7 +16,7 @@ from trunkline.control.problems import ProblemReader
 from trunkline.node.loops.loop import Trigger
 from trunkline.node.problems import Finding
 from trunkline.node.status.problem_list import own_problems
-from trunkline.reasons.reason import Reason, text
+from trunkline.reasons.reason import text
 from trunkline.replication.members import Members
 from trunkline.results.problem_types import WORKERS_LOST
 
@@ -78,7 +79,7 @@ async def test_a_problem_of_the_node_keeps_its_kind_also_for_other_nodes(tmp_pat
         await harness.first_checks()
         node.problems.replace("a test", [Finding(WORKERS_LOST, text("lost"))])
         (problem,) = node.problems.present
-        sources = replace(node.problem_sources, node_problems=[replace(problem, reason=Reason("cause_is"))])
+        sources = replace(node.problem_sources, node_problems=[replace(problem, reason=unchecked_reason("cause_is"))])
         assert undescribed_kinds(node.problem_lister.list(sources).problems) == {WORKERS_LOST.kind.name}
         assert undescribed_kinds(row for row, _ in own_problems(sources)) == {WORKERS_LOST.kind.name}
         await wait_until(lambda: "the part problem_list has an internal error" in reported(node))

@@ -142,18 +142,20 @@ class Manual:
         )
 
 
+ENGLISH_MANUAL = Manual.of("reference/problems.md", {})
+CHINESE_MANUAL = Manual.of("zh-CN/reference/problems.md", {"严重": "critical", "警告": "warning", "计划内": "planned"})
 MANUALS = (
-    Manual.of("reference/problems.md", {}),
-    Manual.of("zh-CN/reference/problems.md", {"严重": "critical", "警告": "warning", "计划内": "planned"}),
+    pytest.param(ENGLISH_MANUAL, id="English"),
+    pytest.param(CHINESE_MANUAL, id="Chinese", marks=pytest.mark.translation),
 )
 
 
-@pytest.mark.parametrize("manual", MANUALS, ids=["English", "Chinese"])
+@pytest.mark.parametrize("manual", MANUALS)
 def test_the_manual_has_all_kinds_in_their_order(manual: Manual) -> None:
     assert list(manual.severities.items()) == [(kind.name, kind.severity) for kind in KINDS]
 
 
-@pytest.mark.parametrize("manual", MANUALS, ids=["English", "Chinese"])
+@pytest.mark.parametrize("manual", MANUALS)
 def test_the_manual_has_all_node_problems(manual: Manual) -> None:
     assert sorted(manual.types) == sorted({(one.code, one.kind.severity, one.kind.name) for one in TYPES})
 
@@ -162,7 +164,7 @@ async def test_every_type_has_the_severity_of_the_manual_everywhere(shown: Mappi
     for problem_type in TYPES:
         views = shown[problem_type]
         kind = problem_type.kind.name
-        expected = (kind, MANUALS[0].severities[kind])
+        expected = (kind, ENGLISH_MANUAL.severities[kind])
         counted = re.findall(r'trunkline_problems{kind="(\w+)",severity="(\w+)"} 1', views.metrics)
         described = re.findall(r'trunkline_problem_info{code=".+",kind="(\w+)",severity="(\w+)"', views.metrics)
         assert (views.row.kind, views.row.severity) == expected, problem_type

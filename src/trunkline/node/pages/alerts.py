@@ -150,9 +150,11 @@ class PageAlerts(Loop):
         config = self._record.config
         calm = (story for story in self._stories if story.names.isdisjoint(lost.by_name))
         names = sorted(name for story in calm if self._end_waits(story, now) for name in story.names)
+        if not names:
+            return []
         keys = {domain.key for name in names for domain in config.domains_named(name)}
         reason = Reason("page_unsettled", names=first_names([typed_name(name, config) for name in names]))
-        return [Finding(PAGE_UNSETTLED, reason, objects={AccessDomain.kind: keys})] if names else []
+        return [Finding(PAGE_UNSETTLED, reason, objects={AccessDomain.kind: keys})]
 
     def _follow(self, lost: LostPages, now: Now) -> None:
         """Gives each failing name its story, and notes what is news."""
