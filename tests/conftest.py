@@ -7,16 +7,17 @@ import re
 import sys
 import tempfile
 import threading
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
 import structlog
 from hypothesis import settings
 from hypothesis.internal.conjecture import providers
+from hypothesis.internal.constants_ast import Constants
 
 from tests.support import cpu_time
-from tests.support.checked_reasons import MISTAKES_FILE, check_reasons
+from tests.support.checked_reasons import check_reasons, take_mistakes
 from tests.support.forked_worker import fork_workers
 from tests.support.marks import SKIP_TRANSLATIONS, runs
 from tests.support.memory_folder import keep_files_in_memory
@@ -24,7 +25,10 @@ from tests.support.normal_priority import keep_priority
 from tests.support.patience import lengthen_limits
 from tests.support.timers import use_timers
 from trunkline.checks.time_limit import TimeLimit
+from trunkline.control import dns_client
 from trunkline.runtime import supervise
+
+TESTS = Path(__file__).parent
 
 SLOW_FOLDERS = ("guides", "stories", "secondaries", "bench")
 """All tests of these folders have the marker `slow`."""
@@ -41,6 +45,12 @@ PATIENT_FOLDERS = ("api", "cli", "control", "node")
 FIRST_FOLDERS = ("console", *SLOW_FOLDERS, "cli", "api", "replication", "line_tables", "node", "importers")
 """The folders with the longest files start first, so that no process is left alone with such a file at the end."""
 
+LOG_PROCESSORS = (
+    structlog.processors.add_log_level,
+    structlog.processors.TimeStamper("iso"),
+    structlog.dev.ConsoleRenderer(colors=False, exception_formatter=structlog.dev.plain_traceback),
+)
+
 gc.disable()  # until the tests are collected: what their modules load stays in use
 os.environ["TRUNKLINE_RESOLVER"] = "127.0.0.1:9"  # no node or agent of a test asks the resolver of this machine
 keep_priority()
@@ -49,6 +59,7 @@ settings.register_profile("trunkline", deadline=None, derandomize=True, max_exam
 settings.load_profile("trunkline")
 # Hypothesis would parse all loaded modules for constants. That takes seconds, and gives a lone test other examples.
 providers.is_local_module_file = lambda path: False
+providers.constants_from_imports = lambda modules: Constants()
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -73,7 +84,7 @@ def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool 
 def _has_only_slow_tests(path: Path) -> bool:
     if path.match("test_*.py"):
         return bool(SLOW_FILE.search(path.read_bytes()))
-    return path.name in SLOW_FOLDERS and path.parent == Path(__file__).parent
+    return path.name in SLOW_FOLDERS and path.parent == TESTS
 
 
 def _is_quick_run(config: pytest.Config) -> bool:
@@ -82,7 +93,7 @@ def _is_quick_run(config: pytest.Config) -> bool:
 
 def top_folder(item: pytest.Item) -> str:
     """The folder in `tests` that contains a test, also in a subfolder."""
-    return item.path.relative_to(item.config.rootpath / "tests").parts[0]
+    return item.path.parts[len(TESTS.parts)]
 
 
 def pytest_itemcollected(item: pytest.Function) -> None:
@@ -108,7 +119,7 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
 def pytest_collection_finish() -> None:
     """Switches the garbage collector on. It runs less often than usual, and skips the modules and collected tests."""
     gc.freeze()
-    gc.set_threshold(10_000)
+    gc.set_threshold(200_000, 50)
     gc.enable()
 
 
@@ -131,48 +142,36 @@ def quick_restarts(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.fixture
+def short_dns_timeout(monkeypatch: pytest.MonkeyPatch) -> None:
+    """For tests in which no other name server answers."""
+    monkeypatch.setattr(dns_client, "QUERY_TIMEOUT", 0.05)
+
+
+@pytest.fixture
 def harmless_pauses(monkeypatch: pytest.MonkeyPatch) -> None:
     """A silent server or a closed connection gives a result, even if a busy machine has paused the test meanwhile."""
     monkeypatch.setattr(TimeLimit, "paused", False)
 
 
 @pytest.fixture(autouse=True)
-def take_wrong_reasons() -> Iterator[Callable[[], str]]:
-    """Fails the test during which a reason was made that does not fit its text, unless the test takes it."""
-    mistakes = Path(os.environ[MISTAKES_FILE])
+def clean_process(request: pytest.FixtureRequest) -> Iterator[None]:
+    """Prepares the process for a test, and fails the test if it has made a reason that does not fit its text.
 
-    def take() -> str:
-        found = mistakes.read_text()
-        if found:
-            mistakes.write_text("")
-        return found
-
-    yield take
-    if found := take():
-        pytest.fail(found, pytrace=False)
-
-
-@pytest.fixture(autouse=True)
-def long_limits(request: pytest.FixtureRequest) -> Iterator[None]:
+    This is one fixture, because each further one would add seconds to a run of all tests.
+    """
+    _log_plain_tracebacks()
+    # `set_up_logs` replaces the hooks by which pytest notices errors in threads and finalizers.
+    hooks = logging.lastResort, threading.excepthook, sys.unraisablehook
     with pytest.MonkeyPatch.context() as patch:
         if top_folder(request.node) in PATIENT_FOLDERS:
             lengthen_limits(patch)
         yield
-
-
-@pytest.fixture(autouse=True)
-def plain_logs() -> None:
-    """Logs tracebacks as plain text, as a node does. structlog's default would block the event loop for a second."""
-    structlog.reset_defaults()  # an earlier test may have called `set_up_logs`
-    renderer = structlog.dev.ConsoleRenderer(colors=False, exception_formatter=structlog.dev.plain_traceback)
-    structlog.configure(
-        processors=[structlog.processors.add_log_level, structlog.processors.TimeStamper("iso"), renderer]
-    )
-
-
-@pytest.fixture(autouse=True)
-def restored_hooks() -> Iterator[None]:
-    """Restores the hooks by which pytest notices errors in threads and finalizers: `set_up_logs` replaces them."""
-    hooks = logging.lastResort, threading.excepthook, sys.unraisablehook
-    yield
     logging.lastResort, threading.excepthook, sys.unraisablehook = hooks
+    if mistakes := take_mistakes():
+        pytest.fail(mistakes, pytrace=False)
+
+
+def _log_plain_tracebacks() -> None:
+    """As a node does. structlog's default would block the event loop for a second."""
+    structlog.reset_defaults()  # an earlier test may have called `set_up_logs`
+    structlog.configure(processors=list(LOG_PROCESSORS))

@@ -89,6 +89,7 @@ async def test_the_history_has_no_keys_and_a_rollback_leaves_them(tmp_path: Path
         assert harness.node.stored.zone_keys[NAME].keys == keys.keys
 
 
+@pytest.mark.usefixtures("short_dns_timeout")
 async def test_the_end_of_signing_is_warned_about(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         await sign(harness)
@@ -120,6 +121,7 @@ async def test_the_old_key_is_retired_when_the_parent_has_the_ds_record_of_the_n
         assert published_tags(harness) == [old.tag, new.tag]
 
 
+@pytest.mark.usefixtures("short_dns_timeout")
 async def test_a_key_is_not_retired_without_an_answer_of_the_parent(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         await sign(harness)

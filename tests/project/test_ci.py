@@ -75,7 +75,7 @@ def test_a_stage_runs_alone_with_targets_that_exist(run: Run, stage: str) -> Non
 @pytest.mark.slow_cases
 @pytest.mark.parametrize(
     ("target", "stage"),
-    [("check", "check"), ("demo", "demo"), ("test-quick-python", "quick-tests"), ("test-packages", "packages")],
+    [("check", "check"), ("demo", "demo"), ("test", "quick-tests"), ("test-packages", "packages")],
 )
 def test_a_failed_stage_fails_the_run_and_the_others_still_run(run: Run, target: str, stage: str) -> None:
     result = run(failing=target)

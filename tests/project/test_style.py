@@ -32,6 +32,8 @@ def complaints(source):
             yield f"{node.lineno}: {complaint}"
 
 
+@pytest.mark.slow
+@pytest.mark.repeated  # `make check` runs it too
 @pytest.mark.parametrize("folder", FOLDERS)
 def test_the_source_reads_once(folder):
     paths = [path for path in (ROOT / folder).rglob("*.py") if "target" not in path.parts]

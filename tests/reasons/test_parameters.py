@@ -7,7 +7,7 @@ import pytest
 
 import trunkline
 from tests.support import forked
-from tests.support.checked_reasons import mistake_in
+from tests.support.checked_reasons import mistake_in, take_mistakes
 from tests.support.waiting import TIMEOUT
 from trunkline.reasons.reason import Reason
 
@@ -28,6 +28,8 @@ def mistakes_in(source):
     return [f"{line}: {mistake_in(code, names)}" for line, code, names in reasons_in(source) if mistake_in(code, names)]
 
 
+@pytest.mark.slow
+@pytest.mark.repeated  # `make check` runs it too
 def test_the_source_makes_no_wrong_reason():
     sources = {path.relative_to(SOURCE): path.read_text() for path in SOURCE.rglob("*.py")}
     with_reasons = {path: source for path, source in sources.items() if "Reason(" in source}
@@ -58,6 +60,6 @@ def make_wrong_reason_in_another_process():
 
 
 @pytest.mark.parametrize("make", [make_wrong_reason, make_wrong_reason_in_another_process])
-def test_a_wrong_reason_that_a_test_creates_is_found(make, take_wrong_reasons):
+def test_a_wrong_reason_that_a_test_creates_is_found(make):
     make()
-    assert "the reason no_answer lacks seconds" in take_wrong_reasons()
+    assert "the reason no_answer lacks seconds" in take_mistakes()

@@ -43,6 +43,15 @@ def check_reasons(mistakes: Path) -> None:
     os.environ[MISTAKES_FILE] = str(mistakes)
 
 
+def take_mistakes() -> str:
+    """The wrong reasons since the last call."""
+    mistakes = Path(os.environ[MISTAKES_FILE])
+    found = mistakes.read_text()
+    if found:
+        mistakes.write_text("")
+    return found
+
+
 def unchecked_reason(code: str, /, **parameters: object) -> Reason:
     """A reason that is wrong on purpose, or whose parameters do not matter."""
     reason = Reason.__new__(Reason)

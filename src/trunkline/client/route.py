@@ -3,7 +3,7 @@
 import ssl
 import time
 from collections.abc import Sequence
-from functools import partial
+from functools import cache, partial
 from typing import Any
 
 import httpx
@@ -50,9 +50,8 @@ class Route:
     ) -> None:
         self._base = url.rstrip("/")
         self.url = shown_url(self._base)
-        # For plain HTTP no certificates are loaded, which would take longer than a request.
         self._trust = None if url.lower().startswith(("http://", UNIX)) else NodeTrust(self.url, authority, contexts)
-        tls = self._trust.context if self._trust else ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+        tls = self._trust.context if self._trust else _unused_context()
         if url.startswith(UNIX):
             self._base = "http://localhost"
             transport = transport or httpx.HTTPTransport(uds=url.removeprefix(UNIX), verify=tls)
@@ -88,3 +87,9 @@ def _apply_read_limit(response: httpx.Response) -> None:
     """Nodes and agents make their requests under a limit. Commands and other programs have none."""
     if limit := present_limit():
         limit_body(response, limit.body_bytes)
+
+
+@cache
+def _unused_context() -> ssl.SSLContext:
+    """For plain HTTP. httpx would load the certificates for its own, which takes longer than a request."""
+    return ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)

@@ -78,6 +78,7 @@ def test_the_next_step_is_what_the_parent_has_not_done(
     assert found.startswith(step)
 
 
+@pytest.mark.usefixtures("short_dns_timeout")
 def test_a_silent_parent_is_reported() -> None:
     stored = config(zone("example.com"))
     result = asyncio.run(check_parent_ds(stored, stored.zones["example.com"], lookup_at(1)))

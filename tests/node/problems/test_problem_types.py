@@ -106,8 +106,11 @@ async def spilling(folder: Path) -> Shown:
 
 
 @pytest.fixture
-async def shown(tmp_path_factory: pytest.TempPathFactory) -> Mapping[ProblemType, Shown]:
+async def shown(
+    tmp_path_factory: pytest.TempPathFactory, monkeypatch: pytest.MonkeyPatch
+) -> Mapping[ProblemType, Shown]:
     """Raises every type. Overload and spill-over are caused, because their rows are made from the loads."""
+    monkeypatch.setattr("trunkline.alerts.grouping.CONSEQUENCE_WAIT", 0.0)
     by_type = {
         problem_types.OVERLOAD: await overloaded(tmp_path_factory.mktemp("overloaded")),
         problem_types.SPILLING: await spilling(tmp_path_factory.mktemp("spilling")),
