@@ -16,7 +16,6 @@ root=$work/root
 # The libraries are for a Python that does not bring them.
 programs=passwd,procps,bind9-dnsutils,libexpat1,libffi8,libsqlite3-0
 [[ $package != *.rpm ]] || programs+=,rpm
-[ -z "$old_wheel" ] || programs+=,python3 # for the old package
 mmdebstrap --quiet --variant=apt --dpkgopt=force-unsafe-io --include="$programs" "${DEBIAN:-bookworm}" "$root" &
 system=$!
 
@@ -49,9 +48,7 @@ if [[ $package = *.rpm ]]; then
 else
     chroot "$root" apt-get install --yes --quiet=2 --no-install-recommends "$installed"
 fi
-if [ "$first" = "$package" ]; then # an older package may have no demo
-    "$source/packaging/test/demo.sh" trunkline /opt/python/bin/python3 "$root"
-fi
+"$source/packaging/test/demo.sh" trunkline /opt/python/bin/python3 "$root"
 cp "$package" "$root$installed"
 # Its own network has only loopback, so that port 53 is free.
 setsid --wait unshare --net --pid --fork --mount sh -ec '

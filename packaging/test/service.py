@@ -154,8 +154,7 @@ def main(package: str, version: str) -> int:
     STATE.mkdir(mode=0o750, exist_ok=True)  # as systemd does for StateDirectory=
     subprocess.run(["chown", "trunkline:", str(STATE)], check=True)
     resolver = socket.socket(type=socket.SOCK_DGRAM)
-    if is_installed:  # as on Ubuntu; older versions cannot start beside it
-        resolver.bind(("127.0.0.53", 53))
+    resolver.bind(("127.0.0.53", 53))  # as on Ubuntu
     setup = Service(STATE, 53, 8300, 8080, log=Path("/tmp/node.log"), program=("/usr/bin/trunkline",))
     with resolver, running(setup):
         wait_until_healthy(setup)

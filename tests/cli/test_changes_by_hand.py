@@ -8,15 +8,9 @@ import pytest
 from tests.support import given
 from trunkline.client import sections_of
 from trunkline.client.harm import refusing_harm
-from trunkline.control.change import ConfigChange, Draft
-from trunkline.control.roles import Principal
 from trunkline.control.writes import hand_changes
-from trunkline.control.writes.prepare import PreparedChange, with_origin
-from trunkline.documents.node_documents import ClusterNode, NodeSchema
-from trunkline.documents.role import Role
 from trunkline.documents.team import Team
 from trunkline.errors import HarmRefused
-from trunkline.replication.schema import FEATURES, own_schema
 
 WWW = "www.example.com"
 UNDONE = "this undoes what"
@@ -164,16 +158,6 @@ def test_a_file_does_not_bring_back_what_was_reverted(do, gtm, command):
     assert "hand_change" not in do("export")
     assert UNDONE in do("apply - --prune", site(ttl=30), 14)
     do("apply - --prune", site())
-
-
-@pytest.mark.parametrize(("features", "count"), [(FEATURES, 0), (None, 0), (own_schema().features, 1)])
-def test_nothing_is_noted_beside_a_node_that_would_not_forget_it(features, count):
-    schemas = [NodeSchema(name="ns2", digest="", rules={}, features=tuple(features))] if features else []
-    nodes = [ClusterNode(name="ns2", joined=0), *schemas]
-    before, after = (given.config(given.address("a", ip), *nodes) for ip in ("192.0.2.1", "192.0.2.2"))
-    prepared = PreparedChange(before, after, Draft(), [("address", "a")])
-    change = ConfigChange(lambda present: Draft(), origin="hand")
-    assert len(with_origin(prepared, change, Principal("ann", Role.ADMIN)).after.hand_changes) == count
 
 
 def test_the_file_of_a_team_does_not_take_over_the_records_of_others(do, gtm, node):

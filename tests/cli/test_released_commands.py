@@ -11,7 +11,6 @@ import pytest
 
 from tests.support.processes import CLIENTS, GTM
 from tests.support.releases import ROOT, command_line_of, node_of, source_of
-from trunkline.documents.former_defaults import FORMER_DEFAULTS
 from trunkline.replication.schema import PREVIOUS_RELEASE
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("tutorial", "files")]
@@ -45,14 +44,11 @@ server add second 127.4.4.4 --beside server-mobile
 set settings global rate_limit.responses_per_second=100
 rename address server-telecom beijing
 delete domain {SHOP}
-apply start.yaml --prune
+apply start.yaml --prune --yes
 scenario active-standby pay.example.com --primary 127.5.5.1 --standby 127.5.5.2
-rollback FIRST
+rollback FIRST --yes
 """.strip().splitlines()
 """Each line changes something. FIRST is the revision before the script, and LAST the present one."""
-
-HARMFUL = ("apply start.yaml --prune", "rollback FIRST")
-"""The previous release cannot confirm harm in a script, so if the node refuses these, today's command confirms them."""
 
 
 @pytest.fixture(scope="module")
@@ -85,15 +81,11 @@ def answers(node, name):
 
 
 def stored(gtm):
-    """All objects. Of the times that depend on the clock, it says only whether they are set.
-
-    The previous release does not send a value that was its default, so fields whose default has changed are left out.
-    """
-    changed_defaults = {field for fields in FORMER_DEFAULTS.values() for field in fields}
+    """All objects. Of the times that depend on the clock, it says only whether they are set."""
 
     def comparable(body):
         times = {field: bool(body[field]) for field in ("since", "expires") if field in body}
-        return {field: value for field, value in body.items() if field not in changed_defaults} | times
+        return body | times
 
     return json.loads(json.dumps(gtm.documents().body), object_hook=comparable)
 
@@ -107,9 +99,6 @@ def effects_of_script(commands, release, node, gtm):
         last = gtm.documents().revision
         command = line.replace("FIRST", str(first)).replace("LAST", str(last))
         outcome = trunkline.attempt(command)
-        if line in HARMFUL and outcome.code == 14:
-            assert stored(gtm) == before, line
-            outcome = commands[TODAY].attempt(f"{command} --yes")
         assert outcome.code == 0, (line, outcome)
         assert stored(gtm) != before, line
         yield stored(gtm), answers(node, GTM), answers(node, SHOP)

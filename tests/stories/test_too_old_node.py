@@ -14,7 +14,7 @@ from tests.support.releases import ROOT, node_of, source_of
 from tests.support.waiting import TIMEOUT, eventually
 from trunkline.replication.schema import PREVIOUS_RELEASE
 
-TOO_OLD = "5df64785"
+TOO_OLD = "8463ac72"
 NAME = "www.example.com"
 FRANKFURT, TOKYO = "127.0.61.1", "127.0.61.2"
 

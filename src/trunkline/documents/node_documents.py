@@ -116,13 +116,6 @@ class ClusterNode(Document):
     joined: float = Field(description="when, in seconds since the epoch")
 
 
-BY_LINE_DEFAULT = "by_line_default"
-"""The feature of nodes that judge health by line without stored settings."""
-
-HAND_CHANGES = "hand_changes"
-"""The feature of nodes that delete a `HandChange` when they apply a file to its objects."""
-
-
 class NodeSchema(Document):
     """What the release of a node can read. It has the name of the node.
 

@@ -34,7 +34,7 @@ from trunkline.documents.drains.server_orders import inherited_orders, orders_of
 from trunkline.documents.drains.site_orders import has_site_orders, inherited_from_sites
 from trunkline.documents.kind_names import OPERATIONS, SECTION_OF
 from trunkline.documents.line_references import with_line_codes
-from trunkline.documents.node_documents import HAND_CHANGES, ActiveMember
+from trunkline.documents.node_documents import ActiveMember
 from trunkline.documents.operations import is_exported
 from trunkline.documents.pool import Address, Override, Pool
 from trunkline.documents.role import Role
@@ -175,13 +175,12 @@ def with_serials(prepared: PreparedChange) -> PreparedChange:
 
 
 def with_origin(prepared: PreparedChange, change: ConfigChange, principal: Principal) -> PreparedChange:
-    """Adds the internal objects that tell which values were set by hand. None are added while a node of an older
-    release is left, because a file that is applied there would not delete them."""
+    """Adds the internal objects that tell which values were set by hand."""
     before = prepared.before
     if change.origin == "file":
         is_everything = change.covers_all and prepared.draft.has_whole_zones and not principal.teams
         return _with_internal(prepared, *adopted_by_file(before, prepared.draft, is_everything=is_everything))
-    if change.origin == "hand" and before.all_nodes_have(HAND_CHANGES):
+    if change.origin == "hand":
         note = noted_by_hand(before, prepared.after, prepared.changed_keys, principal.name, change.reason)
         if note:
             forgotten = oldest_beyond_limit(before)
