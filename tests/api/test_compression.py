@@ -13,10 +13,10 @@ GZIP = {"Content-Encoding": "gzip"}
 
 
 @pytest.mark.parametrize(("path", "body"), [("/v1/reports", REPORTS), ("/v1/replication/reports?name=ns2", b"[]")])
-def test_a_node_offers_and_accepts_gzip(gtm, path, body):
+def test_a_node_accepts_gzip(gtm, path, body):
     gtm.apply([Location(name="beijing")])
     response = gtm.post_compressed(path, body)
-    assert response.request.headers["content-encoding"] == response.headers["accept-encoding"] == "gzip"
+    assert response.request.headers["content-encoding"] == "gzip"
 
 
 @pytest.mark.parametrize(("accepted", "used"), [("gzip, deflate", "gzip"), ("identity", None), ("gzip;q=0", None)])

@@ -5,7 +5,6 @@ from dataclasses import replace
 import pytest
 
 from tests.support import given
-from trunkline.checks.agent_protocol import CheckReport
 from trunkline.documents.failover_time import lasts, monitor_detection_time
 from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.node_documents import ClusterNode
@@ -159,15 +158,6 @@ def test_a_location_that_has_stayed_in_contact_need_not_repeat_its_failure(earli
     health.add_reports([up("ns1", 107), *earlier], 107)
     health.add_reports([up("ns1", 113), down("ns2", 113, since=107, sequence=sequence)], 113)
     assert (health.verdicts[TASK].state is TaskState.ALERT) is counts
-
-
-def test_an_up_that_an_older_node_has_withdrawn_does_not_bring_a_server_back():
-    health = two_nodes()
-    for now in range(105, 131, 5):
-        health.add_reports([down("ns1", now, since=105)], now)
-    withdrawn = CheckReport.of(replace(up("ns2", 132), expires=0.0), "192.0.2.1", 132)
-    health.add_reports([withdrawn.report("ns2", 132, lasts(MONITOR))], 132)
-    assert health.verdicts[TASK].detail == "refused"
 
 
 def test_deleting_a_location_does_not_turn_a_tie_into_a_recovery():

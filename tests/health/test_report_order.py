@@ -39,7 +39,7 @@ def delayed(report: Report, seconds: float) -> Report:
             replace(NUMBERED, checked=101.0), replace(PLAIN, sequence=OTHER_PROCESS), True, id="after a restart"
         ),
         pytest.param(delayed(PLAIN, 3), PLAIN, False, id="no number: the same, on a slow path"),
-        pytest.param(delayed(PLAIN, 0.01), NUMBERED, False, id="an older node has dropped the number"),
+        pytest.param(delayed(PLAIN, 0.01), NUMBERED, False, id="no number: the same as a numbered one"),
         pytest.param(replace(PLAIN, checked=100.2), PLAIN, True, id="no number: the next check"),
         pytest.param(replace(PLAIN, checked=99.0), PLAIN, False, id="no number: an earlier check"),
         pytest.param(replace(UNABLE, expires=117.1), PLAIN, True, id="no number: it cannot check"),

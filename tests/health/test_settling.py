@@ -43,7 +43,7 @@ CASES = {
     "a second failure follows": ([down(100), counting(106)], -inf),
     "the server is back": ([passed(100), passed(101)], -inf),
     "a location was down all along": ([down(20), counting(104)], -inf),
-    "an earlier release does not state its checks": ([down(100), report(TaskState.OK, 104, UNMEASURED)], -inf),
+    "an agent does not state its checks": ([down(100), report(TaskState.OK, 104, UNMEASURED)], -inf),
 }
 
 

@@ -152,7 +152,7 @@ async def test_primary_with_an_old_backup_waits_for_the_nodes_with_newer_documen
     await first.roles.compare({"ns2": first.roles.node_at("ns2")})
     node = await start_node(first)
     command = Command(node)
-    command.members.note(Member("ns2", NodeRole.REPLICA, "", 3, 3, time.time(), reachable=True, promotable=True))
+    command.members.note(Member("ns2", NodeRole.REPLICA, "", 3, 3, time.time(), reachable=True))
     with pytest.raises(Conflict, match="run `trunkline nodes promote` at ns1 first"):
         await command.run("ns2")
     connections.cut("ns1", "ns2")

@@ -124,7 +124,7 @@ async def test_report_of_a_clone_does_not_replace_one_that_waits_to_be_passed_on
         assert [report.sequence for report in passed_on.reports] == [2, 2**40]
 
 
-@pytest.mark.parametrize("sequence", [1, 0], ids=["numbered", "from an older agent"])
+@pytest.mark.parametrize("sequence", [1, 0], ids=["numbered", "without a number"])
 async def test_report_is_passed_on_once_and_not_to_its_sender(tmp_path: Path, sequence: int) -> None:
     async with Cluster(tmp_path).running(*DOCUMENTS) as (member, *_):
         node = member.node

@@ -44,8 +44,6 @@ class Location(Machine):
     """Whether a proxy is its only way to the nodes."""
     max_checks: int = 0
     """An agent's limit of simultaneous checks, if it is too low for a failure."""
-    is_older: bool = False
-    """Whether it reports like the preceding release; see `members.report_by_release`."""
 
     def __str__(self):
         references = f" with references ({self.references})" if self.references else ""

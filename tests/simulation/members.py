@@ -1,18 +1,15 @@
 """Nodes and agents as the product makes them, with links in memory in place of HTTP."""
 
 import asyncio
-from dataclasses import replace
 from functools import partial
 
 from tests.simulation.configuration import line_table
 from tests.simulation.installation import REFERENCE
 from trunkline.agents import agent, node_link
 from trunkline.checks.agent_protocol import Reports
-from trunkline.checks.check_state import CheckState
 from trunkline.checks.prober import NetworkProber
 from trunkline.checks.scheduler import MAX_CONCURRENT_CHECKS
 from trunkline.control import agents
-from trunkline.health.steadiness import UNMEASURED
 from trunkline.line_tables.tables import LineTables
 from trunkline.node.cluster import Alone
 from trunkline.node.loops.blind_spots import BlindSpotWatch
@@ -24,7 +21,6 @@ from trunkline.replication import remote_node
 from trunkline.replication.exchange import Exchanges
 from trunkline.replication.members import Members
 from trunkline.replication.unwritten_messages import changes_to_send, meet, take_changes
-from trunkline.results.checks import TaskState
 from trunkline.results.nodes import NodeRole
 from trunkline.runtime.destinations import DEFAULT
 from trunkline.runtime.threads import is_set_within
@@ -54,20 +50,6 @@ class Equals(Alone):
     def __init__(self, members, meet_others):
         self.meet_others = meet_others
         self.is_responsible = members.is_alerting
-
-
-def report_by_release(installation):
-    """Replaces `CheckState.report`. The preceding release reports an old "up" as expired, not as no result."""
-    older = {location.name for location in installation.locations if location.is_older}
-    present_report = CheckState.report
-
-    def report(state, location, *arguments):
-        made = present_report(state, location, *arguments)
-        if location in older and state.is_remembered and state.is_unconfirmed and state.tally.state is TaskState.OK:
-            return replace(made, state=TaskState.OK, expires=0.0, steadiness=UNMEASURED)
-        return made
-
-    return report
 
 
 def _prober(location, addresses):

@@ -17,7 +17,7 @@ import dns.message
 import structlog
 
 from tests.simulation.configuration import NAME, Addresses, documents_of, line_table, monitors_of
-from tests.simulation.members import HealthNode, for_ever, report_by_release, run_agent, run_node
+from tests.simulation.members import HealthNode, for_ever, run_agent, run_node
 from tests.simulation.network import Network
 from tests.simulation.processes import FIRST_DAY, Process, Timeline
 from tests.simulation.story import CLONE
@@ -290,7 +290,6 @@ class Stage:
             "trunkline.checks.prober.require_route": network.require_route,
             "trunkline.checks.reach._is_routed_elsewhere": network.has_route,
             "trunkline.checks.reach.has_proxy": lambda url: bool(network.proxies()),
-            "trunkline.checks.check_state.CheckState.report": report_by_release(self._installation),
             "trunkline.agents.agent.in_daemon_thread": operator.call,
             "trunkline.agents.node_link.in_daemon_thread": operator.call,
             "trunkline.alerts.delivery.begin": self._send,

@@ -95,11 +95,11 @@ async def _json(assignments: Assignments) -> bytes:
 
 
 @router.add("POST /reports", AGENTS | REPLICAS, "Send the results of a location", body=_body, audit=None)
-async def take_reports(request: Request, response: Response, node: ThisNode, caller: Caller) -> AcceptedReports:
+async def take_reports(request: Request, node: ThisNode, caller: Caller) -> AcceptedReports:
     """Each report replaces the previous one on the same check. Reports on checks that the location does not run are
     counted and ignored. The body may be compressed with gzip. For a second after the node was paused, the status is
     503 with the reason `reports_after_pause`: wait a second, and send the current reports with their new ages."""
-    await accept_gzip(request, response)
+    await accept_gzip(request)
     try:
         reports = await read_parsed(request, _parse_reports, MAX_REPORT_BYTES_IN_LOOP)
     except DocumentError as error:

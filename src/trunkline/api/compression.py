@@ -20,10 +20,8 @@ MAX_GZIP_BYTES_IN_LOOP = 30_000
 _ACCEPTS_GZIP = re.compile(r"(^|,)\s*gzip\s*(,|$)", re.IGNORECASE)
 
 
-async def accept_gzip(request: Request, response: Response) -> None:
-    """Decompresses the body, if needed, for those that read it later. The response says that gzip is accepted (RFC 9110
-    section 12.5.3), because nodes and agents of 8463ac72 compress only then."""
-    response.headers["Accept-Encoding"] = "gzip"
+async def accept_gzip(request: Request) -> None:
+    """Decompresses the body, if needed, for those that read it later."""
     if request.headers.get("content-encoding", "").lower() == "gzip":
         request.state.body = await read_parsed(request, _decompress, MAX_GZIP_BYTES_IN_LOOP)
 

@@ -349,8 +349,6 @@ def sections_of(
                 body["enabled"] = document.enabled
         else:
             body = fields_of(document)
-            if body.get("alert_groups", ()) is None:  # a node of the previous release refuses null
-                del body["alert_groups"]
         if body.get("policy") in with_active_member:
             has_chosen_mode = "sequence_mode" in document.model_fields_set and not short
             if with_modes or has_chosen_mode:

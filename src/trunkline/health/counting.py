@@ -43,7 +43,7 @@ class Deadlines:
         return cls(lasts(monitor), monitor.interval, report_gap, monitor.timeout, lag)
 
     def checked_at(self, report: Report) -> float:
-        """The time of the last check that had a result. Agents of the first release do not state it."""
+        """The time of the last check that had a result. A report need not state it."""
         return report.checked or (0.0 if report.unable else report.expires - self.validity)
 
     def overdue_at(self, report: Report) -> float:

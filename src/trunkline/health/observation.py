@@ -118,8 +118,6 @@ class Report:
     """Rises with each report of the process that runs the checks; 0 if unknown. See `report_order`."""
     late: float = 0.0
     """The seconds by which the most overdue check of the location, of any task, was late; 0 if all were on time."""
-    retries: bool = False
-    """Whether the location uses a `retry_interval` for the task."""
     steadiness: Steadiness = field(default=UNMEASURED, compare=False)
     since_pass: float | None = field(default=None, compare=False)
     """If the task is down: the seconds from the start of its last good check until `since`. Only the process that has

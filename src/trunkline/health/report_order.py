@@ -2,8 +2,8 @@
 
 A node gets each report on several paths, and must pass it on only once. Its times cannot show whether it is known:
 messages contain ages, so a report seems later by the time that it has spent on the network, which is seconds on a path
-that hangs. So each process numbers what it reports. Times decide only between two processes, and for the reports of
-earlier releases, which have no numbers.
+that hangs. So each process numbers what it reports. Times decide only between two processes, and for reports
+without numbers, which are optional in the protocol of agents.
 """
 
 from math import isclose

@@ -62,7 +62,7 @@ class Grade(StrEnum):
     SHAKY = "shaky"
     """It has had more strikes than one outage gives, and some of them are left."""
     ALIKE = "alike"
-    """What locations of an earlier release report for an unsteady server while their other servers fail too."""
+    """The same as UNSTEADY. No check gives it, but a saved state may have it."""
     UNSTEADY = "unsteady"
 
 

@@ -132,7 +132,7 @@ class RemoteNode:
         key = request.token or IdempotencyKey.of(str(uuid4()), b"")
         request = replace(request, token=key)
         if diff_request := await self._with_diffs(request):
-            with suppress(BadRequest):  # the other node runs a release without diffs, or a diff does not fit
+            with suppress(BadRequest):  # a diff does not fit
                 return await _ask(partial(self._send_write, diff_request))
         return await _ask(partial(self._send_write, request))
 

@@ -69,7 +69,6 @@ class ReplicaSet:
         self._state = state
         self._connect = connect
         members.url = url
-        members.promotable = True
         self._connections: dict[str, RemoteNode] = {}
         self._follower_connections: dict[str, RemoteNode] = {}
         self._logged_failures: dict[str, str] = {}

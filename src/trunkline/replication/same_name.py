@@ -44,7 +44,7 @@ class RunningProcesses:
         self._periods: dict[str, dict[str, _Period]] = {}
 
     def note(self, name: str, process: str, at: float) -> None:
-        """Adds a message at a monotonic time. `process` is empty for releases that do not name their process."""
+        """Adds a message at a monotonic time. `process` is empty if it is unknown."""
         if process:
             periods = self._periods.setdefault(name, {})
             first, last = periods.get(process, (at, at))

@@ -90,8 +90,6 @@ class Member:
     `table_checked`  the selection time of the last line table with which it answered correctly
     `because`        why it does not answer from its newest revision
     `url`            the URL of its API for other nodes; empty if unknown
-    `promotable`     true for a primary and its replicas
-    `asks_to_take_over`  always true: it asks the former primary before it becomes the primary
     `upkeep`         its last backup, its certificate and its load; None if it has not reported them
     `process`        a random text that identifies its process, and changes at a restart
     `notified`       the secondary zones for which it got a NOTIFY, each with the time of the last NOTIFY
@@ -125,8 +123,6 @@ class Member:
     table_checked: float = 0.0
     because: str = ""
     url: str = ""
-    promotable: bool = False
-    asks_to_take_over: bool = False
     process: str = ""
     notified: Mapping[str, float] = field(default_factory=dict)
     schema_digest: str = ""
