@@ -43,11 +43,6 @@ def quoted_commands() -> list[tuple[str, str]]:
     return [(name, command) for name, command in commands if not SENTENCE.match(command)]
 
 
-def current_names(names: list[str]) -> list[str]:
-    """An option's names without a former one, which follows the current one: --location, but not --place."""
-    return [name for name in names if name == names[0] or not name.startswith("--")]
-
-
 def unknown_parts(arguments: list[str], command: Any) -> list[str]:
     """Subcommands and options in these arguments that a command does not have."""
     commands = getattr(command, "commands", None)
@@ -58,7 +53,7 @@ def unknown_parts(arguments: list[str], command: Any) -> list[str]:
             if below and not below.hidden
             else [f"there is no command {arguments[0]}"]
         )
-    known = {option for parameter in command.params for option in current_names(parameter.opts)} | {"--help", "-h"}
+    known = {option for parameter in command.params for option in parameter.opts} | {"--help", "-h"}
     return [
         f"there is no option {argument}"
         for argument in arguments
