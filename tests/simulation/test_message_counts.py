@@ -19,7 +19,7 @@ LATEST = {
     "403@all:30-165": (41, 198),
     "mistyped-path@all:30-165": (40, 196),
 }
-"""By story: the seconds by which its message and its recovery arrive with commit 8463ac72."""
+"""By story: the seconds by which its message and its recovery must have arrived."""
 
 MANY = 100
 

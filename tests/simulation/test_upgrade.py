@@ -1,4 +1,4 @@
-"""A node is upgraded while an alert about pages is open. The files in `saved_nodes` are those of commit 8463ac72."""
+"""A node is upgraded while an alert about pages is open. In `saved_nodes`, such an alert has the ID of its problem."""
 
 import pytest
 

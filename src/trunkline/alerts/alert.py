@@ -72,7 +72,7 @@ class Alert:
     groups: tuple[str, ...]
     """The names of the contact groups that get the alert."""
     reasons: AlertReasons | None = None
-    """Title and body as data, for translation. None in log entries of earlier releases."""
+    """Title and body as data, for translation. None if the log entry has only texts."""
     severity: Severity = Severity.WARNING
     """Warning or critical. The alert about a recovery has the severity of the failure."""
     not_sent: Reason | None = None

@@ -157,8 +157,7 @@ def _require_name(connection: Connection, name: str) -> None:
 
 
 def _is_valid_sni(name: str) -> bool:
-    """Whether the name can be sent as SNI. Host names stored by earlier releases may have an empty or
-    overlong label."""
+    """Whether the name can be sent as SNI. A stored host name may have an empty or overlong label."""
     try:
         name.encode("idna")
     except UnicodeError:

@@ -32,7 +32,7 @@ REFUSED = "refused"
 page shows the reason once, and removes the entry."""
 
 LEGACY_KEYS = ("token", "key")
-"""Storage keys of earlier versions, which stored the token unencrypted."""
+"""The storage keys of a login whose token is stored unencrypted."""
 
 Session = MutableMapping[str, Any]
 
@@ -71,7 +71,7 @@ def reason_for_ended_login(error: Reason) -> Reason:
 
 
 def remove_former_logins(folder: Path) -> None:
-    """Removes the tokens that earlier versions stored unencrypted. Their users have to log in again."""
+    """Removes the tokens that are stored unencrypted. Their users have to log in again."""
     for path in folder.glob("storage-user-*.json"):
         with suppress(OSError, ValueError):
             stored = json.loads(path.read_text(encoding="utf-8"))

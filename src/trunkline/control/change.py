@@ -34,7 +34,7 @@ class Draft:
     deleted: Sequence[Key] = ()
     carried_over: Sequence[Document] = ()
     """Objects that come from the store, such as the referrers of a renamed object. They keep their author, and may keep
-    problems that an earlier release accepted."""
+    problems that a new object must not have."""
     warnings: tuple[Problem, ...] = ()
     notes: tuple[Reason, ...] = ()
     """What the reader of a plan should know, although nothing is wrong."""

@@ -76,8 +76,8 @@ class _Log(NamedTuple):
     name: str
     adapter: TypeAdapter[Any]
     sentence_fields: Mapping[str, str]
-    """Name of a field that holds a reason → name of the field that holds the same reason as a sentence. Entries from
-    earlier releases have only the sentence."""
+    """Name of a field that holds a reason → name of the field that holds the same reason as a sentence. A stored
+    entry may have only the sentence."""
 
 
 _LOGS: Mapping[type[Logged], _Log] = {
@@ -123,7 +123,7 @@ async def read_moments(
 ) -> tuple[LoggedMoment, ...]:
     """The moments at which answers changed, newest first. Access domains whose name contains `first` are listed first.
 
-    Earlier releases logged no moments, only the change of each single answer (a switch). For that period, the moments
+    A log may begin without moments, with only the change of each single answer (a switch). For that period, the moments
     are built from the switches.
     """
     moments = list(await store.read_log(MOMENT, limit=limit, **filters))

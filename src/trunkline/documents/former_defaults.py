@@ -1,6 +1,6 @@
 """What an absent field means in the store, in the history and in what nodes send, if its default has changed.
 
-Releases up to 8463ac72 omit a field that has their default, even if a user has chosen that value. So only what a user
+A stored body may lack a field that has the value in this table, even if a user has chosen it. So only what a user
 writes gets today's defaults. A value in this table never changes, and a field gets a row before its default changes.
 """
 

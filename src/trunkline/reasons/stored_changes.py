@@ -17,7 +17,7 @@ FORMER_SENTENCES: Mapping[str, str] = {
     "the secret of cookies: no cookie of the one before is good any more": "change_cookie_secret_expired",
     "kept while the store took no writes": "change_written_late",
 }
-"""A template with which earlier releases wrote to the history → its code."""
+"""A template that only stored entries of the history have → its code."""
 
 
 def read_change_reason(stored_text: str) -> Reason | None:

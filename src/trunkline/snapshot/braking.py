@@ -30,7 +30,7 @@ class Kept(NamedTuple):
         """The hold, once the compiler has found that only these answers are still held."""
         if self.hold is None:
             return None
-        if self.awaiting_brake and not self.hold.answers:  # an earlier release has saved it, with statuses only
+        if self.awaiting_brake and not self.hold.answers:  # it was saved with statuses only
             return self.hold
         return _limited_to(answers, self.hold)
 

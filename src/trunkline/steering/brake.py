@@ -46,7 +46,7 @@ class BrakeHold:
     with a later revision counts. `statuses` has the failing addresses, each with its status before the failure.
     `per_cent` is the limit that was exceeded, and `moves` has the earlier changes that count towards it, by key.
 
-    Earlier releases saved no `answers`. They then follow from `statuses`.
+    A saved hold may lack `answers`. They then follow from `statuses`.
     """
 
     since: float

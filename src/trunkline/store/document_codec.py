@@ -33,8 +33,8 @@ UNSTORED_LIMITS = {
 }
 """The value of each limit that is missing from the stored settings.
 
-These were the defaults of earlier releases, which did not store a default value even if an operator had chosen it. This
-release always stores these limits, so nodes of all releases read the same values."""
+Stored settings may lack a limit with this value even if an operator has chosen it. So these limits are always written.
+"""
 
 
 def edit_of(document: Document, expected: int | None = None) -> Edit:

@@ -88,7 +88,7 @@ def _has_database(sections: Json) -> bool:
 def _list_items(section: str, bodies: list[Json], *, with_modes: bool) -> Iterator[str]:
     """The objects without their defaults. One that only a newer node understands stays as the node has sent it."""
     model = SECTIONS.get(section)
-    if section == "zones":  # a team's part has no settings, so it must not get those of an earlier release
+    if section == "zones":  # a team's part has no settings, so it must not get the former defaults
         bodies = [body if "ttl" in body else {**body, "watch_delegation": True} for body in bodies]
     documents = [read_if_known(model, body) if model else None for body in bodies]
     short_bodies = iter(sections_of(filter(None, documents), short=True, with_modes=with_modes).get(section, ()))

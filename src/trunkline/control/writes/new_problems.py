@@ -30,7 +30,7 @@ def find_new_problems(
     """The problems that refuse a change: every problem of a changed object in `put`, and new problems of other objects.
 
     Only the objects in `changed_keys` and their dependents are checked; with None, all objects are. Old problems of
-    other objects are ignored, because a store from an older release may contain objects that are invalid today. Such
+    other objects are ignored, because a store may contain objects that are invalid today. Such
     objects must not prevent other changes or the restoring of an export.
     """
     if zone := _self_contained_zone(before, after, changed_keys):

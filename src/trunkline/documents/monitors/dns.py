@@ -113,7 +113,7 @@ class DnsMonitor(PortMonitor):
         type_ = dns.rdatatype.from_text(self.query_type)
         try:
             return record_data.read_record_data(type_, self.answer, dns.name.root)
-        except record_data.UnquotedSemicolon, record_data.MultipleLines:  # older versions accepted such an answer
+        except record_data.UnquotedSemicolon, record_data.MultipleLines:  # a stored monitor may have such an answer
             return dns.rdata.from_text(dns.rdataclass.IN, type_, self.answer, dns.name.root, relativize=False)
 
     @model_validator(mode="after")

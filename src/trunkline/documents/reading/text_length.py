@@ -1,6 +1,6 @@
 """Limits on the length of texts in new and changed documents.
 
-They are not part of the field types, because stores of older versions may contain longer texts and must stay readable.
+They are not part of the field types, because stores may contain longer texts and must stay readable.
 """
 
 from dataclasses import dataclass

@@ -1,6 +1,6 @@
 """Checks that documents fit together: references exist, types match, and no name is used twice.
 
-Some names are refused in new documents only: stores of older versions may contain them, and stay readable.
+Some names are refused in new documents only: stores may contain them, and stay readable.
 """
 
 import re

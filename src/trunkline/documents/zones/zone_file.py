@@ -121,7 +121,7 @@ def _has_same_records(zone: Zone, stored: Zone) -> bool:
     if set(map(text_of, zone.records)) == set(map(text_of, stored.records)):
         return True
     is_from_file = all(record_set.ttl is not None and record_set.name.endswith(".") for record_set in stored.records)
-    # Older releases stored non-ASCII characters as escapes, so the notation may differ.
+    # Non-ASCII characters may be stored as escapes, so the notation may differ.
     has_non_ascii = any(not text.isascii() for record_set in zone.records for text in record_set.data)
     if is_from_file and not has_non_ascii:
         return False

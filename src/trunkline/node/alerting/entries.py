@@ -220,7 +220,7 @@ def alert_of(entry: LogEntry) -> Alert:
 
 
 def _reasons_of(body: Mapping[str, Any]) -> AlertReasons:
-    """Title and body of a logged alert as data. Entries of earlier releases have only the English texts."""
+    """Title and body of a logged alert as data. An entry may have only the English texts."""
     title = read_reason(body.get("title_reason"), body["title"])
     return AlertReasons(title, read_reason(body.get("reason"), body["body"]))
 

@@ -43,7 +43,7 @@ OPTIONAL_FIELDS = (
     "locations",
     "is_continued",
 )
-"""Fields of a failure that are logged as they are. Entries of earlier releases lack them."""
+"""Fields of a failure that are logged as they are. An entry may lack them."""
 
 
 def failure_entry(at: float, failure: Failure, key_of: Callable[[frozenset[str]], str]) -> LogEntry:
@@ -113,7 +113,7 @@ def failure_of(entry: LogEntry, names: Mapping[str, frozenset[str]]) -> Failure 
     if not all(part["names"] in names for part in body["interruptions"]):
         return None
     kind, name = body["cause"]
-    of_all = {"is_unproven": body.get("is_unproven", False)}  # earlier releases log it for the whole failure, or never
+    of_all = {"is_unproven": body.get("is_unproven", False)}  # an entry may have it for the whole failure
     return Failure(
         incident=body["incident"],
         cause=(kind, name),

@@ -118,7 +118,7 @@ class Publisher:
     def hold(self, held: BrakeHold | None) -> None:
         """Continues to hold what the brake held in an earlier process."""
         self.published = replace(self.published, held=held)
-        if held and not held.answers:  # an earlier release has saved it
+        if held and not held.answers:  # it was saved with statuses only
             availability = Availability(held.statuses)
             self.published = replace(self.published, availability=availability, awaiting_brake=frozenset(held.statuses))
 

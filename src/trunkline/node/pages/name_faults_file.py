@@ -21,7 +21,7 @@ NAME_FAULTS = "shared-names.json"
 """The name of the file in the state folder."""
 
 STATUS_FAULTS = "unexpected-statuses.json"
-"""The file beside it in which earlier releases have the unexpected statuses."""
+"""A state folder may have the unexpected statuses in this file beside it."""
 
 
 class SavedFault(NamedTuple):

@@ -47,6 +47,6 @@ def _state_of(body: Mapping[str, Any]) -> DelegationState:
         incomplete_checks=int(body["incomplete_checks"]),
         incomplete_since=float(body["incomplete_since"]),
         obstacle=read_reason(body["obstacle"], "") if body["obstacle"] else None,
-        has_worked=bool(body.get("has_worked", True)),  # earlier releases reported every fault
+        has_worked=bool(body.get("has_worked", True)),  # without the field, every fault was reported
         was_in_order=bool(body.get("was_in_order", True)),
     )

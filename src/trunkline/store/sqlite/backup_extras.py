@@ -66,7 +66,7 @@ def read_extras(path: Path) -> PackedLineTable | None:
 
 
 def read_origin(path: Path) -> Origin:
-    """The origin of a backup; an empty one if an earlier release has written the file. Raises StoreUnreadable."""
+    """The origin of a backup; an empty one if the file states none. Raises StoreUnreadable."""
     with translate_errors(path), closing(connect_read_only(path)) as connection:
         try:
             (text,) = connection.execute("SELECT origin FROM backup_extras").fetchone()
