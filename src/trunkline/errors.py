@@ -46,7 +46,6 @@ from trunkline.reasons.reason import Reason, text
 class ProblemTexts:
     """A problem as English texts. The response has the same problem as data, in a separate list of reasons."""
 
-    # Add no fields here: clients of earlier releases would refuse them.
     place: str
     field: str
     message: str

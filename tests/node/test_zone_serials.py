@@ -23,7 +23,7 @@ def serial(harness: NodeHarness) -> int:
     return published_serial(config, config.zones["example.com"]) if config.zones else 0
 
 
-async def test_writes_of_an_older_node_do_not_lower_a_serial(tmp_path: Path) -> None:
+async def test_writes_without_kept_serials_do_not_lower_a_serial(tmp_path: Path) -> None:
     async with NodeHarness(tmp_path).running() as harness:
         await harness.put(IMPORTED)
         await wait_until(lambda: serial(harness) == 2026122202)

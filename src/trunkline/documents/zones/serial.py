@@ -173,8 +173,8 @@ def corrections(before: Config, after: Config) -> tuple[Sequence[Document], Sequ
 
 
 def _raised_skip(before: Config, after: Config) -> SerialSkip | None:
-    """A larger SerialSkip if writes may have been lost and no node has increased the skip yet. That happens if a node
-    of an older release was promoted, two nodes were promoted at the same time, or a shared store was restored."""
+    """A larger SerialSkip if writes may have been lost and no node has increased the skip yet. That happens if a
+    promotion lacks its skip, two nodes were promoted at the same time, or a shared store was restored."""
     key = Promotion.kind, "primary"
     old_skip = before.serial_skip
     new_skip = after.serial_skip

@@ -1,6 +1,6 @@
 """Corrects the serials of zones where they would otherwise decrease.
 
-That can happen after a write by a node of an older release. It can also happen when writes are lost, because another
+That can happen after a write that lacks its kept serials. It can also happen when writes are lost, because another
 node was promoted without them or the store was restored from a backup.
 """
 
