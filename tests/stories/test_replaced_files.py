@@ -57,5 +57,5 @@ def test_a_failover_and_a_reload_import_nothing(tmp_path):
 
         (tmp_path / str(node.pid)).touch()
         with node.client() as client:
-            client.apply([given.monitor("searching", protocol="http", is_binary="o+k")])
+            client.apply([given.monitor("searching", protocol="http", pattern="o+k")])
         eventually(lambda: node.log_lines("late import of re2"))
