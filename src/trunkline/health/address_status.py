@@ -95,7 +95,7 @@ def address_status(
     status = _health_of(address, config, verdicts, resolutions)
     if silence := config.silences.get(address.name):
         status = _as_silenced(status, silence)
-    if not address.enabled or address.mode != "auto" or address.name in config.overrides:
+    if is_set_by_operator(address, config):
         return _as_set_by_operator(address, config, status)
     if status.is_available_everywhere:
         return status
@@ -112,6 +112,11 @@ def address_status(
         return status
     tolerant = ({task: verdict.tolerating(rank) for task, verdict in by_task.items()} for rank in SIDELINED_RANKS)
     return replace(status, tolerated=tuple(_health_of(address, config, assumed, resolutions) for assumed in tolerant))
+
+
+def is_set_by_operator(address: Address, config: Config) -> bool:
+    """Whether the address is disabled, in manual mode or overridden, so that no check changes its availability."""
+    return not address.enabled or address.mode != "auto" or address.name in config.overrides
 
 
 def latest_reason(address: Address, status: Status, config: Config, verdicts: Verdicts) -> Reason:

@@ -10,6 +10,7 @@ from typing import NamedTuple
 
 from trunkline.documents.capacity import has_limit
 from trunkline.documents.pool import Address
+from trunkline.health.address_status import is_set_by_operator
 from trunkline.health.observation import Task
 from trunkline.snapshot.answers import endpoint_to_wire
 from trunkline.snapshot.compile import Compiled
@@ -66,6 +67,8 @@ def short_ttls(
 
 def _decided_by(task: Task, address: Address, compiled: Compiled) -> list[str]:
     """The endpoints that would leave the answers if this task were down."""
+    if is_set_by_operator(address, compiled.config):
+        return []
     if task.ip or not address.flatten:
         return [task.ip or address.endpoint]
     return [ip for host in compiled.config.hosts_of(address) for ip in compiled.resolutions.of(host).ips]

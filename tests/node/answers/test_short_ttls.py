@@ -45,7 +45,8 @@ def random_documents(chance):
     return [
         given.zone(min_ttl=min_ttl),
         given.monitor(),
-        *(given.address(name, SERVERS[name], monitors=["web"]) for name in "ab"),
+        given.address("a", SERVERS["a"], monitors=["web"], mode=chance.choice(("auto", "auto", "manual"))),
+        given.address("b", SERVERS["b"], monitors=["web"]),
         given.address("c", SERVERS["c"], monitors=["web"], capacity=capacity),
         given.pool("all", members[chance.randrange(2) :], policy="source_nearest"),
         *(given.domain(name, ["all"], ttl=chance.choice(ttls)) for name in NAMES),
@@ -93,7 +94,8 @@ async def test_only_answers_with_a_server_in_doubt_have_a_short_ttl(seed, monkey
             response = query_engine(publisher.engine, name, "A", client)
             full = config.access_domains[f"{name}/A"].ttl
             short = max(SHORT_TTLS[full], config.zones["example.com"].min_ttl)
-            is_doubted = any(SERVERS[server] in response.answer for server in doubted)
+            may_leave = [server for server in doubted if config.addresses[server].mode == "auto"]
+            is_doubted = any(SERVERS[server] in response.answer for server in may_leave)
             assert response.ttl == (short if is_doubted and not config.addresses["c"].capacity else full)
 
 
