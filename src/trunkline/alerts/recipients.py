@@ -98,7 +98,7 @@ def _with_own_groups(all_settings: Iterable[SharedSettings]) -> list[SharedSetti
 
 
 def _subscribed(event: Event, all_settings: Iterable[SharedSettings]) -> list[str]:
-    return [group for settings in all_settings if event in settings.alert_events for group in settings.alert_groups]
+    return [*settings.alert_groups for settings in all_settings if event in settings.alert_events]
 
 
 def _team_of(key: Key, config: Config) -> str | None:

@@ -125,7 +125,7 @@ def create_bare_app() -> FastAPI:
         separate_input_output_schemas=False,
         openapi_url=None,  # FastAPI's route would build the description in the event loop
         license_info={"name": "Apache-2.0", "identifier": "Apache-2.0"},
-        routes=[route for router in ROUTERS for route in router.routes],
+        routes=[*router.routes for router in ROUTERS],
     )
     app.add_route(OPENAPI_PATH, read_description, include_in_schema=False)
     translate_errors(app)

@@ -299,6 +299,6 @@ async def _read_apply(
     parsed = await asyncio.to_thread(read_sections, text, node.stored.documents)
     del text  # it may be large, and the zones take long
     documents = await parse_large_zones([entry.document for entry in parsed], node.stored)
-    warnings += [warning for entry in parsed for warning in entry.warnings]
+    warnings += [*entry.warnings for entry in parsed]
     change = apply(documents, prune=prune, warnings=warnings, teams=caller.teams, only_teams=teams, may_be_old=True)
     return as_file(change, request)

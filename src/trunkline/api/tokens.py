@@ -68,7 +68,7 @@ async def read_me(request: Request, node: ThisNode, caller: Caller) -> Holder:
         writable_kinds=writable_kinds(caller) if teams or not caller.teams else (),
         routes=allowed_routes(request.app.routes, caller),
         names=tuple(sorted(name for team in teams for name in team.names)),
-        variables=tuple(sorted({variable for team in teams for variable in team.variables})),
+        variables=tuple(sorted({*team.variables for team in teams})),
     )
     holder = Holder(caller.name, caller.role, caller.expires, caller.location, permissions, teams=caller.teams)
     return replace(holder, token_name=caller.token_name, issuer=caller.issuer) if caller.issuer else holder

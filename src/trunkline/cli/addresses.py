@@ -257,7 +257,7 @@ def _known_names(client: Client, servers: Sequence[ServerStatus]) -> dict[str, S
     servers come last."""
     teams = client.me().teams if any(server.teams for server in servers) else ()
     own = {body["name"] for team in teams for body in client.list("address", team=team).body}
-    names = {name for server in servers for name in server.addresses}
+    names = {*server.addresses for server in servers}
     endpoints = Counter(endpoint for server in servers for endpoint in server.endpoints)
     known: dict[str, Sequence[str]] = {name: [name] for name in names if name not in endpoints}
     for server in servers:

@@ -81,7 +81,7 @@ def with_source_lines(problems: Iterable[Problem], parsed: Iterable[ParsedDocume
 
 def reading_warnings(parsed: Iterable[ParsedDocument]) -> list[Problem]:
     """Warnings about the files themselves: skipped records, a guessed encoding."""
-    return [warning for item in parsed for warning in item.warnings]
+    return [*item.warnings for item in parsed]
 
 
 def _zone_files(files: Sequence[Path], named_paths: set[Path], origin: str | None) -> list[Path]:

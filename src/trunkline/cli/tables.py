@@ -37,7 +37,7 @@ def _many_access_domains(rows: Iterable[DomainStatus]) -> RenderableType:
     """One row for each access domain, with the answers of all its lines."""
     result = output.table("access domain", "state", "answers", "reason")
     for row in rows:
-        records = sorted({record for line in row.answers for record in line.answer})
+        records = sorted({*line.answer for line in row.answers})
         answers = Text(output.first_names(records, limit=3)) if records else Text("records of the zone", "dim")
         reason = "" if row.health == "ok" and row.available else sentence(row.reason)
         result.add_row(_with_team(f"{row.name}/{row.type}", row.team), output.state_text(row.state), answers, reason)

@@ -110,7 +110,7 @@ class Comparer:
                 lines = tuple(self._clients_for(name, type))
                 tally.unanswered.append(Unanswered(*question, lines, "the node's API refuses the name"))
                 break
-            equivalents = [record for draws in groups for record in draws.expected.equivalents]
+            equivalents = [*draws.expected.equivalents for draws in groups]
             flattened_hosts.update(record for record in equivalents if record.type == "CNAME")
             self._judge(name, question, groups, tally)
         # Whether the name exists is reported only if nothing else differs.
@@ -186,7 +186,7 @@ class Comparer:
     def _difference(self, question: Question, findings: Sequence[tuple[Expected, Finding]]) -> Difference:
         """Merges findings that have the same cause, but different lines, into one difference."""
         expected, first = findings[0]
-        all_lines = {line for _, finding in findings for line in finding.lines}
+        all_lines = {*finding.lines for _, finding in findings}
         answers: Counter[Answer] = sum((finding.answers for _, finding in findings), Counter())
         hits = count_records(answers)
         their_shares = {record: count / answers.total() for record, count in hits.items()}

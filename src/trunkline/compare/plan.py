@@ -113,7 +113,7 @@ def make_plan(config: Config, zone: str, exported: Iterable[Seen] = ()) -> Plan:
     names = guessed | names
     queried = [_under_wildcard(name) for _, name in sorted(names.items())]
     queried = [name for name in queried if len(name.name) <= MAX_NAME_LENGTH]
-    used_lines = {line for name in queried for line in name.lines}
+    used_lines = {*name.lines for name in queried}
     lines = [*sorted(used_lines.difference(USUAL_LINES)), *USUAL_LINES]
     answers_by_type = sum(len(name.types) or 1 for name in queried)
     further_answers_by_line = sum(_answers(domain, config) - 1 for domain in domains)
@@ -133,8 +133,8 @@ def seen_in_zone(zone: Zone) -> Iterator[Seen]:
 
 def _steered(domains: Iterable[AccessDomain], config: Config) -> Iterator[Seen]:
     for domain in domains:
-        address_refs = [ref for pool_ref in domain.pools for ref in config.pools[pool_ref.pool].addresses]
-        lines = {line for ref in (*domain.pools, *address_refs) for line in ref.lines}
+        address_refs = [*config.pools[pool_ref.pool].addresses for pool_ref in domain.pools]
+        lines = {*ref.lines for ref in (*domain.pools, *address_refs)}
         yield from (Seen(domain.name, domain.type, line) for line in (DEFAULT, *lines))
 
 
@@ -175,7 +175,7 @@ def _answers(domain: AccessDomain, config: Config) -> int:
     for pool_ref in domain.pools:
         pool = config.pools[pool_ref.pool]
         is_weighted = "weight" in (domain.policy, pool.policy)
-        address_lines = [line for ref in pool.addresses for line in ref.lines]
+        address_lines = [*ref.lines for ref in pool.addresses]
         lines = {*pool_ref.lines, *address_lines} or {DEFAULT}
         for line in lines:
             answers_by_line[line] = max(answers_by_line[line], WEIGHTED_FACTOR if is_weighted else 1)

@@ -137,7 +137,7 @@ class WorstResult:
 def location_names(locations: Iterable[LocationStatus], addresses: Iterable[AddressStatus]) -> tuple[str, ...]:
     """The sorted names of the locations that have any check assigned, or that have results for these addresses.
     The last results of a deleted location do not count."""
-    tasks = [task for row in addresses for task in row.tasks]
+    tasks = [*row.tasks for row in addresses]
     reporting_names = {report.place for task in tasks for report in task.places}
     return tuple(sorted(location.name for location in locations if location.tasks or location.name in reporting_names))
 

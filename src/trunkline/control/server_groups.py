@@ -113,7 +113,7 @@ def _carriers_in(lines: tuple[str, ...]) -> tuple[str, ...]:
 def _row(servers: Sequence[Server], state: str, published: EngineState, lost: LostPages, day: SeriesTable) -> ServerRow:
     addresses = dict.fromkeys(name for server in servers for name in sorted(server.types))
     statuses = filter(None, map(published.current.addresses.get, addresses)) if state == "partly down" else ()
-    down_lines = {line for status in statuses for line in status.down_lines}
+    down_lines = {*status.down_lines for status in statuses}
     steps = day.mean_of(SeriesKind.ADDRESS_UPTIME, addresses)
     bars = (_measured(steps[start : start + STEPS_PER_BAR]) for start in range(0, len(steps), STEPS_PER_BAR))
     left_by = {page.name for page in avoided_pages_of(published) if page.address in addresses}

@@ -61,7 +61,7 @@ class Naming:
 
 def typed_names(name: str, config: Config) -> tuple[str, ...]:
     """The names that users type to reach an access domain; its own name if no other is known."""
-    stated = [typed for domain in config.domains_named(name) for typed in domain.public_names]
+    stated = [*domain.public_names for domain in config.domains_named(name)]
     return tuple(dict.fromkeys(stated)) or (_guessed_name(name, config),)
 
 

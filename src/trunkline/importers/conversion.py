@@ -145,7 +145,7 @@ class Conversion(Listing):
                 self.steer(name, address_type, ttl, steering.flattened(address_type))
             return
         for group in steering.groups:
-            member_lines = [line for server in group.servers for line in server.lines]
+            member_lines = [*server.lines for server in group.servers]
             self.seen.update(Seen(name, type, line) for line in (*group.lines, *member_lines))
         steered = Steered(ttl, steering)
         first_definition = self.steered.setdefault((name, type), steered)

@@ -75,9 +75,9 @@ class Result:
     def _contents(self) -> str:
         record_set_count = sum(len(zone.records) for zone in self.config.zones.values())
         domains = self.config.access_domains.values()
-        members = [member for pool in self.config.pools.values() for member in pool.addresses]
+        members = [*pool.addresses for pool in self.config.pools.values()]
         references = [*members, *(reference for domain in domains for reference in domain.pools)]
-        lines = {line for reference in references for line in reference.lines}
+        lines = {*reference.lines for reference in references}
         counts = count(record_set_count, "record set"), count(len(domains), "access domain"), count(len(lines), "line")
         return ", ".join(counts)
 
@@ -108,8 +108,8 @@ def _list_unmatched_lines(config: Config, conversion: Conversion) -> None:
     """Lists the names with a line on which the provider finds clients, but the built-in line table few or none."""
     unmatched = manifest()["unmatched_lines"]
     for domain in config.access_domains.values():
-        members = [member for reference in domain.pools for member in config.pools[reference.pool].addresses]
-        lines = [line for reference in (*domain.pools, *members) for line in reference.lines]
+        members = [*config.pools[reference.pool].addresses for reference in domain.pools]
+        lines = [*reference.lines for reference in (*domain.pools, *members)]
         for warning in line_warnings(lines, unmatched):
             conversion.differs(domain.name, *warning.parts)
 

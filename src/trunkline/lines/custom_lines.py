@@ -24,7 +24,7 @@ def apply_custom_lines(table: LineTable, lines: Iterable[CustomLine]) -> LineTab
     if replaced_states := {line.name for line in lines if is_state(line.name)}:
         classes = (tuple(code for code in codes if code not in replaced_states) for codes in table.classes)
         table = replace(table, classes=tuple(classes))
-    asns = {asn for line in lines for asn in line.asns}
+    asns = {*line.asns for line in lines}
     if asns:  # reading the layers takes time and memory, and only AS numbers need them
         networks = networks_of(table.layers, asns)
         ranges: list[LineRange] = []

@@ -233,7 +233,7 @@ def _comment_on(write: Write) -> str:
 def _document_lines(writes: Iterable[Write]) -> Iterator[str]:
     """The changed objects in YAML, each as the last write left it."""
     bodies_by_kind: dict[str, dict[str, Body]] = {kind: {} for kind in SECTION_OF}
-    changes = [change for write in writes for change in write.changes]
+    changes = [*write.changes for write in writes]
     for change in changes:
         if change.kind not in SECTION_OF:
             continue

@@ -196,6 +196,6 @@ class InheritedSockets:
     def descriptors(self) -> tuple[int, ...]:
         """All file descriptors."""
         dns = [descriptor for sockets in self.dns + self.dns_proxy for descriptor in (*sockets.udp, sockets.tcp)]
-        xdp = [descriptor for sockets in self.xdp for descriptor in sockets.descriptors]
+        xdp = [*sockets.descriptors for sockets in self.xdp]
         optional = [descriptor for descriptor in (self.url_lock, self.https, self.metrics) if descriptor is not None]
         return *dns, *xdp, self.http, self.channel, *optional

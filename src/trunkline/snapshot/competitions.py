@@ -161,7 +161,7 @@ def _competitors(addresses: set[str], config: Config) -> list[Competitor]:
         content, pool_names = contents.of(domain)
         variants_by_content[content, domain.ttl].append(Variant(domain, alike, pool_names))
     return [
-        Competitor(variants[0].domain, [key for variant in variants for key in variant.keys], variants)
+        Competitor(variants[0].domain, [*variant.keys for variant in variants], variants)
         for variants in variants_by_content.values()
     ]
 

@@ -71,7 +71,7 @@ def _decided_by(task: Task, address: Address, compiled: Compiled) -> list[str]:
         return []
     if task.ip or not address.flatten:
         return [task.ip or address.endpoint]
-    return [ip for host in compiled.config.hosts_of(address) for ip in compiled.resolutions.of(host).ips]
+    return [*compiled.resolutions.of(host).ips for host in compiled.config.hosts_of(address)]
 
 
 class Shortener:

@@ -165,7 +165,7 @@ class Corrector:
             if name in self.lessons and self.lessons[name].safe_ceiling < agreed.ceilings.get(name, inf):
                 ceilings[name] = self.lessons[name].safe_ceiling
         if _room(ceilings, figures) < TIGHT:  # then the clients need the room that earlier cuts have left unused
-            cut_earlier = {name for trial in earlier for name in trial.figures.excess}
+            cut_earlier = {*trial.figures.excess for trial in earlier}
             underused = [name for name in cut_earlier if figures.used.get(name, inf) < NEARLY_FULL]
             ceilings |= {name: _next_ceiling(name, trials) for name in underused}
         demand = Demand(agreed.rates, learned, ceilings, agreed.too_coarse.intersection(tolerated), agreed.salts)

@@ -57,7 +57,7 @@ def documents_to_store(
     """
     existing = (config.access_domains[key] for key in keys if key in config.access_domains)
     domains = [domain for domain in existing if domain.enabled and domain.key not in held]
-    held_pools = {pool for key in held for pool in config.access_domains[key].settings.pool_names}
+    held_pools = {*config.access_domains[key].settings.pool_names for key in held}
     wanted_documents: dict[Key, Document] = {}
 
     def is_free(owner: Owner) -> bool:

@@ -55,7 +55,7 @@ class Division(NamedTuple):
 def divide_clients(rates: Mapping[Clients, float], capacities: Mapping[str, float]) -> Division:
     """Divides clients with these query rates. An address without an entry in `capacities` is never full."""
     ordered = dict(sorted(rates.items()))  # so that rounding is the same on every node
-    addresses = {address for clients in ordered for address in clients.addresses}
+    addresses = {*clients.addresses for clients in ordered}
     return _divide(ordered, {address: capacities.get(address, inf) for address in addresses})
 
 

@@ -415,7 +415,7 @@ def _render_exceptions(selection: Selection, drains: Mapping[str, OverrideStatus
     """How users can still get the drained addresses."""
     if answered := [name for name, override in drains.items() if override.still_answered]:
         title = selection.title(answered)
-        domains = first_names(sorted({key for name in answered for key in drains[name].still_answered}), limit=3)
+        domains = first_names(sorted({*drains[name].still_answered for name in answered}), limit=3)
         state = f"{title} {selection.verb(title)} being drained"
         yield Text(f"{state}, but still answered for {domains}: nothing else is available", "yellow")
     gaps_by_code: dict[str, dict[str, list[str]]] = {}

@@ -83,7 +83,7 @@ def _may_change(ctx: PageContext, server: ServerStatus, kind: str) -> bool:
 
 
 def _with_order(server: ServerStatus, kinds: Collection[str]) -> list[str]:
-    return sorted({name for order in server.orders if order.kind in kinds for name in order.addresses})
+    return sorted({*order.addresses for order in server.orders if order.kind in kinds})
 
 
 async def _on_own(ctx: PageContext, action: Callable[..., Awaitable[object]], addresses: list[str]) -> None:

@@ -125,7 +125,7 @@ class SitePanel(RefreshTask):
     def _row(self, site: SiteUsers, position: int, is_down: bool) -> Markup:
         t = self._ctx.t
         state = next(map(state_of, self._pools(site)), UNKNOWN)
-        addresses = {name for pool in self._pools(site) for name in pool.addresses}
+        addresses = {*pool.addresses for pool in self._pools(site)}
         if addresses and self._domain and addresses.issubset(self._domain.left_addresses):
             state = NO_PAGE
         return join_markup(
@@ -146,7 +146,7 @@ class SitePanel(RefreshTask):
             self.request()
 
     async def _retire(self, site: str) -> None:
-        servers = [server for row in self._map.sites if row.site == site for server in row.servers]
+        servers = [*row.servers for row in self._map.sites if row.site == site]
         await retire_site(self._ctx, site, servers)
 
 

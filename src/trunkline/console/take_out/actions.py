@@ -118,7 +118,7 @@ async def put_back(ctx: PageContext, *addresses: str) -> None:
     name, *others = await with_same_orders(ctx, addresses, OUT)
     machines = await servers_of(ctx, [name, *others])
     orders = (order for server in machines for order in server.orders if order.kind in OUT)
-    covered = [address for order in orders if name in order.addresses for address in order.addresses]
+    covered = [*order.addresses for order in orders if name in order.addresses]
     if others or len(covered) > 1:
         names = [name, *others]
         servers = [server.name for server in machines if others]

@@ -66,7 +66,7 @@ async def drain_address(ctx: PageContext, name: str, *others: str, whole_servers
 async def drain_servers(ctx: PageContext, servers: Sequence[ServerStatus]) -> ApplyResult | None:
     """Like `drain_address`, for all addresses of these servers that the user may change."""
     t = ctx.t
-    all_names = [name for server in servers for name in server.addresses]
+    all_names = [*server.addresses for server in servers]
     names = await own_addresses(ctx, all_names) or all_names
     preview = await ctx.call(preview_drain, ctx.client, names)
 

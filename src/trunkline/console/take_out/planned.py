@@ -65,7 +65,7 @@ def _draw_work(ctx: PageContext, work: Work) -> None:
 
         async def name_servers() -> None:
             servers = await servers_of(ctx, names[:MAX_LOOKUPS])
-            if {name for server in servers for name in server.addresses} == set(names) and not line.is_deleted:
+            if {*server.addresses for server in servers} == set(names) and not line.is_deleted:
                 line.show(span(shorten_list([server.name for server in servers]), "name"), details, author)
 
         if len(names) > 1:

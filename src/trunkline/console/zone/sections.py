@@ -146,7 +146,7 @@ def draw_unconfirmed(ctx: PageContext, zone: str) -> RefreshTask:
 
     async def read() -> None:
         rows = await ctx.call(lambda: ctx.client.statuses(ZoneStatus, contains=zone))
-        unconfirmed = [secondary for row in rows if row.name == zone for secondary in row.unconfirmed]
+        unconfirmed = [*row.unconfirmed for row in rows if row.name == zone]
         lines = []
         for secondary in unconfirmed:
             reason = t.reason(secondary.reason)

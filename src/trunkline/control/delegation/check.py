@@ -107,7 +107,7 @@ async def _leads_to_zone(zone: Zone, at_parent: _AtParent, servers: Sequence[Nam
     such as a registrar's parking server, does not count. What could not be queried counts as working.
     """
     listed = listed_nameservers(zone)
-    own_addresses = {address for server in servers if server.name in listed for address in server.addresses}
+    own_addresses = {*server.addresses for server in servers if server.name in listed}
     for server in servers:
         if server.name not in at_parent.nameservers:
             continue
@@ -296,5 +296,5 @@ async def addresses_of_server(zone: Zone, server: str, lookup: Lookup) -> tuple[
 def addresses_in_zone(zone: Zone, name: dns.name.Name) -> tuple[str, ...]:
     """The IP addresses that the zone has for a name."""
     record_sets = zone.contents.sets.get(name, {})
-    rdatas = [rdata for type_ in ADDRESS_TYPES if type_ in record_sets for rdata in record_sets[type_].rdatas]
+    rdatas = [*record_sets[type_].rdatas for type_ in ADDRESS_TYPES if type_ in record_sets]
     return tuple(str(ip_address(rdata.to_text())) for rdata in rdatas)

@@ -164,7 +164,7 @@ def _custom_layer_status(layers: Sequence[Layer], config: Config) -> LayerStatus
     lines = config.lines.values()
     if not lines:
         return None
-    networks_by_asn = networks_of(layers, {asn for line in lines for asn in line.asns})
+    networks_by_asn = networks_of(layers, {*line.asns for line in lines})
     networks = [parse_network(network) for line in lines for network in line.networks]
     for asn_networks in networks_by_asn.values():
         networks += asn_networks

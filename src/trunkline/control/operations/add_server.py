@@ -30,7 +30,7 @@ def add_server(request: AddServer, teams: Collection[str]) -> ConfigChange:
     """The server gets one address for each IP version and each way in which the others are checked."""
 
     def derive(present: Config) -> Draft:
-        namesakes = [address for server in present.servers.named(request.name) for address in server.addresses]
+        namesakes = [*server.addresses for server in present.servers.named(request.name)]
         existing = [old for old in namesakes if not teams or old.team in (None, *teams)]
         if request.name in present.addresses or (existing and not _adds_version(request, existing, present)):
             raise refusal(Reason("server_exists", name=request.name))

@@ -86,7 +86,7 @@ def _with_likely_names(domain: AccessDomain, config: Config) -> AccessDomain:
 
 def _warn_of_guesses(named: Sequence[AccessDomain], config: Config) -> Iterator[Problem]:
     if named:
-        names = named_servers({typed for domain in named for typed in domain.public_names})
+        names = named_servers({*domain.public_names for domain in named})
         yield Problem("", "", Reason("public_names_guessed", names=names))
         if (note := where_asked(named, config)).code != "names_asked":
             yield Problem("", "", note)
@@ -110,7 +110,7 @@ def _names_using(keys: Iterable[Key], config: Config) -> set[str]:
 
 
 def _uses_only(domain: AccessDomain, originals: Sequence[AccessDomain]) -> bool:
-    return set(domain.settings.pool_names) <= {pool for other in originals for pool in other.settings.pool_names}
+    return set(domain.settings.pool_names) <= {*other.settings.pool_names for other in originals}
 
 
 def _differences(

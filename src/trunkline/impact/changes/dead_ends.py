@@ -142,10 +142,10 @@ def _step(compiled: Compiled, type_: str, name: str) -> Step:
 
     def steered(key: str) -> list[str] | None:
         choices = compiled.choices.get(key)
-        return [endpoint for choice in choices.values() for endpoint in choice.endpoints] if choices else None
+        return [*choice.endpoints for choice in choices.values()] if choices else None
 
     def aliases(key: str) -> list[str]:
         choices = compiled.choices.get(key, {}).values()
-        return [endpoint for choice in choices if choice.is_alias for endpoint in choice.endpoints]
+        return [*choice.endpoints for choice in choices if choice.is_alias]
 
     return look_up(compiled.config, steered, aliases, type_, name)

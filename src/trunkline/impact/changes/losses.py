@@ -66,7 +66,7 @@ def _loss_of_some(service: Service, views: frozenset[View], among: frozenset[Vie
 
 def lines_to_name(losses: Collection[Loss]) -> tuple[str | Reason, ...]:
     """Who has these losses, for a sentence: summaries of regions, and the codes of other lines."""
-    summaries = {summary for loss in losses for summary in loss.regions}
+    summaries = {*loss.regions for loss in losses}
     codes = widest_lines(line for loss in losses if not loss.regions for line in loss.lines)
     return *codes, *sorted(summaries, key=str)
 

@@ -23,7 +23,7 @@ def find_aliases(config: Config) -> list[Alias]:
         zone = config.zone_of(domain.name)
         if not (domain.enabled and zone):
             continue
-        if names := [name for sibling in config.domains_named(domain.name) for name in sibling.public_names]:
+        if names := [*sibling.public_names for sibling in config.domains_named(domain.name)]:
             known.update(map(host_for, names))
         else:
             hosts = {host for host in _checked_hosts(domain, config) if _may_be_alias(host, domain, zone.name, config)}

@@ -192,7 +192,7 @@ def _corrected_records(
 ) -> list[dict[str, Any]]:
     """The zone's records without the strangers, and with a new name server for each of the nodes."""
     kept_names = {machine.name for machine in machines if machine not in strangers}
-    dead_addresses = {address for machine in strangers for address in machine.addresses}
+    dead_addresses = {*machine.addresses for machine in strangers}
     servers = listed_nameservers(zone)
     records = []
     ns_record: dict[str, Any] = {}

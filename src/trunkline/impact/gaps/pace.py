@@ -35,7 +35,7 @@ def too_many_checks(installation: Installation) -> Findings:
 
     Other nodes and agents do not report their `--max-checks`, so this node's is assumed for all.
     """
-    named = {location for monitor in installation.config.monitors.values() for location in monitor.places}
+    named = {*monitor.places for monitor in installation.config.monitors.values()}
     locations = sorted({installation.location, *named})  # any other runs no more checks than these
     data_centres = _data_centres(installation)
     hanging = max((_hanging(installation, names, at) for names in data_centres for at in locations), default=0)

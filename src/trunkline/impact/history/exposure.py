@@ -445,7 +445,7 @@ def _failed_records(addresses: Iterable[ChosenAddress], status: Status | None, t
     """The records of these addresses that fail for the client."""
     if status is None:
         return set()
-    records = {record for address in addresses for record in address.answered}
+    records = {*address.answered for address in addresses}
     if is_down_for(status.of_type(type_), client):
         return records
     return records & {ip for ip, of_ip in status.down_ips if is_down_for(of_ip, client)}

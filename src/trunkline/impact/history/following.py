@@ -147,7 +147,7 @@ def _changed_addresses(before: EngineState, state: EngineState) -> set[str]:
 def _addresses_of(written: Collection[Key], config: Config) -> set[str]:
     documents = [config.documents.get(key) for key in written]
     settings = {document.settings for document in documents if isinstance(document, AccessDomain)}
-    pools = {name for shared in settings for name in shared.pool_names}
+    pools = {*shared.pool_names for shared in settings}
     pools.update(document.name for document in documents if isinstance(document, Pool))
     members = {reference.address for name in pools for reference in config.pools[name].addresses}
     return members.union(document.name for document in documents if isinstance(document, Address))

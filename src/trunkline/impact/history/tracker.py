@@ -120,7 +120,7 @@ class IncidentTracker:
     def restore(self, logged: Sequence[Failure], stopped: float, started: float, clock_step: float = 0.0) -> None:
         """Adds the failures of an earlier process, in the order of the log. It ran at least until `stopped`, and this
         one began at `started`. `clock_step` is how far the clock was set back in between, as a negative number."""
-        unlogged = [failure for incident in self.incidents.all() for failure in incident.failures]
+        unlogged = [*incident.failures for incident in self.incidents.all()]
         incidents = Incidents()
         by_incident: defaultdict[str, list[Failure]] = defaultdict(list)
         for failure in logged:

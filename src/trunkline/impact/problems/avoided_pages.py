@@ -83,7 +83,7 @@ def stranded_on(state: EngineState) -> Mapping[str, Set[str]]:
     addresses_of: dict[str, set[str]] = {}
     for key in {page.key for page in avoided_pages_of(state)}:
         choices = distinct_choices(state.compiled.choices[key])
-        pools = [pool for choice in choices if NO_PAGE_AMONG_UP in choice.steps for pool in choice.pools]
+        pools = [*choice.pools for choice in choices if NO_PAGE_AMONG_UP in choice.steps]
         if pools:
             addresses_of[key] = {address.name for pool in pools for address in pool.addresses}
     return addresses_of

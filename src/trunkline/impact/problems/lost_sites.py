@@ -111,7 +111,7 @@ def _by_site(addresses: Iterable[str], config: Config) -> dict[Site | None, list
 
 def addresses_at(site: Site, config: Config) -> list[str]:
     servers = *config.sites.servers[site], *config.sites.shared[site]
-    return [name for server in servers for name in server.types]
+    return [*server.types for server in servers]
 
 
 def _whole_servers(addresses: Iterable[str], config: Config) -> int:

@@ -83,7 +83,7 @@ def _in_same_domains(addresses: Collection[str], config: Config) -> set[str]:
     own_pools = {pool for name in addresses for pool in config.pools_of_address.get(name, ())}
     keys = {key for pool in own_pools for key in config.domains_of_pool.get(pool, ())}
     distinct_settings = {config.access_domains[key].settings for key in keys}
-    pools = {pool for settings in distinct_settings for pool in settings.pool_names}
+    pools = {*settings.pool_names for settings in distinct_settings}
     existing = {name for name in addresses if name in config.addresses}
     return existing.union(ref.address for pool in pools for ref in config.pools[pool].addresses)
 

@@ -265,7 +265,7 @@ class _Rows:
             return parts[0].row
         parts = sorted(parts, key=lambda part: kinds.rank(part.row))
         worst = parts[0].row
-        problems = [problem for part in parts for problem in part.problems]
+        problems = [*part.problems for part in parts]
         effects = [part.row.summary_reason for part in parts if part.row.access_domains] or [worst.summary_reason]
         subject = worst.id.partition(":")[2]
         kind = kinds.BY_NAME[worst.kind]
@@ -323,7 +323,7 @@ class _Rows:
 
     def _extent_of(self, problems: Sequence[ObjectProblem]) -> _Extent:
         """A problem lists only its first access domains. Beyond those, the IP version with more names counts."""
-        keys = {key for problem in problems for key in problem.examples}
+        keys = {*problem.examples for problem in problems}
         examples = nsmallest(MAX_EXAMPLES, keys)
         if all(problem.access_domains == len(problem.examples) for problem in problems):
             return _Extent(len(keys), len(names_of(keys)), examples)

@@ -50,7 +50,7 @@ def unwatched_domains(config: Config) -> Iterator[AccessDomain]:
 
 def where_asked(domains: Iterable[AccessDomain], config: Config) -> Reason:
     """With which protocols and ports nodes ask for the shared names of these access domains."""
-    pool_names = tuple({name for domain in domains for name in domain.settings.pool_names})
+    pool_names = tuple({*domain.settings.pool_names for domain in domains})
     ways = set()
     for task, *_ in web_tasks(pool_names, config):
         protocol = "HTTPS" if isinstance(config.monitors[task.monitor], HttpsMonitor) else "HTTP"

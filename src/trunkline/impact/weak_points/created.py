@@ -90,7 +90,7 @@ def _find_created(before: Present, after: Present, keys: Collection[str], create
     created += _created_for_domains(old, new)
 
     queried_groups = {new.groups.by_key[key] for key, _ in after.counted.counts if key in new.groups.by_key}
-    addresses = {name for group in queried_groups for name in group.addresses}
+    addresses = {*group.addresses for group in queried_groups}
     if any(new.config.addresses[name].capacity or name in after.learned for name in addresses):
         yield from _find_overloads(before, after, addresses, created)
 

@@ -327,7 +327,7 @@ class Groups:
             return group
 
         settings, pool_contents, last_good = content
-        addresses = tuple(dict.fromkeys([name for pool in pool_contents for name in pool.addresses]))
+        addresses = tuple(dict.fromkeys([*pool.addresses for pool in pool_contents]))
         positions = {name: position for position, name in enumerate(addresses)}
         endpoints = [self.config.addresses[name].endpoint for name in addresses]
         layout_key = (

@@ -54,7 +54,7 @@ def as_one_group(chain: Chain) -> Group | None:
     """A group that answers like the whole chain; None if there is none."""
     if len(chain) == 1:
         return chain[0]
-    servers = [server for group in chain for server in group.servers]
+    servers = [*group.servers for group in chain]
     has_repeats = len({server.endpoint for server in servers}) < len(servers)
     if has_repeats or any(group.policy != "sequence" or group.type != chain[0].type for group in chain):
         return None

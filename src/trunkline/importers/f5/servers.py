@@ -204,7 +204,7 @@ def _combined(requirements: Sequence[Requirement]) -> tuple[tuple[Check, ...], s
     """
     checks = tuple(dict.fromkeys(check for requirement in requirements for check in requirement.checks))
     strict = [requirement for requirement in requirements if requirement.needed == len(requirement.checks)]
-    mandatory = {check for requirement in strict for check in requirement.checks}
+    mandatory = {*requirement.checks for requirement in strict}
     if len(mandatory) == len(checks):
         judgement = "all_ok" if len(checks) > 1 else "any_ok"
         return checks, judgement, True

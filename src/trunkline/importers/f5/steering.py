@@ -180,7 +180,7 @@ class WideIp:
 
     def _with_all_down(self, steering: Steering) -> Steering:
         """Adds the answer for when all servers are down. BIG-IP's BIND has the addresses of all members."""
-        lines = {line for group in steering.groups for line in group.lines}
+        lines = {*group.lines for group in steering.groups}
         chains = ([group for group in steering.groups if line in group.lines] for line in lines)
         if not any(map(can_fail, chains)):
             return steering

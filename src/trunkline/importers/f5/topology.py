@@ -87,7 +87,7 @@ class Topology:
         for settings in (*record_settings, *region_settings):
             if settings is not None:
                 settings.use()
-        caveats = [caveat for selector in clients for caveat in selector.caveats]
+        caveats = [*selector.caveats for selector in clients]
         if records:
             caveats += self._caveats
         return Scores(self, records, tuple(dict.fromkeys(clients)), caveats)

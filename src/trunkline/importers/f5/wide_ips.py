@@ -86,8 +86,8 @@ class WideIpReader:
         wide_ip = self._read(record_type)
         steering = self._with_persistence(wide_ip.steering(self.topology), wide_ip)
         pools = wide_ip.all_pools
-        self.caveats += [caveat for pool in pools for caveat in pool.caveats]
-        self.notes += [note for pool in pools for note in pool.notes]
+        self.caveats += [*pool.caveats for pool in pools]
+        self.notes += [*pool.notes for pool in pools]
         if not steering.groups:
             return False
         self.caveats += wide_ip.caveats
@@ -101,7 +101,7 @@ class WideIpReader:
     def _list_choices(self, wide_ip: WideIp, steering: Steering) -> None:
         """Lists what differs in the choice of servers. With a single address, clients cannot notice that."""
         conversion = self.servers.objects.conversion
-        health_caveats = [caveat for pool in wide_ip.all_pools for caveat in pool.health_caveats]
+        health_caveats = [*pool.health_caveats for pool in wide_ip.all_pools]
         if _has_one_address(steering):
             for caveat in health_caveats:
                 conversion.note("names with one address", caveat.difference)

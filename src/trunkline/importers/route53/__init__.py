@@ -48,7 +48,7 @@ def _convert(name: str, type: str, tree: Choice, conversion: Conversion) -> None
     ttl = min(ttls, default=None)
     rules = [outcome.healthy if by_site else outcome.rule for outcome in outcomes.values()]
     answers = [answer for used in rules for answer in answers_in(used)]
-    answered = {value for answer in answers for value in answer.values}
+    answered = {*answer.values for answer in answers}
     for value in dict.fromkeys(value for member in tree.leaves() for value in member.values):
         if value not in answered:
             conversion.note(name, f"{type} {value} is left out, because no client gets it in any state of health")

@@ -105,7 +105,7 @@ def _collections(pages: Sequence[Page], conversion: Conversion) -> list[_Collect
     for pages_of_list in lists:
         ids = [page.response.text("CollectionId", "") for page in pages_of_list]
         collection = _Collection(max(ids))  # one page with an id is enough
-        entries = [entry for page in pages_of_list for entry in page.entries]
+        entries = [*page.entries for page in pages_of_list]
         for entry in entries:
             with conversion.reading_object(entry.label):
                 network = ip_network(entry.text("CidrBlock"), strict=False)

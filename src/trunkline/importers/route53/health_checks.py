@@ -33,7 +33,7 @@ class HealthChecks:
         self._entries: dict[str, Settings] = {}
         self._used: set[str] = set()
         self._truncated_page = next((page for page in pages if page.is_truncated), None)
-        entries = [entry for page in pages for entry in page.entries]
+        entries = [*page.entries for page in pages]
         for entry in entries:
             with conversion.reading_object(entry.label):
                 check_id = entry.text("Id")

@@ -101,8 +101,8 @@ class HostProblems(Loop):
         """The flattened addresses with these hosts, and the names that may have an ALIAS record for one."""
         usages = [usage for host, usage in self._hosts.usage.items() if host.name in names]
         return {
-            Address.kind: {address for usage in usages for address in usage.addresses},
-            DNS_NAME: {name for usage in usages if usage.has_alias for name in usage.names},
+            Address.kind: {*usage.addresses for usage in usages},
+            DNS_NAME: {*usage.names for usage in usages if usage.has_alias},
         }
 
     def _causes(self, host: Host, now: float) -> Iterator[Reason]:

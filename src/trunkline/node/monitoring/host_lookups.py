@@ -341,7 +341,7 @@ def _transferred(resolution: Resolution) -> tuple[object, ...]:
 
 def _subnets_of(usage: Mapping[Host, HostUsage], compiler: Compiler) -> dict[str, str]:
     """A subnet for each line in use that has clients: the one that is chosen for it, or else one from the table."""
-    lines = {line for host in usage.values() for line in host.lines}
+    lines = {*host.lines for host in usage.values()}
     chosen = lookup_subnets()
     clients = compiler.clients_on(lines)
     return {line: chosen.get(line) or str(client_network(client)) for line, client in clients.items()}

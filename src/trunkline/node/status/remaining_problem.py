@@ -30,7 +30,7 @@ def remaining_problems(
     names = _names_on((end.key for end in ends if end.kind == Address.kind), config)
     names |= _names_in((end.key for end in ends if end.kind == Pool.kind), config)
     names |= names_of(key for end in ends for key in end.access_domains)
-    names |= {name for end in ends if end.kind == NODE and end.users for name in end.users.names}
+    names |= {*end.users.names for end in ends if end.kind == NODE and end.users}
     remaining = []
     for row in lister.list(sources).problems if names else ():
         if _is_failure(row) or row.severity == kinds.DRAIN.severity:

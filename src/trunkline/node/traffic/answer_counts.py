@@ -145,7 +145,7 @@ class _AddressFinder:
         owners = self._owners_in(choices)
         if domain.choices is not choices:
             owners = {**self._owners_in(domain.choices), **owners}
-        records = [record for version in versions for record in version.answers]
+        records = [*version.answers for version in versions]
         answers: ByAddress = defaultdict(float)
         for data, count in (*domain.unknown, *records):
             names = owners.get(data, ())

@@ -83,7 +83,7 @@ class Situation:
     @cached_property
     def unpublished_keys(self) -> list[PublicKey]:
         """The other provider's keys that the nodes do not publish, although these keys sign records or soon may."""
-        signing_keys = {key for server in self.observed.provider.answering for key in server.signing_keys}
+        signing_keys = {*server.signing_keys for server in self.observed.provider.answering}
         # A key without the entry point flag is a zone signing key. If it does not sign yet, it may soon do so.
         needed_keys = {key for key in self.provider_keys if key in signing_keys or not key.flags & ENTRY_POINT}
         return sorted(needed_keys - self.published_keys)
