@@ -120,6 +120,7 @@ def test_reports_on_checks_of_other_locations_are_ignored(gtm: Client) -> None:
     assert task_of_shop(gtm).state == "no_data"
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("shop")
 def test_a_report_expires_after_three_intervals(gtm: Client) -> None:
     gtm.apply([monitor("web", port=1, places=[BEIJING], interval=1, timeout=0.05)])

@@ -92,6 +92,7 @@ def silent() -> Iterator[int]:
         yield server.getsockname()[1]
 
 
+@pytest.mark.slow
 def test_a_node_that_waits_for_its_first_checks_is_not_ready(tmp_path: Path, silent: int) -> None:
     slow = monitor(protocol="http", port=silent, timeout=60)
     with running_node(tmp_path) as process, process.client() as client:

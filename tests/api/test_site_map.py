@@ -70,6 +70,7 @@ def test_a_site_that_has_failed_already_says_where_its_users_are(gtm: Client) ->
     assert not any(row.moved for row in gtm.sites(NAME).regions)
 
 
+@pytest.mark.slow
 def test_the_advice_about_states_blames_no_name_and_gives_the_command(gtm: Client) -> None:
     pools = pool("West", ["fra"], site="Tokyo"), pool("East", ["pek"], site="Osaka")
     warnings = gtm.apply([*pools, domain(NAME, ["West", "East"], policy="proximity")]).warnings

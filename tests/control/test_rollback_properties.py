@@ -114,6 +114,7 @@ def test_every_revision_can_be_read_again(story: list[Step]) -> None:
     asyncio.run(look())
 
 
+@pytest.mark.slow
 @settings(max_examples=runs(60))
 @for_all(story=st.lists(steps, min_size=2, max_size=10), position=st.integers(0, 10))
 @example(story=[("put", given.address("a", "192.0.2.1")), ("put", given.override("a", "up"))], position=0)

@@ -83,6 +83,7 @@ def test_a_failed_stage_fails_the_run_and_the_others_still_run(run: Run, target:
     assert result.stages == dict.fromkeys({"install", *FULL_RUN}, "passed") | {stage: "FAILED"}
 
 
+@pytest.mark.slow
 def test_the_last_lines_of_a_failed_stage_are_repeated_at_the_end(run: Run) -> None:
     assert run(failing="demo").repeated == "demo\nmake demo\nbroken\n"
     assert run().repeated == ""

@@ -3,6 +3,8 @@
 import ast
 from pathlib import Path
 
+import pytest
+
 import trunkline
 
 SOURCE = Path(trunkline.__file__).parent
@@ -13,6 +15,8 @@ def compiles(call: ast.Call) -> bool:
     return called.endswith((".recompile", "compiler.compile")) or called in ("Compiler", "EngineState")
 
 
+@pytest.mark.slow
+@pytest.mark.repeated  # `make check` runs it too
 def test_only_advance_calls_the_compiler() -> None:
     callers = set()
     for path in SOURCE.rglob("*.py"):

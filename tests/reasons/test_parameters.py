@@ -25,7 +25,8 @@ def reasons_in(source):
 
 
 def mistakes_in(source):
-    return [f"{line}: {mistake_in(code, names)}" for line, code, names in reasons_in(source) if mistake_in(code, names)]
+    mistakes = ((line, mistake_in(code, *names)) for line, code, names in reasons_in(source))
+    return [f"{line}: {mistake}" for line, mistake in mistakes if mistake]
 
 
 @pytest.mark.slow

@@ -71,6 +71,7 @@ def test_every_first_node_counts() -> None:
         assert isinstance(choose_revision(waiting, ["ns3", "ns4"], others), WaitingRevision) == follows
 
 
+@pytest.mark.slow
 async def test_failover_overrides_and_restarts_change_nothing_else_while_a_revision_is_held_back(
     tmp_path: Path,
 ) -> None:

@@ -78,6 +78,7 @@ def servers_in(message, state="failing"):
     return {one["key"] for one in message.alerts if one["kind"] == "address" and one["state"] == state}
 
 
+@pytest.mark.slow
 def test_all_servers_die_together():
     begin, end = messages_of(GOING_LIVE, *(stops(server).at(10, 20) for server in SERVERS), seconds=70)
     assert begin.title.startswith(f"{NAME} and 99 more names are down for all users (failure of server-")

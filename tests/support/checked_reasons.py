@@ -19,11 +19,11 @@ _create = Reason.__init__
 
 
 @cache
-def mistake_in(code: str, names: frozenset[str]) -> str:
+def mistake_in(code: str, *names: str) -> str:
     """Why a reason with this code and these parameters cannot be shown as meant; empty if it can."""
     if code not in TEMPLATES:
         return f"the reason {code} has no text"
-    if missing := required_names(TEMPLATES[code]) - names:
+    if missing := required_names(TEMPLATES[code]).difference(names):
         return f"the reason {code} lacks {', '.join(sorted(missing))}"
     if unknown := {name.removeprefix(SHOWN) for name in names} - names_in(TEMPLATES[code]) - {"remedy"}:
         return f"the text of the reason {code} has no {', '.join(sorted(unknown))}"
@@ -35,7 +35,7 @@ def check_reasons(mistakes: Path) -> None:
 
     def create_and_check(self: Reason, code: str, /, **parameters: object) -> None:
         _create(self, code, **parameters)
-        if mistake := mistake_in(code, frozenset([name for name, _ in self.parameters])):
+        if mistake := mistake_in(code, *dict(self.parameters)):
             with mistakes.open("a") as file:
                 print(mistake, *traceback.format_stack(limit=3)[:-1], sep="\n", file=file)
 

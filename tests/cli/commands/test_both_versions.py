@@ -43,6 +43,7 @@ def answer(gtm, name, record_type, line):
     return list(row.answer)
 
 
+@pytest.mark.slow
 def test_one_command_creates_both_types_and_one_undo_takes_them_back(run, gtm):
     done = create(run, "www", CARRIERS)
     assert done.stdout.count("users move within") == 1

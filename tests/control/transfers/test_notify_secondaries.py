@@ -94,6 +94,7 @@ async def test_each_new_serial_is_announced(tmp_path: Path) -> None:
         assert failures(harness, found) == {}
 
 
+@pytest.mark.slow
 async def test_a_server_is_notified_until_it_confirms(tmp_path: Path) -> None:
     async with announcing(tmp_path) as (harness, secondary, found):
         secondary.rcode = None

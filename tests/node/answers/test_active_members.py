@@ -115,6 +115,7 @@ async def test_manual_failback_does_not_wait_for_a_store_that_hangs(
         await wait_until(lambda: stored_active_members(harness), lambda members: members == ["P2"])
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("quick_store_checks")
 async def test_manual_failback_outlasts_a_store_that_has_lost_the_failover(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch

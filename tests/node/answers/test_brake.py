@@ -60,6 +60,7 @@ async def test_a_hold_is_a_problem_of_the_node_so_that_the_contacts_of_the_setti
         assert "brake" not in [problem.code for problem in harness.node.problems.present]
 
 
+@pytest.mark.slow
 async def test_recovered_addresses_are_no_longer_frozen(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         await harness.put(brake(20))

@@ -176,7 +176,7 @@ async def test_a_clock_that_is_set_back_does_not_hide_that_all_agents_are_silent
         await wait_until(lambda: not node.monitoring.health.reporting_locations(time.time()))
 
 
-@pytest.mark.timers
+@pytest.mark.slow
 async def test_a_node_that_cannot_check_shows_it_until_it_can(tmp_path):
     harness = NodeHarness(tmp_path)
     harness.prober.set_result("192.0.2.1", CannotProbe(Reason("may_not_ping")))
@@ -193,6 +193,7 @@ async def test_a_node_that_cannot_check_shows_it_until_it_can(tmp_path):
         assert not object_status.address(node, "left").unchecked
 
 
+@pytest.mark.slow
 async def test_the_cause_is_shown_again_after_a_restart_and_the_log_has_its_beginning_and_end(tmp_path):
     harness = NodeHarness(tmp_path)
     unable = CannotProbe(Reason("may_not_ping"))

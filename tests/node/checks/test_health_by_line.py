@@ -180,7 +180,7 @@ async def test_a_location_is_on_the_lines_of_its_address_unless_its_document_has
         await wait_until(lambda: harness.query(ONE, MOBILE) == LEFT)
 
 
-@pytest.mark.timers
+@pytest.mark.slow
 async def test_found_lines_follow_the_line_table_at_once_and_nodes_do_not_overwrite_each_other(tmp_path, monkeypatch):
     monkeypatch.setattr(LocationLines, "interval", 0.01)
     harness = await started(tmp_path, Location(name="m"), Location(name="t"))

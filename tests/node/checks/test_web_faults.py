@@ -252,6 +252,7 @@ async def test_a_sign_in_page_in_place_of_a_failure_on_all_servers_is_no_repair(
     assert not re.search("resolved|is back|again", f"{end.title} {end.body}".lower())
 
 
+@pytest.mark.slow
 async def test_a_thousand_names_whose_failures_are_found_over_half_an_hour_cause_few_alerts(tmp_path):
     """The responses are recorded for 40 names a step, which is the pace of the requests."""
     names = [f"app{number}.example.com" for number in range(1000)]

@@ -72,7 +72,7 @@ async def test_a_node_that_was_down_for_days_runs_only_the_present_occurrence(
         assert bool(node.stored.overrides) == is_drained
 
 
-@pytest.mark.timers
+@pytest.mark.slow
 async def test_a_silence_changes_no_answer_and_ends_with_an_alert(tmp_path: Path) -> None:
     async with Webhook().serving() as hook, healthy(NodeHarness(tmp_path)) as harness:
         node = harness.node

@@ -46,6 +46,7 @@ async def test_current_check_results_of_a_frozen_address_are_reported(tmp_path: 
         assert object_status.address(harness.node, "left").because == "refused"
 
 
+@pytest.mark.slow
 async def test_a_recovery_is_never_held(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         harness.prober.set_result("192.0.2.1", DOWN)

@@ -117,7 +117,7 @@ async def test_an_overloaded_survivor_is_a_problem_and_is_named_in_the_alert_of_
         assert await problems({TELECOM: 3}) == []
 
 
-@pytest.mark.timers
+@pytest.mark.slow
 async def test_a_large_network_overloads_its_server_whatever_the_weights_say_and_is_named(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -37,6 +37,7 @@ def short_pauses(quick_store_checks: None, monkeypatch: pytest.MonkeyPatch) -> N
     monkeypatch.setattr(saved, "RETRY_DELAY", 0.01)
 
 
+@pytest.mark.slow
 async def test_store_failure_at_run_time_stops_writes_but_not_failover(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         harness.store.broken = "the disk is gone"
@@ -89,6 +90,7 @@ async def test_without_store_and_saved_documents_the_snapshot_answers_without_re
 ) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         await wait_until(harness.saved.exists)
+        await wait_until((tmp_path / "documents.jsonl").exists)
     (tmp_path / "documents.jsonl").unlink()
     again = harness.restarted()
     again.store.broken = "the disk is gone"
