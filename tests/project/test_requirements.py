@@ -14,7 +14,18 @@ ROOT = Path(__file__).parents[2]
 CONSOLE_AND_ALERTS = {"apprise", "nicegui", "requests"}
 GROUPS = tomllib.loads((ROOT / "pyproject.toml").read_text())["dependency-groups"]
 LISTS = ["requirements.txt", "requirements-node.txt", *(f"{group}-tools.txt" for group in GROUPS)]
-INTERNALS_USED = ["dnspython", "fastapi", "httpx", "nicegui", "pydantic", "requests", "starlette", "typer", "uvicorn"]
+INTERNALS_USED = [
+    "aiomysql",
+    "dnspython",
+    "fastapi",
+    "httpx",
+    "nicegui",
+    "pydantic",
+    "requests",
+    "starlette",
+    "typer",
+    "uvicorn",
+]
 
 
 def listed(name: str) -> dict[str, str]:

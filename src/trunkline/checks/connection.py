@@ -121,13 +121,9 @@ async def connect(
     server = None
     compares_name = False
     if tls is not None:
-        if tls.client_certificate and _expiry_of(tls.client_certificate) < time.time():
-            raise CannotProbe(Reason("client_certificate_expired"))  # all servers would refuse it, and seem to be down
         name = tls.name or name
         compares_name = tls.verify and "_" in name.partition(".")[0]
-        _root_files.look(time.monotonic())
-        certificates = tls.ca_certificate, tls.client_certificate, tls.client_key
-        context = tls_context(tls.verify, alpn, *certificates, any_name=compares_name)
+        context = _context_for(tls, alpn, any_name=compares_name)
         server = name if tls.sni and _is_valid_sni(name) else _NO_NAME
     loop = asyncio.get_running_loop()
     tcp = await open_socket(address, port, seconds, source, window)
@@ -140,6 +136,28 @@ async def connect(
     if compares_name:
         _require_name(connection, name)
     return connection
+
+
+def _context_for(tls: TlsOptions, alpn: str, *, any_name: bool) -> ssl.SSLContext:
+    if tls.client_certificate and _expiry_of(tls.client_certificate) < time.time():
+        raise CannotProbe(Reason("client_certificate_expired"))  # all servers would refuse it, and seem to be down
+    _root_files.look(time.monotonic())
+    certificates = tls.ca_certificate, tls.client_certificate, tls.client_key
+    return tls_context(tls.verify, alpn, *certificates, any_name=any_name)
+
+
+def context_with_name(tls: TlsOptions, name: str) -> ssl.SSLContext:
+    """The context for a library that would verify the IP address that it connects to, instead of this name."""
+    return _named_context(_context_for(tls, "", any_name=False), tls.name or name)
+
+
+@lru_cache(MAX_CONTEXTS)
+def _named_context(context: ssl.SSLContext, name: str) -> ssl.SSLContext:
+    class NamedContext(ssl.SSLContext):
+        def wrap_bio(self, incoming: ssl.MemoryBIO, outgoing: ssl.MemoryBIO, *_: object, **__: object) -> ssl.SSLObject:
+            return context.wrap_bio(incoming, outgoing, server_hostname=name)
+
+    return NamedContext(ssl.PROTOCOL_TLS_CLIENT)
 
 
 def _require_name(connection: Connection, name: str) -> None:

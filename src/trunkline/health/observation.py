@@ -4,7 +4,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import field, replace
 from typing import NamedTuple
 
-from trunkline.documents.monitors.requests import CheckCost
+from trunkline.documents.monitors.requests import CheckCost, Login
 from trunkline.health.outlook import Outlook
 from trunkline.health.steadiness import UNMEASURED, Steadiness
 from trunkline.health.value import value_class
@@ -71,6 +71,10 @@ class Observation:
     """For a failure of which the check knows more than the kind of its reason."""
     is_client_error: bool = field(default=False, compare=False)
     """Whether the check has failed only by a 4xx status."""
+    is_standby: bool = False
+    """For a check that is `ok`: whether the server accepts no writes, and so must get no clients."""
+    login: Login | None = None
+    """For a failed check: what has become of its login, if that has failed."""
 
     @property
     def outlook(self) -> Outlook:
@@ -123,6 +127,8 @@ class Report:
     """If the task is down: the seconds from the start of its last good check until `since`. Only the process that has
     run the checks knows them."""
     outlook: Outlook | None = None
+    """As in Tally."""
+    is_standby: bool = False
     """As in Tally."""
 
     @property

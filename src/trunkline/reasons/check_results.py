@@ -30,7 +30,7 @@ class Kind(Enum):
 
 _CODES = {
     Kind.PAGE_PASSED: "http_ok",
-    Kind.PASSED: "connected answered not_refused packets_back dns_ok grpc_ok",
+    Kind.PASSED: "connected answered not_refused packets_back dns_ok grpc_ok accepts_writes read_only",
     Kind.PAGE_FAILED: """
         http_retry_later http_status http_without_text http_text_late http_status_unlisted http_with_text
         http_with_pattern http_without_pattern http_body_late http_no_body http_encoded redirects redirect_invalid
@@ -44,7 +44,8 @@ _CODES = {
         tls_closed tls_name_refused tls_internal_error tls_version_refused tls_handshake_refused
         tls_client_certificate tls_client_certificate_refused tls_failed name_unknown name_late not_http
         not_http_start http_switches http_long_head http_cut_short not_http2 http2_long_frame http1_only http2_aborted
-        http2_shutdown http2_refused http_impossible route_lost
+        http2_shutdown http2_refused http_impossible route_lost database_error database_without_tls not_database
+        login_unanswered
     """,
     Kind.TURNED_AWAY: "http_rate_limited http_challenged",
     Kind.CANNOT_CHECK: "cannot_check cannot_check_error",
@@ -60,7 +61,7 @@ _CODES = {
         may_not_ping no_descriptors no_descriptors_here no_buffers no_memory no_threads no_free_port no_free_udp_port
         no_address_family not_permitted no_route destination_denied reports_after_pause process_paused resolver_busy
         resolver_silent resolver_failed reference_silent nothing_responds references_silent expected_service
-        host_blocked
+        host_blocked login_refused awaits_active_member
     """,
 }
 

@@ -47,16 +47,27 @@ def packed(outcome: Outcome) -> tuple[Any, ...]:
         seen.is_empty,
         seen.seen_outlook,
         seen.is_client_error,
+        seen.is_standby,
+        seen.login,
         *rest,
     )
 
 
 def unpacked(values: tuple[Any, ...]) -> Outcome:
-    ok, code, parameters, latency, load, cost, is_empty, outlook, is_client_error, *rest = values
+    ok, code, parameters, latency, load, cost, is_empty, outlook, is_client_error, is_standby, login, *rest = values
     reason = Reason(code, **dict(parameters))
     cost = cost and CheckCost(*cost)
     seen = Observation(
-        ok, reason, latency, load, cost=cost, is_empty=is_empty, seen_outlook=outlook, is_client_error=is_client_error
+        ok,
+        reason,
+        latency,
+        load,
+        cost=cost,
+        is_empty=is_empty,
+        seen_outlook=outlook,
+        is_client_error=is_client_error,
+        is_standby=is_standby,
+        login=login,
     )
     return Outcome(seen, *rest)
 

@@ -261,7 +261,14 @@ MONITOR = Layout(
             "protocol",
             "Protocol",
             choices={
-                protocol: {"grpc": "gRPC", "ping": "Ping"}.get(protocol, protocol.upper()) for protocol in PROTOCOLS
+                protocol: {
+                    "grpc": "gRPC",
+                    "ping": "Ping",
+                    "postgresql": "PostgreSQL",
+                    "mysql": "MySQL",
+                    "redis": "Redis",
+                }.get(protocol, protocol.upper())
+                for protocol in PROTOCOLS
             },
         ),
         Field("port", "Port", "empty: the usual one"),

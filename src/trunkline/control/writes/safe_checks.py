@@ -5,6 +5,7 @@ A new endpoint may be mistyped, so it gets no credentials. And a plan must chang
 
 from urllib.parse import urlsplit
 
+from trunkline.documents.monitors.database import DatabaseMonitor
 from trunkline.documents.monitors.dns import DnsMonitor
 from trunkline.documents.monitors.grpc import GrpcMonitor
 from trunkline.documents.monitors.http import HttpsMonitor, WebMonitor
@@ -65,7 +66,7 @@ def _may_follow(request: Request, running: Request) -> bool:
             return False
         credentials = guarded.keys() - {"header_env", "request_body"}  # the rules above cover these two
         return (has_same_port and new.name == old.name) or _agree(new, old, *credentials)
-    is_known_protocol = isinstance(new, TcpMonitor | UdpMonitor | GrpcMonitor)
+    is_known_protocol = isinstance(new, TcpMonitor | UdpMonitor | GrpcMonitor | DatabaseMonitor)
     # A monitor may renew its own secret, but must not change what it says to the server.
     fixed = [name for name, mark in guarded.items() if mark is not SECRET or new.name != old.name]
     return is_known_protocol and has_same_port and _agree(new, old, "protocol", "tls", *fixed)

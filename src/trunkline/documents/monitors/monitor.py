@@ -110,6 +110,11 @@ class Monitor(TeamObject):
         return not any(mark.is_withheld(getattr(self, name)) for name, mark in self.guarded_fields.items())
 
     @property
+    def needs_writes(self) -> bool:
+        """Whether the check tells a server that accepts writes from a standby."""
+        return False
+
+    @property
     def utilisation_header(self) -> str | None:
         """The response header in which servers state their utilisation; None if the monitor reads none."""
         return None
@@ -218,7 +223,7 @@ class PortMonitor(Monitor):
     port: Port | None = Field(
         None,
         description="port to check, unless the address names one; default: 80 for http and tcp, 443 for https, 53 for "
-        "dns, 50051 for grpc",
+        "dns, 50051 for grpc, and the usual port of a database",
     )
 
     def port_for(self, address_port: int | None) -> int | None:

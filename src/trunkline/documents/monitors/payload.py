@@ -59,9 +59,9 @@ def _redact_payload(value: Any) -> Any:
 SECRET_BY_PAYLOAD = Secrecy(_redact_payload, is_withheld=lambda value: value not in ("", NO_BYTES), is_quoted=True)
 
 
-def quoted(text: str) -> str:
+def quoted(text: str, max_length: int = MAX_QUOTED_LENGTH) -> str:
     """The beginning of a setting, in quotes. If it has characters that cannot be printed, they become escapes."""
-    shown = text[:MAX_QUOTED_LENGTH]
+    shown = text[:max_length]
     ellipsis = "…" if shown != text else ""
     return f"'{shown}'{ellipsis}" if shown.isprintable() else f"{shown!r}{ellipsis}"
 

@@ -5,9 +5,17 @@ The package `checks` sends a request without knowing the monitor. The request's 
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
+from enum import Enum, auto
 from typing import NamedTuple
 
 from trunkline.reasons.reason import Reason
+
+
+class Login(Enum):
+    """How a login has failed. A server may punish a client that repeats it."""
+
+    REFUSED = auto()
+    UNANSWERED = auto()
 
 
 @dataclass(frozen=True, slots=True)
@@ -20,6 +28,9 @@ class CheckResult:
     """The value of the monitor's `load_header`; empty if the response lacks it, None if it was not read."""
     says_nothing: bool = False
     """Whether a rate limit or a firewall has responded in place of the server. The check then has no result."""
+    is_standby: bool = False
+    """Whether the server is well, but must get no clients because it accepts no writes."""
+    login: Login | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -113,6 +124,43 @@ class TcpRequest(Request[TcpReply]):
     tls: TlsOptions | None = None
     pattern_size: int = 0
     """The size of the compiled patterns that `enough` and `judge` search for."""
+
+
+class SqlError(NamedTuple):
+    """An error that a database has sent. `code` is PostgreSQL's SQLSTATE, or MySQL's number."""
+
+    code: str
+    message: str
+
+
+@dataclass(frozen=True, slots=True)
+class SqlReply:
+    """The result of a login and a query, which took `latency` seconds."""
+
+    latency: float
+    has_row: bool = False
+    error: SqlError | None = None
+    is_login_late: bool = False
+    """Whether the timeout expired between the server's greeting and its reply to the login."""
+
+
+@dataclass(frozen=True, slots=True)
+class SqlRequest(Request[SqlReply]):
+    """A login to a database, and one query."""
+
+    user: str
+    password: str = field(repr=False)
+    database: str
+    query: str
+    tls: TlsOptions | None
+
+
+class PostgresRequest(SqlRequest):
+    """In the protocol of PostgreSQL."""
+
+
+class MysqlRequest(SqlRequest):
+    """In the protocol of MySQL."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -59,6 +59,27 @@ TEXTS = {
         "the server has blocked this location: {received} | flush its host cache, and create the user trunkline there",
         "服务器已封禁此探测点：{received} | 请清空其主机缓存，并在该服务器上创建用户 trunkline",
     ),
+    "accepts_writes": Text("accepts writes, asked in {milliseconds} ms", "可写，查询用时 {milliseconds} ms"),
+    "read_only": Text("accepts no writes[, asked in {milliseconds} ms]", "不可写[，查询用时 {milliseconds} ms]"),
+    "database_error": Text("the database responds with {received}", "数据库返回 {received}"),
+    "database_without_tls": Text(
+        "the database offers no TLS | switch it on there, or set tls: false",
+        "数据库未提供 TLS | 请在数据库上启用 TLS，或设置 tls: false",
+    ),
+    "not_database": Text("the reply is not that of {service}", "响应不是 {service} 的响应"),
+    "login_refused": Text(
+        "the database refuses the login with {received} | correct the account or the monitor {monitor}. A changed "
+        "monitor is tried at once, an unchanged one within an hour",
+        "数据库拒绝登录：{received} | 请更正账号或健康检查 {monitor}。修改健康检查后会立即重试，否则在一小时内重试",
+    ),
+    "login_unanswered": Text(
+        "the database greets, but does not answer the login within {seconds} s, as after refused logins",
+        "数据库已发送问候，但 {seconds} 秒内未响应登录；登录多次被拒后可能出现这种情况",
+    ),
+    "awaits_active_member": Text(
+        "responding again, counts as up once the active member has been checked",
+        "恢复响应，检查过当前成员后计入",
+    ),
     "packets_back": Text(
         "{received} of {sent} packets came back, in {milliseconds} ms on average",
         "{sent} 个数据包返回 {received} 个，平均 {milliseconds} ms",
