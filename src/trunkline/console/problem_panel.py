@@ -79,6 +79,7 @@ LABELS = {
     "disabled_names": State("down", "cancel", "Not resolving"),
     "answering": State("down", "dns", "Answers affected"),
     "failing_server": FAILING,
+    "database": State("down", "dns", "Database"),
     "unchecked": State("down", "visibility_off", "Unchecked"),
     "overload": State("down", "speed", "Overloaded"),
     "alerts": State("partly", "error", "Alerts missed"),

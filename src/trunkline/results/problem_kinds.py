@@ -63,6 +63,7 @@ DISABLED_NAMES = Kind("disabled_names", "critical")
 BROKEN_DELEGATION = Kind("broken_delegation", "critical")
 ANSWERING = Kind("answering", "critical")
 FAILING_SERVER = Kind("failing_server", "critical")
+DATABASE = Kind("database", "critical")
 UNCHECKED = Kind("unchecked", "critical")
 OVERLOAD = Kind("overload", "critical")
 NODE = Kind("node", "critical")
@@ -87,6 +88,7 @@ KINDS = (
     BROKEN_DELEGATION,
     ANSWERING,
     FAILING_SERVER,
+    DATABASE,
     UNCHECKED,
     OVERLOAD,
     NODE,

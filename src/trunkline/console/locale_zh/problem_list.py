@@ -1,6 +1,7 @@
 """The ranked list of problems, in Chinese."""
 
 WORDS = {
+    "Database": "数据库",
     "No server is left for {users}": "{users}没有可用的服务器",
     "A failing server is given to {users}": "{users}仍解析到故障服务器",
     "Other servers have taken over for {users}": "{users}已切换到其他服务器",
