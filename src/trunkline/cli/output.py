@@ -26,6 +26,7 @@ STYLES = {
     "ready": "green",
     "reporting": "green",
     "not monitored": "cyan",
+    "standby": "cyan",
     "changed": "yellow",
     "degraded": "yellow",
     "partly down": "yellow",

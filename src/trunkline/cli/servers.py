@@ -29,6 +29,7 @@ RANKS = {
     "degraded": 1,
     "drained": 2,
     "up": 3,
+    "standby": 3,
     "not monitored": 3,
     "disabled": 4,
     "unused": 4,

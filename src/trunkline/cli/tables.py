@@ -109,7 +109,9 @@ def _address_health(address: AddressStatus) -> str:
         return "partly down"
     if address.overload and address.health in ("ok", "ok_no_monitor"):
         return "overloaded"
-    return "unchecked" if address.unchecked and address.health == "ok" else address.health
+    if address.unchecked and address.health == "ok":
+        return "unchecked"
+    return "standby" if address.is_standby else address.health
 
 
 def _urgency(address: AddressStatus) -> int:
@@ -121,7 +123,7 @@ def _urgency(address: AddressStatus) -> int:
     health = "exceptional" if address.held or address.unsteady else _address_health(address)
     if health in URGENT_HEALTH:
         return URGENT_HEALTH.index(health)
-    return unremarkable if address.available else taken_out
+    return unremarkable if address.available or address.is_standby else taken_out
 
 
 def _address_reason(address: AddressStatus) -> str:

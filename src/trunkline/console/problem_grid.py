@@ -13,6 +13,7 @@ from trunkline.console.parts.state import (
     DRAINED,
     FORCED_DOWN,
     NOT_MONITORED,
+    STANDBY,
     UNKNOWN,
     UNSTEADY,
     UP,
@@ -23,6 +24,7 @@ from trunkline.results.problems import Grid, GridCell, GridRow
 
 CELL_STATES = {
     "up": UP,
+    "standby": STANDBY,
     "failing": DEGRADED,
     "unsteady": UNSTEADY,
     "down": DOWN,

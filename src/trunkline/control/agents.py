@@ -16,6 +16,7 @@ from trunkline.health.observation import Report
 from trunkline.health.receipt import Receipt
 from trunkline.health.report_delay import MANY_TASKS, MAX_DELAY
 from trunkline.health.report_order import is_new_report, sequence_gap
+from trunkline.health.takeover import Takeovers
 from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import AcceptedReports, CheckedTask, LocationStatus
@@ -25,7 +26,9 @@ def assignments_for(node: Node, location: str) -> Assignments:
     """The checks for the agent at that location. Raises NotFound, or DocumentError for the node's own location."""
     _require_agent(node, location)
     assignments = assignments_of(node.allowed, location, resolutions=node.monitoring.hosts.resolutions)
-    return encode_assignments(location, assignments, node.monitoring.hosts.usage)
+    takeovers = Takeovers(node.allowed)
+    of_tasks = {*takeovers.of(task.address) for task in assignments}
+    return encode_assignments(location, assignments, node.monitoring.hosts.usage, of_tasks)
 
 
 def assignments_watch(node: Node) -> Callable[[], bool]:

@@ -100,10 +100,16 @@ def server_state(
     first = next(iter(statuses.values()))
     if all(name in overrides and overrides[name].state == "drain" for name in statuses):
         return "drained", first.reason
+    if all(status.is_standby for status in statuses.values()):
+        return "standby", first.reason
     if all(status.health is Health.EXCEPTIONAL or not status.anywhere.available for status in statuses.values()):
         return "down", first.reason
     faults = Health.OK_ALERT, Health.EXCEPTIONAL
-    impaired = [name for name, status in statuses.items() if status.health in faults or not status.available]
+    impaired = [
+        name
+        for name, status in statuses.items()
+        if status.health in faults or not (status.available or status.is_standby)
+    ]
     if impaired:
         if fault := _fault_of_some_names(server, impaired, published, lost):
             return "degraded", fault

@@ -132,6 +132,8 @@ def _health_of(address: Address, config: Config, verdicts: Verdicts, resolutions
     if address.flatten:
         by_ip = _tasks_by_ip(address, config, resolutions)
         status_by_ip = {ip: _checked_status(address, tasks, verdicts) for ip, tasks in by_ip.items()}
+        if status_by_ip and all(of_ip.is_standby for of_ip in status_by_ip.values()):
+            return next(iter(status_by_ip.values()))
         unchecked_status = _NOT_CHECKED if address.monitors else UNMONITORED_ADDRESS
         status = flattened_health(config.hosts_of(address), resolutions, status_by_ip, unchecked_status)
         if status.available and status_by_ip and all(of_ip.awaits_result for of_ip in status_by_ip.values()):
@@ -193,7 +195,17 @@ def _override_reason(override: Override, failure: Reason | None) -> Reason:
 
 
 def _status_of(address: Address, verdicts: Sequence[tuple[Task, Verdict]]) -> Status:
-    """The status of an address, from the verdicts on its tasks. With several tasks, the reason names the monitors."""
+    """The status of an address, from the verdicts on its tasks. No other monitor makes a standby available."""
+    status = _judged_status(address, verdicts)
+    for _, verdict in verdicts:
+        if verdict.is_standby and status.available:
+            reason = Reason("standby", cause=verdict.reason if status.health is Health.OK else status.reason)
+            return Status(status.health, False, reason, is_standby=True)
+    return status
+
+
+def _judged_status(address: Address, verdicts: Sequence[tuple[Task, Verdict]]) -> Status:
+    """With several tasks, the reason names the monitors."""
     failing = [(task, verdict) for task, verdict in verdicts if verdict.state is TaskState.ALERT]
     _, first_verdict = verdicts[0]
     if len(verdicts) == 1:

@@ -15,6 +15,6 @@ def verdict_if_all_well(reports: Mapping[str, Report], locations: Container[str]
     for location, report in reports.items():
         is_counted = location in locations and report.expires > now and not report.unable
         is_steady = not (report.steadiness.calm_since or report.steadiness.fails_often)
-        if not (is_counted and is_steady and report.state is TaskState.OK):
+        if not (is_counted and is_steady and report.state is TaskState.OK) or report.is_standby:
             return None
     return Verdict(TaskState.OK, reports[min(reports)].reason) if reports else None

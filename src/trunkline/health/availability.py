@@ -188,8 +188,12 @@ def _some_lines_down(addresses: Mapping[str, Status]) -> Reason:
 
 
 def _pool_status(pool: Pool, config: Config, addresses: Mapping[str, Status]) -> Status:
-    """The status of a pool, in which disabled and left addresses do not count. Without others, it is unavailable."""
-    enabled = [ref.address for ref in remaining_addresses(pool, config) if config.addresses[ref.address].enabled]
+    """The status of a pool, in which disabled and left addresses and standbys do not count. Without others, it is
+    unavailable."""
+    members = [ref.address for ref in remaining_addresses(pool, config) if config.addresses[ref.address].enabled]
+    enabled = [name for name in members if not addresses[name].is_standby]
+    if members and not enabled and pool.enabled:
+        return Status(Health.OK, False, addresses[members[0]].reason, is_standby=True)
     up = {name for name in enabled if addresses[name].available}
     health, reason = _judge_pool(pool, enabled, up, addresses)
     if not pool.enabled:
@@ -220,6 +224,7 @@ def _judge_pool(pool: Pool, enabled: list[str], up: set[str], addresses: Mapping
 def domain_status(domain: SteeringSettings, config: Config, pools: Mapping[str, Status]) -> Status:
     """The status of an access domain. If no pool is available, the fallback answers."""
     refs = remaining_pools(domain, config)
+    refs = [ref for ref in refs if not pools[ref.pool].is_standby] or refs
     up = {ref.pool for ref in refs if pools[ref.pool].anywhere.available}
     split_pools = [ref.pool for ref in refs if pools[ref.pool].lines]
     passing = {ref.pool for ref in refs if pools[ref.pool].has_service}

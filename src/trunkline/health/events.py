@@ -203,8 +203,8 @@ def alert_event(kind: Subject, before: StatusRecord | None, after: StatusRecord 
 def _rank(kind: Subject, status: StatusRecord) -> _Rank:
     if status.lines:
         return _Rank.DOWN_ON_SOME_LINES
-    is_down = status.health is Health.EXCEPTIONAL if kind == "address" else not status.available
-    if is_down:
+    is_disabled_pool = kind == "pool" and not status.enabled
+    if status.health is Health.EXCEPTIONAL or is_disabled_pool:
         return _Rank.DOWN
     return _Rank.DEGRADED if is_degraded(kind, status) else _Rank.WELL
 

@@ -396,7 +396,7 @@ def _outline(verdict: Verdict) -> tuple[object, ...]:
         kind = verdict.reason.code == "failing_at"  # a minority of the locations sees a failure
     of_lines = ((line, _outline(on_line)) for line, on_line in verdict.lines)
     responding = [vote and _outline(vote) for vote in (verdict.responding, *verdict.by_outlook)]
-    return verdict.state, verdict.rank, verdict.rank_as_replacement, kind, responding, *of_lines
+    return verdict.state, verdict.is_standby, verdict.rank, verdict.rank_as_replacement, kind, responding, *of_lines
 
 
 def _kind_of(reason: Reason) -> tuple[object, ...]:

@@ -17,7 +17,9 @@ from trunkline.results.checks import TaskState
 
 NOT_CHECKED = Reason("not_checked")
 
-RECOVERING = ("recovering", "recovering_until")
+AWAITS_ACTIVE_MEMBER = Reason("awaits_active_member")
+
+RECOVERING = ("recovering", "recovering_until", AWAITS_ACTIVE_MEMBER.code)
 """The reason codes of a task that is still down, although its last check has passed."""
 
 
@@ -59,6 +61,8 @@ class Tally:
     """Those of the last `evaluation_count` checks since one has passed."""
     has_passed: bool = field(default=False, compare=False)
     """Whether a check has passed since the request last changed."""
+    is_standby: bool = False
+    """Whether the server accepted no writes when it last responded."""
 
     def add(self, observation: Observation, rules: Rules, at: float) -> Tally:
         """The tally after one more check.
@@ -71,12 +75,24 @@ class Tally:
         delay = _recovery_delay(successes, at - good_since, rules) if self.state is TaskState.ALERT else None
         state = TaskState.ALERT if delay else TaskState.OK
         since = self.since if state is self.state else at
-        steadiness = self.steadiness.after_pass(at)
+        is_promoted = self.is_standby and not observation.is_standby  # it must get clients, whatever its past
+        steadiness = (UNMEASURED if is_promoted else self.steadiness).after_pass(at)
         reason = delay or observation.reason
         outlook = self.outlook if delay else None
         has_references = observation.has_references
         return Tally(
-            state, 0, since, reason, successes, good_since, at, steadiness, has_references, outlook, has_passed=True
+            state,
+            0,
+            since,
+            reason,
+            successes,
+            good_since,
+            at,
+            steadiness,
+            has_references,
+            outlook,
+            has_passed=True,
+            is_standby=observation.is_standby,
         )
 
     def with_outlook(self, seen: Outlook, rules: Rules) -> Tally:
@@ -118,6 +134,7 @@ class Tally:
             outlook=self.outlook,
             last_outlooks=self.last_outlooks,
             has_passed=self.has_passed,
+            is_standby=self.is_standby,
         )
         return failed.with_outlook(observation.outlook if self.has_passed else observation.outlook_if_usual, rules)
 

@@ -38,6 +38,8 @@ class Verdict:
     """Whether it is sidelined because many of its checks fail."""
 
     # For any task
+    is_standby: bool = False
+    """Whether the server accepts no writes, and so gets no clients even if it is up."""
     stale: bool = False
     """Whether none of the locations that made the verdict still checks."""
     lines: ByLine[Verdict] = ()

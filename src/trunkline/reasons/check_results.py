@@ -45,7 +45,7 @@ _CODES = {
         tls_client_certificate tls_client_certificate_refused tls_failed name_unknown name_late not_http
         not_http_start http_switches http_long_head http_cut_short not_http2 http2_long_frame http1_only http2_aborted
         http2_shutdown http2_refused http_impossible route_lost database_error database_without_tls not_database
-        login_unanswered
+        login_unanswered no_writes
     """,
     Kind.TURNED_AWAY: "http_rate_limited http_challenged",
     Kind.CANNOT_CHECK: "cannot_check cannot_check_error",
@@ -61,7 +61,7 @@ _CODES = {
         may_not_ping no_descriptors no_descriptors_here no_buffers no_memory no_threads no_free_port no_free_udp_port
         no_address_family not_permitted no_route destination_denied reports_after_pause process_paused resolver_busy
         resolver_silent resolver_failed reference_silent nothing_responds references_silent expected_service
-        host_blocked login_refused awaits_active_member
+        host_blocked login_refused awaits_active_member standby
     """,
 }
 

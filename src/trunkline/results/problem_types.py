@@ -244,6 +244,9 @@ MEMBERS_APART = ProblemType("active_members_apart", kinds.NOTICE, shared=True)
 ON_STANDBY = ProblemType("on_standby", kinds.FAILOVER, shared=True, alert_delay=0.0)
 """The active member of a non-preemptive list is not its first."""
 
+TWO_WRITERS = ProblemType("two_writers", kinds.DATABASE, shared=True, alert_delay=0.0)
+"""Two databases in one sequence accept writes."""
+
 UNREPLICATED = ProblemType("unreplicated_writes", kinds.NODE)
 """This node had writes that the other nodes never got."""
 

@@ -5,10 +5,10 @@ from dataclasses import dataclass
 
 from trunkline.reasons.reason import Reason
 
-STATE_WORDS = ("no page", "down", "partly down", "unsteady", "degraded", "drained", "up", "not monitored")
+STATE_WORDS = ("no page", "down", "partly down", "unsteady", "degraded", "drained", "up", "standby", "not monitored")
 """What commands and the console call the states of a server in use, the worst first."""
 
-WITHOUT_TROUBLE = frozenset({"up", "not monitored"})
+WITHOUT_TROUBLE = frozenset({"up", "standby", "not monitored"})
 
 _EXACT_WORDS = {"page_fails": "no page", "up_for": "partly down", "unsteady": "unsteady"}
 

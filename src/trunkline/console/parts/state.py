@@ -31,6 +31,8 @@ class State:
 
 
 UP = State("ok", "check_circle", "Up")
+STANDBY = State("unmonitored", "check_circle", "Standby")
+"""A database that is well, and accepts no writes."""
 NOT_MONITORED = State("unmonitored", "help", "Not monitored")
 FAILING = State("down", "error", "Failing server")
 """What users get if their answer has a server that fails a check."""
@@ -74,7 +76,7 @@ BY_EFFECT = {
 }
 """What an answer means for the users on a line → its state."""
 
-_OF_SERVERS = UP, DEGRADED, DOWN_FOR_SOME, NO_PAGE, UNSTEADY, DOWN, DRAINED, DISABLED, UNUSED, NOT_MONITORED
+_OF_SERVERS = UP, STANDBY, DEGRADED, DOWN_FOR_SOME, NO_PAGE, UNSTEADY, DOWN, DRAINED, DISABLED, UNUSED, NOT_MONITORED
 BY_WORD = {state.label.lower(): state for state in (*_OF_SERVERS, FAILED_OVER, REDUCED, UNKNOWN)}
 """The word that commands print for a server or an access domain → its state."""
 
@@ -120,6 +122,8 @@ def state_of(row: ObjectStatus | LoggedStatus) -> State:
         return DOWN_FOR_SOME
     if isinstance(row, AddressStatus) and row.unchecked and row.health == "ok":
         return UNCHECKED
+    if isinstance(row, AddressStatus | PoolStatus) and row.is_standby:
+        return STANDBY
     if isinstance(row, AddressStatus) and row.reason.code == "not_checked":
         return CHECKING
     if isinstance(row, LoggedStatus) and row.health == "ok" and "cannot_check" in row.reason.codes:

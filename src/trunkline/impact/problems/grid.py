@@ -150,7 +150,7 @@ class GridMaker:
 
     def _is_out(self, name: str) -> bool:
         status = self._state.current.addresses[name]
-        return not status.available or bool(status.down_lines)
+        return not (status.available or status.is_standby) or bool(status.down_lines)
 
     def _with_other_causes(self, rows: Sequence[GridRow], keys: Iterable[str], causes: Sequence[str]) -> list[GridRow]:
         """Marks the rows whose users have lost a server, and would get the same answers if the `causes` were up."""
@@ -263,6 +263,8 @@ class GridMaker:
         status = self._state.current.addresses[name].of_type(record_type).on(lines)
         if status.health is Health.EXCEPTIONAL:
             return "unsteady" if status.unsteady else "down"
+        if status.is_standby:
+            return "standby"
         if not status.available:
             override = self._config.overrides.get(name)
             return "drained" if override and override.state == "drain" else "forced_down"

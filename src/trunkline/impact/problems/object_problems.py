@@ -111,7 +111,7 @@ def _address_causes(
             yield name, _Cause("held", Reason("held_failing", cause=current.reason), down_lines)
         elif status.is_split:
             yield name, _Cause("down", status.reason, status.down_lines)
-        elif not status.available and config.addresses[name].enabled:
+        elif not (status.available or status.is_standby) and config.addresses[name].enabled:
             yield name, _address_cause(name, status, config)
 
 

@@ -118,6 +118,7 @@ def _without_server(groups: Iterable[list[str]], compiled: Compiled, availabilit
         suspects = members if is_total else _answered(choices, down_views) | _missed(domain, config, availability)
         enabled = [name for name in suspects if config.addresses[name].enabled]
         failed = [name for name in enabled if availability.addresses[name].lines or not _is_up(name, availability)]
+        failed = [name for name in failed if not availability.addresses[name].is_standby]
         causes = {("address", name) for name in failed or enabled}
         if is_total:
             yield Outage(causes, keys, statuses=availability.addresses)

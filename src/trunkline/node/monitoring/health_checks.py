@@ -20,6 +20,7 @@ from trunkline.health.recent import Recent, is_taken_out
 from trunkline.health.resolution import NOTHING_RESOLVED, Resolutions
 from trunkline.health.settling import BACKLOG, settles_at
 from trunkline.health.steadiness import OUTAGE_ROW
+from trunkline.health.takeover import Takeovers
 from trunkline.health.verdict import UNKNOWN, Verdict
 from trunkline.results.checks import TaskState
 from trunkline.runtime.clock_steps import ClockSteps
@@ -186,6 +187,7 @@ class HealthChecks:
         is_edit = self._assigned is not None and self._assigned.config is not basis.config
         self._assigned = basis
         self.health.recent.config = basis.config
+        self.scheduler.evidence.takeovers_of = Takeovers(basis.config).of
         self._settling.clear()
         self._settled.clear()
         _, changed = self.health.expect(tasks.expected, self.now(), tasks.former)

@@ -60,7 +60,9 @@ TEXTS = {
         "服务器已封禁此探测点：{received} | 请清空其主机缓存，并在该服务器上创建用户 trunkline",
     ),
     "accepts_writes": Text("accepts writes, asked in {milliseconds} ms", "可写，查询用时 {milliseconds} ms"),
-    "read_only": Text("accepts no writes[, asked in {milliseconds} ms]", "不可写[，查询用时 {milliseconds} ms]"),
+    "read_only": Text("read-only, asked in {milliseconds} ms", "只读，查询用时 {milliseconds} ms"),
+    "no_writes": Text("accepts no writes", "不可写"),
+    "standby": Text("standby: {cause}", "备库：{cause}"),
     "database_error": Text("the database responds with {received}", "数据库返回 {received}"),
     "database_without_tls": Text(
         "the database offers no TLS | switch it on there, or set tls: false",

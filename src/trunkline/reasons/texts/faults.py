@@ -77,6 +77,7 @@ TEXTS = {
     "fault_on_standby": Text("{name} is on its standby {member}", "{name} 正在使用备用成员 {member}"),
     "fault_active_members_apart": Text("users are split between servers", "用户被分到不同的服务器"),
     "fault_active_members_differed": Text("nodes have used different active members", "各节点使用过不同的当前成员"),
+    "fault_two_writers": Text("two databases accept writes", "两个数据库同时可写"),
     "fault_unreplicated_writes": Text("writes of a node are missing at the primary", "某节点的部分写入未同步到主节点"),
     "fault_etcd_not_compacted": Text("the history in etcd cannot be compacted", "无法压缩 etcd 的历史"),
     "fault_zone_emptied": Text("a zone has lost most of its names", "区域丢失了大部分名称"),

@@ -316,6 +316,12 @@ TEXTS = {
         "{others:、}][ 及另外 {more:,} 个][。已不再使用备用成员：{returned:、}] | 请在主用成员拥有全部数据后切回"
         "«：`trunkline fail-back {name}`»。如要长期使用备用成员，请把它排到列表首位",
     ),
+    "two_writers": Text(
+        "{servers: and } both accept writes‹: ›their data may part[. So do the databases of {more} more lists] | stop "
+        "the former primary or make it a standby, and compare the data",
+        "{servers: 和 } 同时可写‹：›两边的数据可能不一致[。另有 {more} 个列表的数据库也是如此] | "
+        "请停止原主库或将其改为备库，并比对数据",
+    ),
     "active_members_apart": Text(
         "users are split between servers‹: ›{owners: and } stay with {members: and }[. So do {more} more pairs "
         "of lists] | choose one member for all« with `trunkline fail-back`». A and AAAA move together if both "
