@@ -145,14 +145,18 @@ def list_of_pools(mode, installation):
     yield from (domain, moved_to(PRIMARY, domain, None))
 
 
-def play_with_list(story, log=None, mode="non_preemptive"):
+def play_with_list(story, log=None, mode="non_preemptive", further_loops=()):
     """The seed selects the kind of list, and whether the nodes have a primary or have lost their store."""
     health_loops = HealthNode._all_loops
 
     def all_loops(node):
         return [
             *health_loops(node),
-            *(loop for loop in Node._all_loops(node) if isinstance(loop, ActiveMembers | SplitMembers)),
+            *(
+                loop
+                for loop in Node._all_loops(node)
+                if isinstance(loop, (ActiveMembers, SplitMembers, *further_loops))
+            ),
         ]
 
     with (

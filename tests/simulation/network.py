@@ -12,7 +12,7 @@ from tests.simulation.story import CLONE
 from tests.simulation.traffic import OVERLOAD_FAILURES
 from trunkline.checks.host_query import HostResponse, LookupFailed
 from trunkline.checks.local_cause import LocalCause
-from trunkline.documents.monitors.requests import PingReply, TcpReply
+from trunkline.documents.monitors.requests import PingReply, SqlReply, TcpReply
 from trunkline.errors import CannotProbe, NotReady, Unreachable
 from trunkline.reasons.reason import Reason, text
 
@@ -70,6 +70,12 @@ class Network:
         if is_refused or self._fails_by_chance(source, server):
             raise ConnectionRefusedError(111, "refused")
         return TcpReply(self._timeline.now - began)
+
+    async def ask_database(self, request, target, limit):
+        """Replaces `postgresql.ask`."""
+        async with limit:
+            connected = await self.connect(target)
+        return SqlReply(connected.latency, self.world.accepts_writes(self._addresses.machines[target.endpoint]))
 
     def _fails_by_chance(self, source, server):
         share = self.world.refused_shares.get(server, 0.0)

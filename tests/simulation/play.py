@@ -283,6 +283,7 @@ class Stage:
 
         replacements = {
             "trunkline.checks.transports.connect": network.connect,
+            "trunkline.checks.postgresql.ask": network.ask_database,
             "trunkline.checks.reach.connect": network.connect,
             "trunkline.checks.reach.echo": network.echo,
             "trunkline.checks.reach.monotonic": clock,

@@ -23,6 +23,9 @@ class World:
     stopped: set[str] = field(default_factory=set)
     """Their program does not run, so they refuse connections."""
     frozen: set[str] = field(default_factory=set)
+    promoted: set[str] = field(default_factory=set)
+    demoted: set[str] = field(default_factory=set)
+    """With `promoted`: the databases that have changed their roles."""
     blocked: set[tuple[str, str]] = field(default_factory=set)
     """The first machine of a pair cannot connect to the second."""
     unrouted: set[tuple[str, str]] = field(default_factory=set)
@@ -66,6 +69,10 @@ class World:
 
     def serves(self, server, client):
         return self.connects(client, server) and server not in self.stopped
+
+    def accepts_writes(self, server):
+        """The first server begins as the primary."""
+        return server not in self.demoted and (server == self.installation.servers[0] or server in self.promoted)
 
     def is_dead(self, server):
         return server in self.off or server in self.stopped
