@@ -46,7 +46,7 @@ def show_servers(session: Session, filters: Mapping[str, str | bool]) -> None:
     shown = sorted(servers, key=lambda server: RANKS.get(server.word, 0)) if left_out > 0 else servers
     rows = table("server", "IP addresses", "state", "names", "queries/s", "notes")
     for server in shown[:MAX_TABLE_ROWS]:
-        notes = [] if server.state in ("up", server.because) else [server.because]
+        notes = [] if server.state in ("up", "standby", server.because) else [server.because]
         notes += [f"share {_shares(server)}"] if server.shares else []
         notes += [order.kind for order in server.orders if order.kind in ("maintenance", "silence")]
         figures = f"{server.name_count:,}", rate_text(server.rate)

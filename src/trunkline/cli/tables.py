@@ -73,8 +73,9 @@ def _pools(rows: Iterable[PoolStatus]) -> RenderableType:
         if row.sticky:
             policy += ", sticky"
         reason = "" if row.health == "ok" else sentence(row.reason)
+        health = output.health_text("standby" if row.is_standby else row.health)
         name = _with_team(f"{row.name} ({row.site})" if row.site else row.name, row.team)
-        result.add_row(name, _state(row), output.health_text(row.health), policy, ", ".join(addresses), reason)
+        result.add_row(name, _state(row), health, policy, ", ".join(addresses), reason)
     return result
 
 

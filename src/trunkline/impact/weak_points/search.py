@@ -4,6 +4,7 @@ unnoticed. The search is a generator of short steps, so that its caller can paus
 from collections import defaultdict
 from collections.abc import Callable, Collection, Container, Hashable, Iterable, Iterator, Mapping, Sequence, Set
 from dataclasses import dataclass
+from functools import cached_property
 from itertools import combinations
 from math import comb
 from typing import NamedTuple
@@ -12,6 +13,7 @@ from trunkline.errors import DocumentError, Problem
 from trunkline.health.address_status import Verdicts, address_status
 from trunkline.health.by_line import main_lines
 from trunkline.health.status import Status
+from trunkline.health.takeover import Takeovers
 from trunkline.impact.present import Present
 from trunkline.impact.weak_points.layouts import Group, Groups, Layout, Trial, steering_of
 from trunkline.impact.weak_points.overloads import Gains, Overloads
@@ -146,7 +148,7 @@ class Search:
     def _single_failures(self, kinds: Collection[FailureKind]) -> Iterator[Failure]:
         """The failures of these kinds: first those of whole servers, then of their addresses, of paths, and of pools.
         A later failure is reported only if it shows something new."""
-        servers = sorted(name for name in self._groups_of if name in self._addresses)
+        servers = sorted(name for name in self._groups_of if name in self._addresses and not self._has_standby(name))
         if "server" in kinds:
             title = self.config.servers.title
             for server, names in self.config.servers.grouped(servers).items():
@@ -157,6 +159,16 @@ class Search:
             yield from self._path_failures(servers)
         if "pool" in kinds:
             yield from self._pool_failures(are_servers_tried="server" in kinds)
+
+    def _has_standby(self, name: str) -> bool:
+        """Whether a database that is well only waits for its promotion to replace this one."""
+        statuses = self._state.availability.addresses
+        standbys = (*takeover.standbys for takeover in self._takeovers.of(name) if name in takeover.active)
+        return any(statuses[standby].is_standby for standby in standbys)
+
+    @cached_property
+    def _takeovers(self) -> Takeovers:
+        return Takeovers(self.config)
 
     def _path_failures(self, servers: Iterable[str]) -> Iterator[Failure]:
         """The failures of the paths to these servers. A server is skipped if even its own failure goes unnoticed."""
