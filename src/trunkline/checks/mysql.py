@@ -1,10 +1,13 @@
 """A login to MySQL or MariaDB and one query, by aiomysql."""
 
+import asyncio
 import os
+import struct
 from time import monotonic
 
 from trunkline.checks.connection import context_with_name
 from trunkline.checks.errors import BadReply, HungUp, find_cause
+from trunkline.checks.handshake import open_socket
 from trunkline.checks.target import Target
 from trunkline.checks.time_limit import TimeLimit
 from trunkline.documents.monitors.requests import SqlError, SqlReply, SqlRequest
@@ -18,30 +21,51 @@ from pymysql.constants import CLIENT, CR
 MAX_REPLY_BYTES = 65_536
 """All replies of a check have a few hundred bytes."""
 
+QUIT = bytes.fromhex("01000000 01")
+
+_NOT_MYSQL = Reason("not_database", service="MySQL")
+
 
 class _Connection(aiomysql.Connection):
     """Notes how far the login has got, and limits what a server can make it do."""
 
     awaits_login = False
     _received_bytes = 0
+    _reader: asyncio.StreamReader
+    _writer: asyncio.StreamWriter | None
 
-    async def _request_authentication(self) -> None:
+    async def log_in(self, seconds: float) -> None:
+        tcp = await open_socket(self.host, self.port, seconds)
+        self._reader, self._writer = await asyncio.open_connection(sock=tcp)
+        self._next_seq_id = 0
+        await self._get_server_information()
         if self._ssl_context and not self.server_capabilities & CLIENT.SSL:  # it would log in without TLS
             raise BadReply(Reason("database_without_tls"))
         self.awaits_login = True
-        await super()._request_authentication()
+        await self._request_authentication()
         self.awaits_login = False
+
+    async def log_out(self) -> None:
+        """Waits until the server has closed the connection. Otherwise it may count an aborted client."""
+        self._write_bytes(QUIT)
+        await self._reader.read(1)
+
+    def close(self) -> None:
+        """Without a TLS shutdown: a server that hangs would delay it."""
+        if self._writer:
+            self._writer.transport.abort()
+        self._writer = None
 
     async def _read_bytes(self, num_bytes: int) -> bytes:
         self._received_bytes += num_bytes
         if self._received_bytes > MAX_REPLY_BYTES:
-            raise BadReply(Reason("not_database", service="MySQL"))
+            raise BadReply(_NOT_MYSQL)
         data: bytes = await super()._read_bytes(num_bytes)
         return data
 
 
 async def ask(request: SqlRequest, target: Target, limit: TimeLimit) -> SqlReply:
-    """Raises TimeoutError, OSError or BadReply unless the server sends its greeting."""
+    """Raises TimeoutError, OSError or BadReply unless the server sends a result or an error, or delays the login."""
     began = monotonic()
     connection = _Connection(
         host=await target.address(),
@@ -50,30 +74,29 @@ async def ask(request: SqlRequest, target: Target, limit: TimeLimit) -> SqlReply
         password=request.password.encode().decode("latin-1"),  # it encodes the password as Latin-1
         db=request.database or None,
         ssl=context_with_name(request.tls, target.endpoint) if request.tls else None,
-        autocommit=None,
         program_name="trunkline",
     )
+    reply = None
     try:
         async with limit:
-            has_row = await _has_row(connection, request.query)
-    except TimeoutError:
-        if not connection.awaits_login:
+            await connection.log_in(target.timeout)
+            row_count = await connection.query(request.query)
+            reply = SqlReply(monotonic() - began, has_row=row_count > 0)
+            await connection.log_out()
+    except OSError as error:
+        if isinstance(error, TimeoutError) and connection.awaits_login:
+            return SqlReply(monotonic() - began, is_login_late=True)
+        if reply is None:
             raise
-        return SqlReply(monotonic() - began, is_login_late=True)
     except aiomysql.MySQLError as error:
         if find_cause(error, OSError):
             raise
         return SqlReply(monotonic() - began, error=_sent_error(error))
+    except ValueError, LookupError, struct.error, AssertionError, RuntimeError:  # its parsers trust the server
+        raise BadReply(_NOT_MYSQL) from None
     finally:
         connection.close()
-    return SqlReply(monotonic() - began, has_row)
-
-
-async def _has_row(connection: _Connection, query: str) -> bool:
-    await connection._connect()
-    row_count: int = await connection.query(query)
-    await connection.ensure_closed()  # otherwise the server counts an aborted client
-    return row_count > 0
+    return reply
 
 
 def _sent_error(error: Exception) -> SqlError:
@@ -83,4 +106,4 @@ def _sent_error(error: Exception) -> SqlError:
         case int(number), message:
             return SqlError(str(number), str(message))
         case _:
-            raise BadReply(Reason("not_database", service="MySQL")) from None
+            raise BadReply(_NOT_MYSQL) from None

@@ -39,6 +39,7 @@ def note_wait(is_unanswered: Callable[[], bool]) -> None:
 def note_connection() -> None:
     """Tells the time limit that a server has accepted a connection, on which it has to wait for this process too."""
     if limit := _innermost.get():
+        limit.has_connected = True
         limit.own_iterations += ITERATIONS_PER_CONNECTION
 
 
@@ -59,6 +60,7 @@ class TimeLimit:
         self.task: asyncio.Task[object] | None = None
         self.is_unanswered: Callable[[], bool] | None = None
         """See `note_wait`."""
+        self.has_connected = False
         self.own_iterations = 0
         """The iterations of the event loop that are still to be added; see `note_connection`."""
         parts = max(MIN_PARTS, round(seconds / MAX_PART_SECONDS))

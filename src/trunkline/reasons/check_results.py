@@ -45,7 +45,7 @@ _CODES = {
         tls_client_certificate tls_client_certificate_refused tls_failed name_unknown name_late not_http
         not_http_start http_switches http_long_head http_cut_short not_http2 http2_long_frame http1_only http2_aborted
         http2_shutdown http2_refused http_impossible route_lost database_error database_without_tls not_database
-        login_unanswered no_writes
+        login_unanswered no_writes tls_unanswered closed_without_tls
     """,
     Kind.TURNED_AWAY: "http_rate_limited http_challenged",
     Kind.CANNOT_CHECK: "cannot_check cannot_check_error",

@@ -17,8 +17,10 @@ ROW_IF_WRITABLE = (
 STATES_OF_ACCOUNT = ("28", "3D", "42")
 """The classes of SQLSTATE that concern only this login: its password, its database and its privileges."""
 
-_REFUSAL_OF_POOLER = re.compile("authenticat|password|no such (user|database)|login rejected|not allowed|SSL required")
-"""Poolers have one SQLSTATE for nearly all errors."""
+_WORDS_OF_ACCOUNT = re.compile(
+    "authenticat|password|no such (user|database)|login rejected|not allowed|SSL required|connections for role"
+)
+"""Poolers have one SQLSTATE for nearly all errors, and the limit of a role has that of a full server."""
 
 
 class PostgresMonitor(DatabaseMonitor):
@@ -39,5 +41,5 @@ class PostgresMonitor(DatabaseMonitor):
         error = reply.error
         if error is None:
             return self._answered(reply.latency, accepts_writes=reply.has_row)
-        is_refusal = error.code.startswith(STATES_OF_ACCOUNT) or _REFUSAL_OF_POOLER.search(error.message)
+        is_refusal = error.code.startswith(STATES_OF_ACCOUNT) or _WORDS_OF_ACCOUNT.search(error.message)
         return self._refused(error.message) if is_refusal else self._failed(error.message)

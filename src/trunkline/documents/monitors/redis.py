@@ -12,6 +12,8 @@ from trunkline.reasons.reason import Reason
 
 MAX_REPLY_BYTES = 16_384
 
+TLS_ALERT = b"\x15\x03"
+
 _OUTCOME = re.compile(rb"^(?:role:(?P<role>\w+)|-(?P<error>[^\r]*))\r\n", re.MULTILINE)
 """The first error, or else the role."""
 
@@ -55,6 +57,8 @@ class RedisMonitor(DatabaseMonitor):
         expected = Reason("expected_service", service="Redis")
         if reply.is_late and not reply.data:
             return Reason("tcp_no_reply", seconds=self.timeout, expected=expected)
+        if not self.tls and (not reply.data or reply.data.startswith(TLS_ALERT)):
+            return Reason("closed_without_tls")
         if not reply.data:
             return Reason("tcp_closed", expected=expected)
         return Reason("tcp_other_reply", received=self._quoted(reply.data.decode(errors="replace")), expected=expected)

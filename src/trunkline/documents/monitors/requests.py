@@ -113,8 +113,8 @@ class TcpReply:
 class TcpRequest(Request[TcpReply]):
     """A TCP connection, and what is sent and read over it."""
 
-    send: bytes = b""
-    """What is sent as soon as the connection is open."""
+    send: bytes = field(default=b"", repr=False)
+    """What is sent as soon as the connection is open. It may have a password."""
     read: int = 0
     """The maximum number of bytes to read."""
     enough: Callable[[bytes], bool] = lambda data: False

@@ -68,7 +68,16 @@ TEXTS = {
         "the database offers no TLS | switch it on there, or set tls: false",
         "数据库未提供 TLS | 请在数据库上启用 TLS，或设置 tls: false",
     ),
-    "not_database": Text("the reply is not that of {service}", "响应不是 {service} 的响应"),
+    "tls_unanswered": Text(
+        "the server accepts the connection, but does not answer the TLS handshake within {seconds} s | if it has no "
+        "TLS, set tls: false",
+        "服务器接受了连接，但 {seconds} 秒内未响应 TLS 握手 | 如果它未启用 TLS，请设置 tls: false",
+    ),
+    "closed_without_tls": Text(
+        "the server closed the connection without a reply | if it requires TLS, set tls: true",
+        "对方未回复即断开 | 如果它要求 TLS，请设置 tls: true",
+    ),
+    "not_database": Text("the reply is not that of {service}", "对方的响应不符合 {service} 协议"),
     "login_refused": Text(
         "the database refuses the login with {received} | correct the account or the monitor {monitor}. A changed "
         "monitor is tried at once, an unchanged one within an hour",
