@@ -43,26 +43,33 @@ def postgresql(address: str, folder: Path) -> Iterator[Refuse]:
         yield shut_down_after_last_session
 
 
+def create_mariadb(data: Path) -> None:
+    data.mkdir()
+    scripts = (Path(f"/usr/share/mysql/mysql_system_{name}.sql").read_text() for name in ("tables", "tables_data"))
+    sql = "CREATE DATABASE mysql;\nUSE mysql;\nSET @auth_root_socket=NULL;\n" + "".join(scripts)
+    command = [program("mariadbd"), *MYSQL_OPTIONS, "--innodb-log-file-size=4M"]
+    subprocess.run([*command, "--bootstrap", f"--datadir={data}"], input=sql, text=True, check=True)
+
+
 @contextmanager
 def mariadb(address: str, folder: Path) -> Iterator[Refuse]:
     command = [program("mariadbd"), *MYSQL_OPTIONS, "--innodb-log-file-size=4M"]
-
-    def create(data: Path) -> None:
-        data.mkdir()
-        scripts = (Path(f"/usr/share/mysql/mysql_system_{name}.sql").read_text() for name in ("tables", "tables_data"))
-        sql = "CREATE DATABASE mysql;\nUSE mysql;\nSET @auth_root_socket=NULL;\n" + "".join(scripts)
-        subprocess.run([*command, "--bootstrap", f"--datadir={data}"], input=sql, text=True, check=True)
-
-    with _like_mysql(command, create, address, folder) as refuse:
+    with _like_mysql(command, create_mariadb, address, folder) as refuse:
         yield refuse
+
+
+def mysql_program(version: int) -> str:
+    """The path of the server. Skips the test if it is not installed."""
+    path = Path(f"/usr/local/lib/trunkline-tests/mysql-{version}/bin/mysqld")
+    if not path.exists():
+        pytest.skip(f"MySQL {version} is not installed: run `make tools` with micromamba")
+    return str(path)
 
 
 @contextmanager
 def mysql(version: int, address: str, folder: Path) -> Iterator[Refuse]:
-    path = Path(f"/usr/local/lib/trunkline-tests/mysql-{version}/bin/mysqld")
-    if not path.exists():
-        pytest.skip(f"MySQL {version} is not installed: run `make tools` with micromamba")
-    command = [str(path), *MYSQL_OPTIONS, "--innodb-redo-log-capacity=8M", "--skip-log-bin", "--performance-schema=OFF"]
+    path = mysql_program(version)
+    command = [path, *MYSQL_OPTIONS, "--innodb-redo-log-capacity=8M", "--skip-log-bin", "--performance-schema=OFF"]
 
     def create(data: Path) -> None:
         subprocess.run([*command, "--initialize-insecure", f"--datadir={data}"], check=True)

@@ -9,6 +9,7 @@ from dataclasses import fields
 
 import pytest
 
+from tests.checks.databases import PASSWORD, monitor_of
 from tests.support.waiting import wait_until
 from trunkline.checks.demand import Demand
 from trunkline.checks.prober import NetworkProber, Outcome
@@ -16,7 +17,7 @@ from trunkline.checks.scheduler import CheckScheduler
 from trunkline.checks.workers import child, pool, worker
 from trunkline.checks.workers.channel import MAX_WAITING, packed, unpacked
 from trunkline.documents.monitors.http import HttpMonitor
-from trunkline.documents.monitors.requests import CheckCost
+from trunkline.documents.monitors.requests import CheckCost, Login
 from trunkline.errors import CannotProbe
 from trunkline.health.observation import Observation
 from trunkline.health.outlook import Outlook
@@ -81,6 +82,8 @@ def test_packing_keeps_all_fields_of_an_outcome() -> None:
         is_empty=True,
         seen_outlook=Outlook.LATE,
         is_client_error=True,
+        is_standby=True,
+        login=Login.REFUSED,
     )
     unset = [field.name for field in fields(seen) if getattr(seen, field.name) == field.default]
     assert unset == ["has_references"], "which the parent adds"
@@ -145,6 +148,27 @@ async def test_a_worker_checks_like_its_parent_and_retires(stage: Stage, monkeyp
     monkeypatch.setattr(pool, "CALM_SECONDS", 0)
     stage.demand.cores = 0.01
     await wait_until(lambda: stage.processes[0].returncode is not None)
+
+
+@pytest.mark.slow
+async def test_a_refused_login_in_a_worker_pauses_the_checks_of_its_parent(stage: Stage) -> None:
+    logins = []
+
+    async def refuse(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+        logins.append(await reader.read(4096))
+        in_worker.append(any(running.running for running in stage.pool._workers))
+        writer.write(b"-WRONGPASS invalid username-password pair\r\n")
+        writer.close()
+
+    in_worker: list[bool] = []
+    await wait_until(lambda: stage.pool.loads)
+    prober = NetworkProber().using(stage.pool.check)
+    async with await asyncio.start_server(refuse, "127.0.0.1") as server:
+        for _ in range(2):
+            with pytest.raises(CannotProbe, match="WRONGPASS"):
+                await prober.check(monitor_of("redis"), "127.0.0.1", server.sockets[0].getsockname()[1])
+    assert in_worker == [True]
+    assert PASSWORD.encode() in logins[0]
 
 
 @pytest.mark.slow
