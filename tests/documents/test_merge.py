@@ -10,7 +10,7 @@ from trunkline.documents.editing.differences import change_text
 from trunkline.documents.editing.merge import merge
 from trunkline.documents.kinds import KINDS
 from trunkline.documents.reading.read import read_document
-from trunkline.documents.secrets import without_private_key
+from trunkline.documents.secrets import without_write_only
 
 
 def document(kind, **fields):
@@ -183,5 +183,5 @@ def test_each_change_is_kept_or_is_a_conflict(build):
 
 def test_a_key_that_nobody_can_read_is_in_conflict_through_its_certificate():
     base, mine, theirs = (monitor(protocol="https", **client_fields(trustme.CA())) for _ in range(3))
-    merged = merge(without_private_key(base), mine, without_private_key(theirs))
-    assert (merged.mine, merged.theirs) == (mine, without_private_key(theirs))
+    merged = merge(without_write_only(base), mine, without_write_only(theirs))
+    assert (merged.mine, merged.theirs) == (mine, without_write_only(theirs))

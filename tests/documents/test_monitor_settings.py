@@ -9,7 +9,7 @@ from cryptography.hazmat.primitives import serialization
 from tests.support import given
 from tests.support.certificates import client_fields
 from trunkline.documents.reading.read import read_data
-from trunkline.documents.secrets import with_stored_secrets, without_private_key, without_secrets
+from trunkline.documents.secrets import with_stored_secrets, without_secrets, without_write_only
 from trunkline.documents.validation.check import check
 from trunkline.errors import DocumentError
 
@@ -91,5 +91,5 @@ def test_placeholders_stand_for_the_stored_key_and_payload() -> None:
 
 
 def test_admins_see_the_payload_but_not_the_key() -> None:
-    shown = without_private_key(given.monitor(tls=True, send="AUTH s3cret", **CLIENT))
+    shown = without_write_only(given.monitor(tls=True, send="AUTH s3cret", **CLIENT))
     assert shown.model_dump(include={"send", "client_key"}) == {"send": "AUTH s3cret", "client_key": "(hidden)"}

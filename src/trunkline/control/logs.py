@@ -18,7 +18,7 @@ from trunkline.documents.kind_names import SECTION_OF
 from trunkline.documents.kinds import KINDS
 from trunkline.documents.node_documents import HandChange
 from trunkline.documents.role import Role
-from trunkline.documents.secrets import body_without_private_key, body_without_secrets
+from trunkline.documents.secrets import body_without_secrets, body_without_write_only
 from trunkline.documents.servers import Servers
 from trunkline.documents.sign_in import SIGN_IN_AUTHOR
 from trunkline.documents.team import Team
@@ -324,5 +324,5 @@ class _Visibility(NamedTuple):
         fields = fields_of(body)
         was_of_others = kind == Zone.kind and is_zone_of_others(self.reader, change.key, self.owners.at(revision))
         if reads_secrets(self.reader, kind, change.key, fields.get("team"), self.config) and not was_of_others:
-            return body_without_private_key(fields)
+            return body_without_write_only(fields)
         return body_without_secrets(kind, fields) if self.reader.role in readers(kind) else {}

@@ -17,7 +17,6 @@ from trunkline.documents.contact_group import Channel, ContactGroup
 from trunkline.documents.document import Document
 from trunkline.documents.kind_names import KINDS_WITH_SECRETS
 from trunkline.documents.monitors.monitor import GUARDED_FIELDS, Monitor
-from trunkline.documents.monitors.tls import TlsMonitor
 from trunkline.documents.reading.secrecy import (
     HIDDEN,
     HIDDEN_QUERY,
@@ -31,6 +30,9 @@ from trunkline.documents.zones.primaries import TsigKey
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import DocumentError, Problem
 from trunkline.reasons.reason import Reason
+
+_WRITE_ONLY = ("client_key", "password")
+"""The key of a monitor's client certificate, and its password for a database."""
 
 _RECORD_FIELDS = ("records", "dynamic_records")
 """Fields of zones that are not searched for secrets: they have none, and can be very long."""
@@ -76,16 +78,16 @@ def _with_client_secret(settings: Settings, secret: str) -> Settings:
     return settings.model_copy(update={"sign_in": settings.sign_in.model_copy(update={"client_secret": secret})})
 
 
-def without_private_key[D: Document](document: D) -> D:
-    """The document with a placeholder for the key of its client certificate. No role may read that key."""
-    if isinstance(document, TlsMonitor) and document.client_key:
-        return document.model_copy(update={"client_key": HIDDEN})
-    return document
+def without_write_only[D: Document](document: D) -> D:
+    """The document with placeholders for the secrets that no role may read."""
+    hidden = {name: HIDDEN for name in _WRITE_ONLY if isinstance(document, Monitor) and getattr(document, name, None)}
+    return document.model_copy(update=hidden) if hidden else document
 
 
-def body_without_private_key(body: Mapping[str, Any]) -> Mapping[str, Any]:
-    """A stored body with a placeholder for the key of its client certificate."""
-    return {**body, "client_key": HIDDEN} if body.get("client_key") else body
+def body_without_write_only(body: Mapping[str, Any]) -> Mapping[str, Any]:
+    """A stored body with placeholders for the secrets that no role may read."""
+    hidden = {name: HIDDEN for name in _WRITE_ONLY if body.get(name)}
+    return {**body, **hidden} if hidden else body
 
 
 def _replace_tsig_secrets(zone: Zone, secret_of: Callable[[TsigKey], str]) -> Zone:
