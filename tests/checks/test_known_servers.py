@@ -14,6 +14,7 @@ from tests.support.processes import addresses_of
 from tests.support.releases import ROOT, node_of
 from tests.support.waiting import TIMEOUT, eventually
 from trunkline.checks.prober import NetworkProber
+from trunkline.documents.monitors.known_ports import MYSQL, MYSQL_PORT
 from trunkline.documents.monitors.tcp import TcpMonitor
 from trunkline.errors import CannotProbe
 from trunkline.scenarios.presets import read_scenario
@@ -82,12 +83,18 @@ def test_a_scenario_keeps_a_healthy_server_and_leaves_one_that_refuses(server, n
             "name": name,
             "protocol": "tcp",
             "port": port,
+            "sequence_mode": "manual_failback",
             "zone": "example.com",
             "enable": True,
             **PAIR,
             **timing,
         }
-        client.set_up("active_standby", scenario)
+        if port != MYSQL_PORT:
+            client.set_up("active_standby", scenario)
+        else:  # only a stored monitor can still have this conversation without spelling it out
+            planned = read_scenario("active_standby", scenario | {"port": 1}).documents()
+            conversation = {"port": port, "send": MYSQL.send, "pattern": MYSQL.pattern, "quit": MYSQL.quit}
+            client.apply([new.model_copy(update=conversation) if new.kind == "monitor" else new for new in planned])
         eventually(lambda: [status.health for status in client.statuses("address")] == ["ok"] * 2)
         assert answer(node, name) == {PRIMARY}
 

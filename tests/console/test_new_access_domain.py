@@ -251,6 +251,28 @@ def test_the_form_creates_the_same_check_as_the_command(open_page: Open, console
         assert type(monitor).model_validate(client.get("monitor", "same check").body) == monitor
 
 
+def test_the_form_creates_the_check_of_a_database(open_page: Open, console: TutorialConsole) -> None:
+    url = f"postgresql://gtm@db.example.com:{free_port()}/orders"
+    parameters = {"name": "db.example.com", "primary": ["127.0.1.1"], "standby": ["127.0.1.2"], "within": "30s"}
+    page = open_page("/domains/new")
+    choose_scenario(page, Translator(), "Active-standby failover")
+    field(page, "Domain name").fill("db.example.com")
+    field(page, "Primary addresses").fill("127.0.1.1")
+    field(page, "Standby addresses").fill("127.0.1.2")
+    expect(page.locator(".new-objects")).to_contain_text("return by themselves")
+    page.get_by_text("HTTP(S)").click()
+    page.get_by_role("option", name="PostgreSQL").click()
+    expect(field(page, "URL to check")).to_have_value("postgresql://trunkline@db.example.com")
+    field(page, "URL to check").fill(url)
+    expect(field(page, "Password")).to_have_attribute("type", "password")
+    field(page, "Password").fill(" hunter2")
+    expect(page.locator(".new-objects")).to_contain_text("until you fail back")
+    create(page, Translator())
+    monitor, *_ = read_scenario("active_standby", parameters | {"check": url, "password": " hunter2"}).documents()
+    with console.tutorial.node.client() as client:
+        assert not client.plan([monitor]).documents
+
+
 def test_a_second_name_takes_the_servers_of_the_first(open_page: Open, console: TutorialConsole) -> None:
     t = Translator()
     with console.tutorial.node.client() as client:

@@ -32,7 +32,9 @@ from trunkline.control.writes.warnings import find_warnings
 from trunkline.documents.config import Config
 from trunkline.documents.document import Document
 from trunkline.documents.kind_names import SECTION_OF
+from trunkline.documents.monitors.database import DatabaseMonitor
 from trunkline.documents.pool import Pool
+from trunkline.documents.secrets import without_secrets
 from trunkline.errors import NotReady, Problem
 from trunkline.reasons.reason import Reason
 from trunkline.results.documents import ApplyResult, Preset
@@ -120,7 +122,8 @@ def _respond(
 ) -> Response:
     sections: dict[str, Any] = defaultdict(tuple)
     for document in documents:
-        sections[SECTION_OF[document.kind]] += (document,)
+        shown = without_secrets(document) if isinstance(document, DatabaseMonitor) else document
+        sections[SECTION_OF[document.kind]] += (shown,)
     body = ScenarioSetUp.model_construct(
         documents=Documents.model_construct(**sections),
         applied=result,

@@ -14,6 +14,7 @@ from trunkline.cli.commands.export import documents_to_yaml
 from trunkline.cli.errors import TEST_FAILED, escape, exit_codes, print_error
 from trunkline.cli.limited_file import name_of, read_limited
 from trunkline.cli.output_encoding import print_data
+from trunkline.documents.monitors.known_ports import MYSQL_PORT
 from trunkline.documents.values.dns_name import normalize_name
 from trunkline.documents.values.endpoint import endpoint_type, normalize_endpoint
 from trunkline.importers import providers
@@ -21,6 +22,7 @@ from trunkline.importers.answers import Check
 from trunkline.importers.conversion import Conversion
 from trunkline.importers.export import ExportFile, refused
 from trunkline.importers.result import result_of
+from trunkline.reasons.reason import Reason
 from trunkline.runtime.memory import gc_paused
 
 Source = StrEnum("Source", {name: name for name in providers()})  # type: ignore[misc]  # the names are data
@@ -109,6 +111,8 @@ def default_check(option: str) -> Check | None:
             f"{option!r} is not a protocol such as http, https:8443, tcp:22 or ping", param_hint="--monitor"
         )
     protocol, port = match.groups()
+    if protocol == "tcp" and port and int(port) == MYSQL_PORT:
+        raise typer.BadParameter(str(Reason("mysql_punishes")), param_hint="--monitor")
     port_field = {"port": int(port)} if port else {}
     try:
         return Conversion().check({"name": option.replace(":", " "), "protocol": protocol, **port_field})

@@ -5,6 +5,8 @@ It is added after the objects have their names, which contain a hash of their ot
 
 from collections.abc import Mapping, Sequence
 
+from trunkline.documents.monitors.known_ports import MYSQL_PORT
+from trunkline.documents.monitors.payload import NO_BYTES
 from trunkline.importers.answers import Body, Check
 from trunkline.importers.conversion import Conversion
 
@@ -20,7 +22,11 @@ def write_out(sections: Mapping[str, Sequence[Body]], conversion: Conversion) ->
     monitors = [body for body in sections["monitors"] if not _is_made_from(conversion.default_check, body)]
     addresses = _referring(sections["addresses"], "monitors", "monitor", monitors)
     pools = _referring(sections["pools"], "addresses", "address", addresses)
+    references = (ref for address in addresses for ref in address["monitors"] if not isinstance(ref, str))
+    sent_to_mysql = {ref["monitor"] for ref in references if ref.get("port") == MYSQL_PORT}
     for monitor in monitors:
+        if monitor["protocol"] == "tcp" and (monitor.get("port") == MYSQL_PORT or monitor["name"] in sent_to_mysql):
+            monitor["send"] = monitor.get("send") or NO_BYTES
         if monitor.keys() & {"interval", "evaluation_count"}:
             _complete(monitor, TIMING)
         if monitor["protocol"] in ("http", "https"):

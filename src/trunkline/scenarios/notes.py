@@ -5,12 +5,14 @@ from collections.abc import Iterable, Iterator
 from itertools import islice
 
 from trunkline.documents.access_domain import AccessDomain
-from trunkline.documents.active_members import is_manual
+from trunkline.documents.active_members import has_manual_list, has_non_preemptive_list
 from trunkline.documents.config import Config
 from trunkline.documents.editing.sharing import MAX_NAMES
 from trunkline.documents.failover_time import domain_failover
+from trunkline.documents.monitors.database import DatabaseMonitor
 from trunkline.documents.monitors.http import WebMonitor
 from trunkline.documents.pool import Address
+from trunkline.policies import find_policy
 from trunkline.reasons.reason import Reason
 from trunkline.reasons.shell import shell_arguments, shell_word
 
@@ -31,6 +33,22 @@ def promise(domain: AccessDomain, config: Config) -> Reason:
     return failover if seconds is None else Reason("users_move_within", seconds=seconds, cause=failover)
 
 
+def way_back(domain: AccessDomain, config: Config) -> Iterator[Reason]:
+    """Whether a name with a sequence returns to its primary by itself, and whether it may lead to a replica."""
+    if has_manual_list(domain, config):
+        yield Reason("only_operator_returns", name=domain.name)
+    elif has_non_preemptive_list(domain, config):
+        yield Reason("returns_at_failure")
+    elif find_policy(_deciding_policy(domain, config)).keeps_active:
+        yield Reason("returns_by_itself")
+    if any(isinstance(check, DatabaseMonitor) and check.accept_replicas for check in config.monitors_of([domain])):
+        yield Reason("replicas_pass")
+
+
+def _deciding_policy(domain: AccessDomain, config: Config) -> str:
+    return config.pools[domain.pools[0].pool].policy if len(domain.pools) == 1 else domain.policy
+
+
 def price(interval: float, timeout: float, ttl: int) -> Reason:
     """What checks and a TTL with these values cost, as a sentence."""
     return Reason("failover_price", interval=interval, timeout=timeout, ttl=ttl)
@@ -41,8 +59,7 @@ def notes_on(created: Config, after: Config) -> Iterator[Reason]:
     for domain in islice(created.access_domains.values(), 1):  # all names and record types have the same times
         if domain.pools:
             yield promise(domain, after)
-        if is_manual(domain):
-            yield Reason("only_operator_returns", name=domain.name)
+            yield from way_back(domain, after)
         for monitor in created.monitors.values():
             if isinstance(monitor, WebMonitor) and monitor.host:
                 path = None if monitor.path == "/" else monitor.path

@@ -12,6 +12,7 @@ from trunkline.documents.monitors.known_ports import DATABASE_PORTS
 from trunkline.documents.reading.read import read_document
 from trunkline.documents.reference import SEQUENCE_MODE, SequenceMode
 from trunkline.reasons.reason import Reason
+from trunkline.scenarios.check_url import PORT_BY_PROTOCOL
 from trunkline.scenarios.nearest_site import NearestSite
 from trunkline.scenarios.pool_plan import PoolPlan, Server, numbered_servers, weights_for
 from trunkline.scenarios.scenario import Custom, Scenario
@@ -43,18 +44,25 @@ class ActiveStandby(ServerScenario):
     summary: ClassVar[str] = "automatic failover from a primary data centre to a standby"
     servers: ClassVar[tuple[str, ...]] = ("primary", "standby")
     policy: ClassVar[str] = "sequence"
+    has_one_writer: ClassVar[bool] = True
 
     primary: Endpoints = Field(("127.1.1.1",), description="addresses of the primary data centre")
     standby: Endpoints = Field(("127.2.2.2",), description="addresses of the standby data centre")
     sequence_mode: SequenceMode = Field(
-        "preemptive", description=f"{SEQUENCE_MODE}. For the usual ports of databases, the default is manual_failback"
+        "preemptive", description=f"{SEQUENCE_MODE}. With the URL of a database, the default is manual_failback"
     )
 
     @property
     def _mode(self) -> SequenceMode:
         """A database's former primary may return without the latest writes."""
         is_open = "sequence_mode" not in self.model_fields_set
-        return "manual_failback" if is_open and self.port in DATABASE_PORTS else self.sequence_mode
+        return "manual_failback" if is_open and self.logs_in else self.sequence_mode
+
+    @model_validator(mode="after")
+    def _database_has_account_or_mode(self) -> Self:
+        if self._tcp_port in DATABASE_PORTS and not self.pools_of and "sequence_mode" not in self.model_fields_set:
+            raise ValueError(Reason("database_needs_account", port=self.port))
+        return self
 
     @model_validator(mode="after")
     def _keeps_users_together(self) -> Self:
@@ -138,8 +146,8 @@ class ActiveStandbyMultiIsp(ServerScenario):
 
     @model_validator(mode="after")
     def _is_no_database(self) -> Self:
-        if self.port in DATABASE_PORTS:
-            raise ValueError(Reason("scenario_fails_back", port=self.port))
+        if self.logs_in or self._tcp_port in DATABASE_PORTS:
+            raise ValueError(Reason("scenario_fails_back", port=self.port or PORT_BY_PROTOCOL[self.protocol]))
         return self
 
     def pools(self) -> Iterable[PoolPlan]:

@@ -14,6 +14,8 @@ from trunkline.documents.access_domain import AccessDomain, RecordType
 from trunkline.documents.document import Document, Part
 from trunkline.documents.editing.sharing import DomainNames
 from trunkline.documents.kinds import SECTIONS
+from trunkline.documents.monitors.database import Password
+from trunkline.documents.monitors.known_ports import DATABASE_PROTOCOLS
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.monitors.tls import Certificates
 from trunkline.documents.reading.read import read_document
@@ -21,7 +23,14 @@ from trunkline.documents.values.dns_name import DomainName, with_parents
 from trunkline.documents.values.endpoint import Endpoint, endpoint_type
 from trunkline.errors import Problem
 from trunkline.reasons.reason import Reason
-from trunkline.scenarios.check_url import USUAL_PORTS, CheckUrl, advised_check, require_agreement
+from trunkline.scenarios.check_url import (
+    PORT_BY_PROTOCOL,
+    CheckUrl,
+    advised_check,
+    database_check,
+    is_database_url,
+    require_agreement,
+)
 from trunkline.scenarios.pool_plan import PoolPlan
 from trunkline.scenarios.way_in import address_type, small_zone
 
@@ -60,6 +69,8 @@ class Scenario(Part):
     """The names of the parameters with server addresses."""
     needs_all: ClassVar[bool] = True
     """True if all parameters in `servers` are required; False if any one of them is enough."""
+    has_one_writer: ClassVar[bool] = False
+    """Whether the name of a database follows the server that accepts writes. Otherwise replicas pass too."""
 
     _fit: Fit = PrivateAttr(Fit())
 
@@ -68,15 +79,18 @@ class Scenario(Part):
     check: CheckUrl | None = Field(
         None,
         description="the page that checks fetch from each server, such as https://www.example.com/health. Advised for "
-        "web sites: it sets protocol, host, port and path, status_threshold 400 and, for https, verify",
+        "web sites: it sets protocol, host, port and path, status_threshold 400 and, for https, verify. For a "
+        "database: postgresql://USER@NAME/DATABASE, mysql://… or redis://…, with ?sslmode=require or verify-full for "
+        "TLS; the command asks for the password, or reads TRUNKLINE_CHECK_PASSWORD",
     )
+    password: Password = Field("", repr=False, description="the password for the database in check")
     verify: bool | None = Field(
         None,
-        description="whether a certificate that browsers refuse fails an https check; switch it off for origins "
+        description="whether a certificate that browsers refuse fails a check; switch it off for origins "
         "behind a CDN; default: on with check or ca_certificate",
     )
     ca_certificate: Certificates | None = Field(
-        None, description="the certificate of your private CA, in PEM; https checks then trust only that CA"
+        None, description="the certificate of your private CA, in PEM; checks then trust only that CA"
     )
     pools_of: DomainName | None = Field(
         None,
@@ -157,10 +171,19 @@ class Scenario(Part):
         if self.check:
             require_agreement(self.check, self._given(*self.model_fields_set))
         fields = self.check_fields()
+        if self.logs_in:
+            return self
+        if self.password or fields.get("protocol") in DATABASE_PROTOCOLS:
+            raise ValueError(Reason("needs_database_check", field="password" if self.password else fields["protocol"]))
         for name in ("ca_certificate", "verify"):
             if getattr(self, name) and fields.get("protocol") != "https":
                 raise ValueError(Reason("needs_https_check", field=name))
         return self
+
+    @property
+    def logs_in(self) -> bool:
+        """Whether the check is that of a database, with an account."""
+        return is_database_url(self.check or "")
 
     def _given(self, *fields: str) -> dict[str, Any]:
         """The values of those parameters that the scenario has, and that have one."""
@@ -169,6 +192,8 @@ class Scenario(Part):
 
     def check_fields(self) -> dict[str, Any]:
         """The fields of the monitor that say what it asks for, and what passes."""
+        if self.check and self.logs_in:
+            return database_check(self.check, self._given("verify", "ca_certificate"))
         fields = advised_check(self.check) if self.check else {}
         fields |= self._given("protocol", "port", "path", "status_threshold")
         if fields.get("protocol") == "https":
@@ -176,14 +201,19 @@ class Scenario(Part):
             fields |= self._given("verify", "ca_certificate")
         return fields
 
+    def new_monitor_fields(self) -> dict[str, Any]:
+        """With the password, which is never compared with a stored one: a dry run would confirm a guess."""
+        login = {"password": self.password, "accept_replicas": not self.has_one_writer} if self.logs_in else {}
+        return self.check_fields() | login
+
     def differences_from_check(self, monitor: Monitor) -> list[str]:
         """The given parameters of the check that an existing monitor does not fulfil."""
         wanted = self._given("verify", "ca_certificate")
         if self.check:
             wanted = self.check_fields()
-            wanted.setdefault("port", USUAL_PORTS[wanted["protocol"]])
+            wanted.setdefault("port", PORT_BY_PROTOCOL[wanted["protocol"]])
         present = {"verify": False, **dict(monitor), "port": monitor.port_for(None)}
-        if self.check and wanted["host"] == f"{present.get('host')}:{wanted['port']}":
+        if "host" in wanted and wanted["host"] == f"{present.get('host')}:{wanted['port']}":
             del wanted["host"]  # many servers need no port in it
         return [field for field, value in wanted.items() if value != present.get(field)]
 
@@ -300,10 +330,11 @@ class Custom(Scenario):
 
     code: ClassVar[str] = "custom"
     summary: ClassVar[str] = "an access domain without pools, for a configuration of your own"
+    has_one_writer: ClassVar[bool] = True
 
     def backend_documents(self, *, is_apex: bool) -> tuple[Document, ...]:
         """The monitor, for the addresses that the user will add."""
         if not self.check:
             return ()
         name = f"{self.name.replace('*', 'any')} {self.type} check"
-        return (build_document("monitors", name=name, **self.check_fields()),)
+        return (build_document("monitors", name=name, **self.new_monitor_fields()),)

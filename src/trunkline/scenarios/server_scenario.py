@@ -13,13 +13,14 @@ from trunkline.documents.document import Document, Name
 from trunkline.documents.failover_time import monitor_detection_time
 from trunkline.documents.monitors.host import host_for
 from trunkline.documents.monitors.http import WebMonitor
+from trunkline.documents.monitors.known_ports import MYSQL_PORT
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.reference import DEFAULT_POLICY, Judgement
 from trunkline.documents.values.dns_name import DomainName
 from trunkline.documents.values.endpoint import Endpoint, endpoint_type
 from trunkline.errors import DocumentError
 from trunkline.reasons.reason import Reason
-from trunkline.scenarios.check_url import advised_check
+from trunkline.scenarios.check_url import advised_check, is_database_url
 from trunkline.scenarios.pool_plan import PoolPlan, Server
 from trunkline.scenarios.scenario import Integer, Scenario, build_document
 from trunkline.scenarios.way_in import label_of
@@ -50,7 +51,9 @@ class ServerScenario(Scenario):
         description="how soon users have a working server after a failure: 10s, 30s or 90s; for another time, the "
         "slowest of these that is fast enough. Sets the TTL and the timing of checks, except values that you give",
     )
-    protocol: Literal["ping", "tcp", "http", "https"] = Field("http", description="protocol of the health checks")
+    protocol: Literal["ping", "tcp", "http", "https", "postgresql", "mysql", "redis"] = Field(
+        "http", description="protocol of the health checks"
+    )
     port: Integer | None = Field(None, description="port of the health checks; default: the protocol's port")
     path: str | None = Field(None, description="path for http and https; default: /")
     host: str | None = Field(
@@ -96,6 +99,8 @@ class ServerScenario(Scenario):
             implied = advised_check(values["check"])
         except ValueError:  # the validator of the field reports it
             return values
+        if is_database_url(values["check"]):
+            implied = {field: implied[field] for field in ("protocol", "host", "port") if field in implied}
         if values.get("pools_of"):
             del implied["host"]  # it is that of the shared check, not what the users of the new names type
         return {**values, **{field: value for field, value in implied.items() if values.get(field) is None}}
@@ -114,6 +119,12 @@ class ServerScenario(Scenario):
     def _threshold_needs_web_check(self) -> Self:
         if self.status_threshold and self.protocol not in ("http", "https"):
             raise ValueError(Reason("setting_needs", field="status_threshold", other="protocol: http / https"))
+        return self
+
+    @model_validator(mode="after")
+    def _spares_mysql(self) -> Self:
+        if self._tcp_port == MYSQL_PORT and not self.pools_of:
+            raise ValueError(Reason("mysql_punishes"))
         return self
 
     def following(self, domains: Sequence[AccessDomain], config: Config) -> Self:
@@ -232,7 +243,7 @@ class ServerScenario(Scenario):
                 yield name, replace(plan, servers=servers)
 
     def _monitor(self, name: str) -> Document:
-        fields = self.check_fields() | self._timing()
+        fields = self.new_monitor_fields() | self._timing()
         if host := self._checked_host():
             fields["host"] = host
         if self.protocol in ("http", "https"):
@@ -250,6 +261,8 @@ class ServerScenario(Scenario):
 
     def _checked_host(self) -> str | None:
         """The name that the checks ask for. Without one, a server with virtual hosts answers for another site."""
+        if self.logs_in:
+            return None
         if self.check and not self.pools_of:
             return str(advised_check(self.check)["host"])
         if self.host is None and self.protocol in ("http", "https"):

@@ -48,7 +48,7 @@ def answer(gtm):
 @pytest.mark.parametrize(
     ("options", "mode"),
     [
-        ("--port 5432", "manual_failback"),
+        ("--port 5432 --sequence-mode manual_failback", "manual_failback"),
         ("--port 5432 --sequence-mode preemptive", "preemptive"),
         ("--port 25", "preemptive"),
     ],

@@ -24,7 +24,9 @@ def test_they_are_listed_with_a_line_each(run: Run) -> None:
 @pytest.mark.parametrize("code", SCENARIOS)
 def test_help_shows_an_option_for_every_parameter(run: Run, code: str) -> None:
     shown = run("scenario", code.replace("_", "-"), "--help", COLUMNS="200").stdout
-    options = [f"--{field.replace('_', '-')}" for field in SCENARIOS[code].model_fields.keys() - {"name", "more_names"}]
+    fields = SCENARIOS[code].model_fields.keys() - {"name", "more_names", "password"}
+    assert "--password" not in shown
+    options = [f"--{field.replace('_', '-')}" for field in fields]
     options = ["--site" if option == "--sites" else option for option in options]
     assert [option for option in options if f"{option} " not in shown.replace(",", " ")] == []
 

@@ -16,7 +16,7 @@ from trunkline.documents.reading.long_texts import texts_too_long
 from trunkline.documents.reading.read import MAX_PROBLEMS
 from trunkline.documents.reading.secrecy import HIDDEN
 from trunkline.documents.validation.check import check, refused_names
-from trunkline.documents.validation.databases import missing_modes
+from trunkline.documents.validation.databases import missing_modes, punished_checks
 from trunkline.documents.validation.single_writer import second_writers
 from trunkline.documents.validation.warn import warn
 from trunkline.documents.zones.secondary_zone import has_only_settings
@@ -47,7 +47,10 @@ def check_paths(
     # Only the first of these checks that finds problems is reported. `{}` stands for the stored documents: there are
     # none, so all documents count as new.
     problems = texts_too_long(documents, {}) or refused_names(documents, {}) or problems
-    problems = problems or list(missing_modes(documents, config))
+    problems = problems or [
+        *punished_checks(Config.of(()), config, config.documents),
+        *missing_modes(documents, config),
+    ]
     problems = problems or second_writers(Config.of(()), config, config.documents)
     if not problems:
         problems = [

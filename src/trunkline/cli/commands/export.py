@@ -16,7 +16,7 @@ from trunkline.cli.output_encoding import print_data
 from trunkline.cli.session import Session, print_json
 from trunkline.client import Json, sections_of
 from trunkline.documents.kind_names import KINDS_WITH_SECRETS, SECTION_OF
-from trunkline.documents.monitors.known_ports import DATABASE_PORTS
+from trunkline.documents.monitors.known_ports import DATABASE_PORTS, DATABASE_PROTOCOLS
 from trunkline.documents.reading.secrecy import HIDDEN
 from trunkline.runtime.memory import gc_paused
 lazy from trunkline.documents.document import Document
@@ -79,10 +79,10 @@ def documents_to_yaml(documents: Iterable[Document]) -> str:
 
 
 def _has_database(sections: Json) -> bool:
-    """Whether the usual port of a database is checked. `apply` may then need the modes of sequences."""
+    """Whether a database or its usual port is checked. `apply` may then need the modes of sequences."""
     references = (ref for address in sections.get("addresses", ()) for ref in address.get("monitors", ()))
-    checks = chain(sections.get("monitors", ()), references)
-    return any(isinstance(check, dict) and check.get("port") in DATABASE_PORTS for check in checks)
+    checks = (check for check in chain(sections.get("monitors", ()), references) if isinstance(check, dict))
+    return any(check.get("port") in DATABASE_PORTS or check.get("protocol") in DATABASE_PROTOCOLS for check in checks)
 
 
 def _list_items(section: str, bodies: list[Json], *, with_modes: bool) -> Iterator[str]:

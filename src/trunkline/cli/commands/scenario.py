@@ -1,6 +1,7 @@
 """The commands `trunkline scenario …`: one for each preset scenario, with an option for each of its parameters."""
 
 import inspect
+import os
 from collections.abc import Iterator, Mapping
 from enum import StrEnum
 from pathlib import Path
@@ -11,7 +12,7 @@ from rich.text import Text
 
 from trunkline.cli.change_output import render_applied
 from trunkline.cli.commands.export import sections_to_yaml
-from trunkline.cli.consent import Consent
+from trunkline.cli.consent import Consent, is_interactive
 from trunkline.cli.harm import guarded, print_harm, print_undo
 from trunkline.cli.hints import with_hints
 from trunkline.cli.limited_file import read_limited
@@ -21,8 +22,10 @@ from trunkline.cli.output_encoding import print_data
 from trunkline.cli.session import Command, Session, create_group
 from trunkline.client import Json
 from trunkline.documents.monitors.tls import first_public_key
+from trunkline.documents.reading.secrecy import HIDDEN
 from trunkline.documents.values.words import items_of
 from trunkline.results.documents import ScenarioSetUp
+from trunkline.scenarios.check_url import advised_check, is_database_url
 from trunkline.scenarios.presets import SCENARIOS
 from trunkline.scenarios.scenario import Scenario
 from trunkline.scenarios.schema import schema_of
@@ -36,6 +39,8 @@ creates an example with loopback addresses. Further names share its pools and ch
 
 MAX_NAMED = 12
 
+PASSWORD_VARIABLE = "TRUNKLINE_CHECK_PASSWORD"
+
 DryRun = Annotated[bool, typer.Option("--dry-run", help="Only print the objects, as YAML for `trunkline apply`.")]
 
 _TYPES: Mapping[str, type[Any]] = {"string": str, "integer": int, "number": float, "boolean": bool}
@@ -44,11 +49,14 @@ _TYPES: Mapping[str, type[Any]] = {"string": str, "integer": int, "number": floa
 def _command(model: type[Scenario]) -> Command:
     """Creates the command for a scenario. Its options and its help are derived from the scenario's JSON schema."""
     properties = schema_of(model)["properties"]
+    del properties["password"]  # an option would be in the list of processes
     names = sorted(properties, key=lambda name: name not in model.__annotations__)  # inherited parameters come last
     schemas = {name: _without_null(properties[name]) for name in names}
 
     def command(session: Session, consent: Consent, reason: str, dry_run: bool, **options: Any) -> None:
         values = {name: _read(value, schemas[name]) for name, value in options.items() if value is not None}
+        if is_database_url(values.get("check", "")) and "pools_of" not in values:
+            values["password"] = HIDDEN if dry_run else _password(values["check"])
         with guarded(consent):
             result = session.client.set_up(model.code, _with_separate_names(values), why=reason, dry_run=dry_run)
         if dry_run and not session.as_json:
@@ -69,6 +77,20 @@ def _command(model: type[Scenario]) -> Command:
     # Typer reads either the signature or the annotations.
     command.__annotations__ = {parameter.name: parameter.annotation for parameter in parameters}
     return command
+
+
+def _password(url: str) -> str:
+    """The password for a database, from the environment or a prompt."""
+    try:
+        advised_check(url)
+    except ValueError:  # the node reports it
+        return ""
+    if PASSWORD_VARIABLE in os.environ:
+        return os.environ[PASSWORD_VARIABLE]
+    if not is_interactive():
+        message = f"no terminal to ask for the password; set {PASSWORD_VARIABLE}, to an empty text if there is none"
+        raise typer.BadParameter(message, param_hint="--check")
+    return str(typer.prompt("Password for the check", default="", show_default=False, hide_input=True))
 
 
 def _with_separate_names(values: dict[str, Any]) -> dict[str, Any]:

@@ -23,7 +23,7 @@ def _parse_input(field: Field, schema: Schema, typed: str) -> Json:
     """Converts the text that the user typed to the field's value."""
     if field.entry == "escaped":
         return without_escapes(typed)
-    return typed if field.entry == "exact" else schema.read(typed)
+    return typed if field.entry in ("exact", "secret") else schema.read(typed)
 
 
 class Controls:
@@ -117,6 +117,8 @@ class Controls:
         if field.entry == "escaped":
             shown = with_escapes(shown)
         text = draw(field.name, label, value=shown, hint=hint)
+        if field.entry == "secret":
+            text.props("type=password autocomplete=new-password")
         if field is SITE:
             suggest_sites(self._t, text)
         text.props.set_optional("suffix", self._t(field.unit) if field.unit else None)

@@ -34,9 +34,9 @@ class Field:
     """The input is shown only while this function returns true for the form's content."""
     only_new: bool = False
     """Whether the input appears only in the form of a new document."""
-    entry: Literal["plain", "exact", "escaped", "lines"] = "plain"
+    entry: Literal["plain", "exact", "escaped", "lines", "secret"] = "plain"
     """How a text is typed. `exact` keeps the spaces at its ends. `escaped` does so too, and reads `\\r` and `\\n` as
-    line ends. `lines` is an input with several lines."""
+    line ends. `lines` is an input with several lines. `secret` is like `exact`, and shows dots."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -272,6 +272,10 @@ MONITOR = Layout(
             },
         ),
         Field("port", "Port", "empty: the usual one"),
+        Field("user", "User name"),
+        Field("password", "Password", entry="secret"),
+        Field("database", "Database"),
+        Field("accept_replicas", "Read-only servers pass too"),
         Field("path", "Path"),
         Field("host", "Host name", "the name that users type; empty: that of the address"),
         Field("service", "Service", "empty: the server as a whole"),

@@ -137,6 +137,10 @@ WORDS = {
     "Health check": "健康检查",
     "Name that users type": "用户访问的域名",
     "URL to check": "检查的 URL",
+    "Or mysql:// or redis://, with the name that clients use. For TLS, add ?sslmode=verify-full.": (
+        "也可以是 mysql:// 或 redis://，请填写客户端使用的域名。使用 TLS 时请加上 ?sslmode=verify-full。"
+    ),
+    "Choose the databases here, or check the URL of a page.": "请在此选择数据库，或改为检查网页的 URL。",
     "With the name that users type, and http:// if the servers have no TLS.": "请使用用户访问的域名；服务器只有 HTTP 时请改为 http://。",
     "Certificate": "证书",
     "Verify as browsers do": "像浏览器一样校验",

@@ -11,13 +11,14 @@ from trunkline.console.parts.widgets import Text, named
 from trunkline.documents.monitors.host import host_for
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.errors import DocumentError, Problem
-from trunkline.reasons.reason import reason_of
-from trunkline.scenarios.check_url import USUAL_PORTS, advised_check
+from trunkline.reasons.reason import Reason, reason_of
+from trunkline.scenarios.check_url import USUAL_PORTS, advised_check, database_check, is_database_url
 from trunkline.scenarios.notes import price
 from trunkline.scenarios.within import TIMINGS, USUAL_CHOICE, Timing, timing_within
 
 WEB = "web"
-PROTOCOLS = {WEB: "HTTP(S)", "tcp": "TCP", "ping": "Ping"}
+DATABASE = "database"
+PROTOCOLS = {WEB: "HTTP(S)", DATABASE: "PostgreSQL / MySQL / Redis", "tcp": "TCP", "ping": "Ping"}
 
 
 class CheckInputs:
@@ -42,19 +43,22 @@ class CheckInputs:
                     "any": t("Do not verify"),
                 }
                 self._trust = fields.add("verify", ui.select(choices, label=t("Certificate"), value="public"))
-                hint = t("With the name that users type, and http:// if the servers have no TLS.")
-                self._url = fields.text("check", t("URL to check"), hint=hint).classes("whole-row")
-                self._authority = fields.lines("ca_certificate", t("Certificate of the CA"), hint="PEM")
+                self._url = fields.text("check", t("URL to check")).classes("whole-row")
+                self._password = fields.text("password", t("Password"))
+                self._password.props("type=password autocomplete=new-password")
+                self._authority = fields.lines("ca_certificate", t("Certificate of the CA"))
                 self._authority.classes("whole-row")
             with ui.element("div") as self._speed:
                 title = t("After a failure, users move within")
                 Text("h2", title)
                 with named(ui.element("div"), title).classes("presets").props("role=group"):
                     self._buttons = {seconds: self._draw_choice(seconds) for seconds in TIMINGS}
-        self._controls = self._protocol, self._port, self._url, self._trust, self._authority
+        self._controls = self._protocol, self._port, self._trust, self._authority
         self._suggestions = [control.value for control in self._controls]
+        self._suggested_url = ""
         self._mark_choice()
-        for control in self._controls:
+        self._protocol.on_value_change(self._suggest_url)
+        for control in (*self._controls, self._url, self._password):
             control.on_value_change(changed)
 
     def _draw_choice(self, seconds: int) -> ui.element:
@@ -119,23 +123,43 @@ class CheckInputs:
         protocol = self._model["protocol"]
         is_web = protocol in USUAL_PORTS
         port = str(self._model.get("port") or "")
-        host = f"{self._suggested_host}:{port}" if port else self._suggested_host
-        url = f"{protocol}://{host}{self._model.get('path', '/')}" if is_web and self._suggested_host else ""
         authority = self._model.get("ca_certificate") or ""
         earlier_suggestions = self._suggestions
-        self._suggestions = [WEB if is_web else protocol, port, url, "private" if authority else "public", authority]
+        self._suggestions = [WEB if is_web else protocol, port, "private" if authority else "public", authority]
         for control, earlier, value in zip(self._controls, earlier_suggestions, self._suggestions, strict=True):
             if control.value == earlier:
                 control.set_value(value)
+        self._suggest_url()
+
+    def _suggest_url(self) -> None:
+        protocol = self._model["protocol"]
+        host = self._suggested_host
+        url = ""
+        if host and self._protocol.value == DATABASE:
+            url = f"postgresql://trunkline@{host}"
+        elif host and protocol in USUAL_PORTS:
+            port = f":{self._model['port']}" if self._model.get("port") else ""
+            url = f"{protocol}://{host}{port}{self._model.get('path', '/')}"
+        if self._url.value == self._suggested_url:
+            self._url.set_value(url)
+        self._suggested_url = url
 
     def show_applicable(self, *, has_failover: bool) -> None:
         """Shows the inputs that the protocol has. `has_failover` says whether failed checks change answers."""
         protocol = self._protocol.value
         self._port.set_visibility(protocol == "tcp")
-        self._url.set_visibility(protocol == WEB)
+        self._url.set_visibility(protocol in (WEB, DATABASE))
+        self._url.props["hint"] = (
+            self._t("Or mysql:// or redis://, with the name that clients use. For TLS, add ?sslmode=verify-full.")
+            if protocol == DATABASE
+            else self._t("With the name that users type, and http:// if the servers have no TLS.")
+        )
+        self._password.set_visibility(protocol == DATABASE)
         is_plain = self._url.value.strip().lower().startswith("http:")
         self._trust.set_visibility(protocol == WEB and not is_plain)
-        self._authority.set_visibility(self._trust.visible and self._trust.value == "private")
+        is_private = self._trust.visible and self._trust.value == "private"
+        self._authority.set_visibility(is_private or protocol == DATABASE)
+        self._authority.props["hint"] = "PEM" if is_private else self._t("PEM; empty: the system's")
         self._speed.set_visibility(has_failover and bool(protocol))
         for seconds, text in self._prices.items():
             text.set_text(self._price(seconds))
@@ -148,14 +172,27 @@ class CheckInputs:
         if self._port.visible:
             values["port"] = read_number(self._port.value)
         if self._url.visible:
-            values |= self._web_fields()
+            try:
+                values |= self._database_fields() if self._password.visible else self._web_fields()
+            except ValueError as error:
+                raise DocumentError([Problem("", "check", reason_of(error))]) from None
         return {name: value for name, value in values.items() if value != ""}
 
+    def scenario_parameters(self) -> dict[str, Json]:
+        """The `monitor_fields`, and the URL of a database. Raises DocumentError."""
+        return self.monitor_fields() | ({"check": self._url.value} if self._password.visible else {})
+
+    def _database_fields(self) -> dict[str, Json]:
+        if not is_database_url(self._url.value):
+            raise ValueError(Reason("check_not_database_url"))
+        authority = self._authority.value.strip()
+        values = database_check(self._url.value, {"ca_certificate": authority} if authority else {})
+        return values | {"password": self._password.value}
+
     def _web_fields(self) -> dict[str, Json]:
-        try:
-            values = advised_check(self._url.value)
-        except ValueError as error:
-            raise DocumentError([Problem("", "check", reason_of(error))]) from None
+        if is_database_url(self._url.value):
+            raise field_error("protocol", self._t("Choose the databases here, or check the URL of a page."))
+        values = advised_check(self._url.value)
         if self._trust.visible:
             values["verify"] = self._trust.value != "any"
         if self._authority.visible:

@@ -34,7 +34,7 @@ from trunkline.documents.pool import Address, Pool
 from trunkline.errors import DocumentError, TrunklineError
 from trunkline.policies import find_policy
 from trunkline.reasons.reason import Reason
-from trunkline.scenarios.notes import promise, promised_seconds
+from trunkline.scenarios.notes import promise, promised_seconds, way_back
 from trunkline.scenarios.presets import SCENARIOS
 
 EMPTY = "custom"
@@ -149,7 +149,7 @@ class NewDomainForm:
                 self._set_keeps_check(True)
                 return draft
         self._set_keeps_check(False)
-        check = self._check.monitor_fields()
+        check = self._check.scenario_parameters()
         ttl = {"ttl": self._check.timing.ttl} if self._check.has_choice else {}
         return await self._scenario_inputs.draft(ttl | domain, check) | new_zone
 
@@ -216,6 +216,8 @@ class NewDomainForm:
     def _draw_promise(self, domain: AccessDomain, config: Config) -> None:
         t = self._t
         Text("p", t.reason(promise(domain, config)), "promise")
+        for note in way_back(domain, config):
+            Text("p", t.reason(note))
         seconds = promised_seconds(domain, config)
         if self._check.has_choice and seconds is not None and seconds > self._check.within:
             draw_warning(t.reason(Reason("within_missed", within=self._check.within)))

@@ -13,6 +13,7 @@ from trunkline.console.new_domain.site_rows import SITES, SiteRows
 from trunkline.console.page import PageContext
 from trunkline.console.parts.fields import Fields, Schema, field_error
 from trunkline.console.parts.widgets import Text
+from trunkline.documents.monitors.database import DatabaseMonitor
 from trunkline.documents.pool import Address
 from trunkline.documents.values.words import items_of, plain_punctuation
 from trunkline.reasons.reason import Reason
@@ -169,7 +170,10 @@ class ScenarioInputs:
 
     async def _dry_run(self, parameters: Mapping[str, Json]) -> Draft:
         result = await self._ctx.call(self._ctx.client.set_up, self._scenario.code, parameters, dry_run=True)
-        documents = stored_documents(result.documents)
+        documents = dict(stored_documents(result.documents))
+        for id, document in documents.items():
+            if isinstance(document, DatabaseMonitor):  # the node does not repeat the password
+                documents[id] = document.model_copy(update={"password": parameters.get("password", "")})
         addresses = [document for document in documents.values() if isinstance(document, Address)]
         existing = await self._addresses_with_endpoints_of(addresses)
         self.notes = [*second_addresses(addresses, existing.values())]

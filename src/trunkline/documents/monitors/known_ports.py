@@ -9,8 +9,17 @@ from dataclasses import dataclass, replace
 
 from trunkline.documents.monitors.payload import HEX
 
-DATABASE_PORTS: frozenset[int] = frozenset({1433, 1521, 3306, 5432, 6379, 27017})
-"""SQL Server, Oracle, MySQL and MariaDB, PostgreSQL, Redis and MongoDB."""
+DATABASE_PROTOCOLS = ("postgresql", "mysql", "redis")
+"""The monitors that log in with an account."""
+
+MYSQL_PORT = 3306
+
+DATABASE_PORTS: frozenset[int] = frozenset(
+    {
+        *(1433, 1521, MYSQL_PORT, 5432, 6379, 27017),  # SQL Server, Oracle, MySQL, PostgreSQL, Redis, MongoDB
+        *(4006, 6033, 6432, 6446, 6543, 9999),  # MaxScale, ProxySQL, PgBouncer, MySQL Router, Supavisor, Pgpool-II
+    }
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -48,10 +57,15 @@ MYSQL = Service(
 
 _POSTGRES_STARTUP = bytes.fromhex("00030000") + b"user\0trunkline\0database\0postgres\0\0"
 
+# An error passes unless it concerns all clients: SQLSTATE classes 53, 57 and 58, and a full PgBouncer, which has one
+# state for all errors. RE2 has no lookahead, so the pattern lists the ways in which a message can differ.
+_POOLER_IS_FULL = "no more conn"
+_OTHER_MESSAGE = "|".join(f"{_POOLER_IS_FULL[:index]}[^{letter}]" for index, letter in enumerate(_POOLER_IS_FULL))
+
 POSTGRES = Service(
     "PostgreSQL",
     send=HEX + ((4 + len(_POSTGRES_STARTUP)).to_bytes(4) + _POSTGRES_STARTUP).hex(),
-    pattern=r"(?s)^(R\x00|E.*\x00C[0-4])",  # SQLSTATE classes from 5 on concern the server, and not the login
+    pattern=rf"(?s)^(R\x00|E....S.*\x00C([^5].|5[^378])...\x00M({_OTHER_MESSAGE}))",
 )
 
 REDIS = Service("Redis", send="PING\r\nQUIT\r\n", pattern=r"^(\+PONG|-NOAUTH|-NOPERM|-ERR unknown command)")
@@ -60,7 +74,7 @@ SERVICE_BY_PORT: Mapping[int | None, Service] = {
     25: SMTP,
     465: replace(SMTP, tls=True),
     587: SMTP,
-    3306: MYSQL,
+    MYSQL_PORT: MYSQL,
     5432: POSTGRES,
     6379: REDIS,
 }

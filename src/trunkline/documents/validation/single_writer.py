@@ -5,11 +5,10 @@ from collections.abc import Collection, Iterator
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.active_members import Owner, is_manual, lists_of
 from trunkline.documents.config import Config, Key
-from trunkline.documents.monitors.known_ports import DATABASE_PORTS
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.pool import Address, Pool
 from trunkline.documents.twin_lists import moving_with, other_version
-from trunkline.documents.validation.databases import checked_ports
+from trunkline.documents.validation.databases import database_ports
 from trunkline.errors import Problem
 from trunkline.policies import find_policy, policies_with
 from trunkline.reasons.reason import Reason
@@ -38,7 +37,7 @@ def _reasons(owner: Owner, config: Config) -> Iterator[Reason]:
     if isinstance(owner, Pool):
         return
     for pool in config.pools_of([owner]) if is_manual(owner) else ():
-        if _shares_clients(pool, config) and not DATABASE_PORTS.isdisjoint(checked_ports(pool, config)):
+        if _shares_clients(pool, config) and any(database_ports(pool, config)):
             yield Reason("pool_has_two_databases", pool=pool.name)
     other = other_version(owner, config) if owner.enabled else None
     if other and not (_is_followed(owner, other, config) and _is_followed(other, owner, config)):

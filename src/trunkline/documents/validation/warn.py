@@ -15,6 +15,7 @@ from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.pool import Address, Pool
 from trunkline.documents.reference import Share
 from trunkline.documents.settings import DEFAULT_SETTINGS, Settings
+from trunkline.documents.validation.databases import is_punished
 from trunkline.documents.validation.private_addresses import private_address_warnings
 from trunkline.documents.values.dns_name import parse_name
 from trunkline.documents.zones.host_warnings import HostWarnings, affected_through_hosts, unsteered_records
@@ -111,6 +112,8 @@ def _warnings_of_monitor(monitor: Monitor, config: Config) -> FieldProblems:
         payload = getattr(monitor, field, "")
         if isinstance(payload, str) and "\n" not in payload and (r"\r\n" in payload or payload.endswith(r"\n")):
             yield FieldProblem(field, Reason("literal_line_end"))
+    if is_punished(monitor, config):
+        yield FieldProblem("protocol", Reason("mysql_punishes"))
     # With two locations, every disagreement is a tie. Adding a node changes what a tie means.
     locations = sorted(monitor.places or config.locations)
     if len(locations) == 2 and monitor.failure_rate == 50 and config.keeps_tie and config.settings.tie is None:

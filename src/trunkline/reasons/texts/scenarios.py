@@ -17,6 +17,40 @@ TEXTS = {
         "still connect to each server's own address",
         "这样会向每台服务器请求站点 {address} | 请在 URL 中填写用户访问的域名；检查仍会连接各服务器自己的地址",
     ),
+    "check_not_database_url": Text(
+        "is not the URL of a database | write it as postgresql://USER@db.example.com:5432/DATABASE, "
+        "mysql://USER@db.example.com or redis://db.example.com",
+        "不是数据库的 URL | 请写成 postgresql://USER@db.example.com:5432/DATABASE、mysql://USER@db.example.com 或 "
+        "redis://db.example.com 的形式",
+    ),
+    "check_with_password": Text(
+        "the URL cannot contain a password, because others could see it | «type it at the prompt, or set "
+        "TRUNKLINE_CHECK_PASSWORD; in the API, give it as password¦enter it as the password»",
+        "URL 不能包含密码，否则可能被他人看到 | «请在提示时输入，或设置 TRUNKLINE_CHECK_PASSWORD；使用 API 时请填写 "
+        "password¦请在密码栏中填写»",
+    ),
+    "check_with_options": Text(
+        "the URL has an option that checks do not know | keep only sslmode, with one of {modes:, }",
+        "URL 含有检查不支持的选项 | 请只保留 sslmode，取值为 {modes:、} 之一",
+    ),
+    "database_of_address": Text(
+        "the URL has an IP address | write the name that clients use; checks still connect to each server's own "
+        "address",
+        "URL 中是 IP 地址 | 请填写客户端使用的域名；检查仍会连接各服务器自己的地址",
+    ),
+    "needs_database_check": Text(
+        "{field} needs the URL of a database | give «--»check, such as postgresql://USER@db.example.com",
+        "{field} 需要数据库的 URL | 请填写 «--»check，如 postgresql://USER@db.example.com",
+    ),
+    "database_needs_account": Text(
+        "port {port} is that of a database, and a tcp check cannot tell which server accepts writes | check a URL "
+        "such as postgresql://USER@db.example.com:{port}, or choose «--sequence-mode¦what happens when the primary "
+        "recovers»: manual_failback, so that only an operator moves clients back, or preemptive, so that a passed "
+        "check does",
+        "端口 {port} 是数据库的端口，而 tcp 检查无法判断哪台服务器可写 | 请检查 "
+        "postgresql://USER@db.example.com:{port} 这样的 URL，或选择« --sequence-mode¦主库恢复后的做法»："
+        "manual_failback（仅由运维人员切回）或 preemptive（检查通过即切回）",
+    ),
     "check_contradicted": Text(
         "{field} contradicts the URL of the check | leave out {field}, and write it in the URL",
         "{field} 与检查的 URL 矛盾 | 请去掉 {field}，将其写在 URL 中",
@@ -99,6 +133,18 @@ TEXTS = {
     "only_operator_returns": Text(
         "after a failover, clients stay on the standby until you fail back« with `trunkline fail-back {name}`»",
         "故障切换后，客户端会留在备用服务器上，直到手动切回«（`trunkline fail-back {name}`）»",
+    ),
+    "returns_at_failure": Text(
+        "after a failover, clients stay on the standby, and return by themselves only if that fails",
+        "故障切换后，客户端会留在备用服务器上，仅在其故障时才自动切回",
+    ),
+    "returns_by_itself": Text(
+        "after a failover, clients return by themselves when the primary passes its checks again",
+        "故障切换后，主服务器一旦重新通过检查，客户端就会自动切回",
+    ),
+    "replicas_pass": Text(
+        "read-only servers get clients too | to follow the server that accepts writes, use active-standby",
+        "只读服务器也会分到客户端 | 如需让域名跟随可写的服务器，请使用 active-standby",
     ),
     "checks_ask_for": Text(
         "checks ask for {host}[, with the path {path}] | if users type another name, make it the host of the "

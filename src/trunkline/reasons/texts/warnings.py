@@ -166,6 +166,12 @@ TEXTS = {
         "未填写，而端口 {port} 是数据库的端口，原主库恢复时可能缺少最新的写入 | 请选择 manual_failback（仅由运维人员"
         "切回），或 preemptive（通过健康检查后自动切回）",
     ),
+    "mysql_punishes": Text(
+        "MySQL on port 3306 blocks or delays a host that only connects, or whose logins it refuses | check it with an "
+        "account: the protocol mysql, or in a scenario the URL mysql://USER@HOST[; or else fill in {field}]",
+        "端口 3306 上的 MySQL 会封禁或延迟只建立连接、或登录屡被拒绝的主机 | 请使用账号检查：选择协议 mysql，或在场景中"
+        "使用 URL mysql://USER@HOST[；否则请填写 {field}]",
+    ),
     "pool_has_two_databases": Text(
         "the pool {pool} would give clients several databases at once | give each database its own pool, or choose "
         "another sequence_mode",
