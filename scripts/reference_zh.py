@@ -209,6 +209,15 @@ TEXTS = {
     "only for a drain: it replaces only the drain with the same tag, and the others continue": "仅用于摘除：只替换标签相同的摘除，其他摘除继续有效",
     "the drains with other tags, which end no later; set by the node": "带其他标签的摘除，其结束时间不会更晚；由节点填写",
     "drain": "摘除",
+    "exported member": "导出的当前成员",
+    "in an export: the active member of the list, which a new installation starts with": (
+        "见于导出的文件：列表的当前成员，新部署从它开始"
+    ),
+    "The active member of a list at the time of an export.": "导出时列表的当前成员。",
+    "the active pool or address": "当前使用的地址池或地址",
+    "how often the list had moved back, to tell which move is the later one": "列表已切回的次数，用于判断切换的先后",
+    "whether an operator had caused or confirmed the move": "切换是否由运维人员发起或确认",
+    "set by the node, to mark it as exported": "由节点填写，表示来自导出",
     "One of several reasons for which an address is out at the same time.": "地址同时被多次摘除时的其中一次。",
     # maintenance
     "Planned work on the address of the same name. At its start, an override drains the address until its end. It is then deleted, unless it repeats.": "同名地址的计划维护。维护开始时，以强制状态摘除该地址，直到维护结束。不重复的维护随后被删除。",

@@ -227,7 +227,7 @@ def test_problems_of_a_node_and_their_end_are_described() -> None:
 def test_the_title_of_every_problem_names_its_fault() -> None:
     with_own_titles = (types.SPILLING, types.DELEGATION_BROKEN, types.DELEGATION_FAULTY, types.DELEGATION_UNCHECKED)
     problem = Reason("nodes_unreachable", nodes=("ns2",))
-    own_reasons = {types.ON_STANDBY: Reason("on_standby", name="db.example.com", member="db-b")}
+    own_reasons = dict.fromkeys(types.STANDBY_TYPES, Reason("on_standby", name="db.example.com", member="db-b"))
     titles = {
         one: str(node_message(Event.NODE_PROBLEM, "ns1", one, own_reasons.get(one, problem)).title)
         for one in types.TYPES

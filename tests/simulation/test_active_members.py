@@ -76,7 +76,9 @@ def test_with_manual_failback_a_restart_of_the_standby_is_an_outage_and_no_retur
     assert servers_of(judge, "ns1") == servers_of(judge, "ns2") == [PRIMARY, STANDBY]
     assert any(f"is on its standby {STANDBY}" in alert.title for alert in judge.record.alerts)
     critical = [sent.title for sent in judge.record.messages if sent.type == "failure"]
-    assert critical == [f"www.example.com is down for all users ({STANDBY} is down: refused)"]
+    outage = f"www.example.com is down for all users ({STANDBY} is down: refused)"
+    assert [title for title in critical if "is on its standby" not in title] == [outage]
+    assert f"is on its standby {STANDBY}" in critical[0]
 
 
 @pytest.mark.slow_cases

@@ -5,14 +5,17 @@ from dataclasses import dataclass
 import pytest
 
 from tests.support import given
-from trunkline.control.operations.apply import apply
+from trunkline.control.operations.apply import apply, delete
 from trunkline.control.operations.fail_back import fail_back
 from trunkline.control.roles import Principal
+from trunkline.control.writes.exported_members import with_active_member
 from trunkline.control.writes.prepare import prepare
 from trunkline.documents.active_members import lists_on_standby, moved_to
 from trunkline.documents.capacity import wants_spill_over
 from trunkline.documents.config import Config
-from trunkline.documents.node_documents import ActiveMember
+from trunkline.documents.node_documents import ActiveMember, ClusterNode, NodeSchema
+from trunkline.documents.operations import as_declared
+from trunkline.documents.pool import Override
 from trunkline.documents.role import Role
 from trunkline.documents.staged import with_urgent_changes
 from trunkline.errors import DocumentError, NotFound
@@ -22,6 +25,7 @@ from trunkline.impact.changes.harm import find_harm
 from trunkline.node.cluster import Alone
 from trunkline.node.loops.standbys import Standbys
 from trunkline.node.storage.unwritten_changes import StoredVersion, UnwrittenChanges
+from trunkline.replication.schema import own_schema
 from trunkline.steering.memory import documents_to_store
 
 NAME = "db.example.com"
@@ -324,7 +328,7 @@ def test_an_operator_moves_all_names_with_the_same_pools(level, to, machines):
 
 @pytest.mark.parametrize(
     ("down", "to", "message"),
-    [("a", None, "a is not available"), ("", "b", "b is already the active"), ("", "x", "choose a or b or c")],
+    [("a", None, "a is not available"), ("", "x", "choose a or b or c")],
 )
 def test_a_failback_that_cannot_work_is_refused(level, down, to, message):
     scene = on_standby(lists(level))
@@ -338,7 +342,7 @@ def test_each_move_is_announced_and_a_rename_is_not(level):
     standbys = Standbys()
 
     def subjects():
-        standbys.follow(scene.config)
+        standbys.follow(scene.config, given.availability(scene.config))
         return tuple(subject for finding in standbys.findings for subject in finding.subjects)
 
     on_b = subjects()
@@ -347,10 +351,148 @@ def test_each_move_is_announced_and_a_rename_is_not(level):
     scene.fail("b")
     on_c = subjects()
     scene.fail("")
-    scene.fail_back("b")
-    assert len({on_b, on_c, subjects(), ()}) == 4
+    assert len({on_b, on_c, ()}) == 3
     scene.fail_back()
     assert subjects() == ()
+
+
+def problem_of(scene):
+    standbys = Standbys()
+    standbys.follow(scene.config, given.availability(scene.config, scene.down.split()))
+    return next(((finding.type.kind.severity, str(finding.reason)) for finding in standbys.findings), (None, ""))
+
+
+def put(scene, *documents):
+    scene.config = scene.config.changed(documents, (), scene.config.revision + 1)
+
+
+STAYING = MANUAL | {"sequence_mode": "non_preemptive"}
+DRAIN = Override(name="a", state="drain", reason="disks")
+BY_HAND = given.address("a", IPS["a"], monitors=["web"], mode="manual", manual_status="unavailable")
+MOVES = {
+    "a failure": (MANUAL, lambda scene, level: scene.fail("a"), "critical"),
+    "a failure in the milder mode": (STAYING, lambda scene, level: scene.fail("a"), "warning"),
+    "a command": (MANUAL, lambda scene, level: scene.fail_back("b"), None),
+    "a drain": (MANUAL, lambda scene, level: put(scene, DRAIN), None),
+    "a drain in the milder mode": (STAYING, lambda scene, level: put(scene, DRAIN), None),
+    "a status set by hand": (MANUAL, lambda scene, level: put(scene, BY_HAND), None),
+    "a disabled member": (MANUAL, lambda scene, level: scene.apply(lists(level, off="a")), None),
+}
+
+
+@pytest.mark.parametrize(("mode", "move", "severity"), MOVES.values(), ids=MOVES)
+def test_only_a_move_that_nobody_ordered_is_a_problem(level, mode, move, severity):
+    scene = Scene(given.config(lists(level, mode=mode)))
+    scene.fail("")
+    move(scene, level)
+    assert scene.fail("") == "b"
+    assert problem_of(scene)[0] == severity
+
+
+ACTS = {
+    "fail back": (lambda scene, level: scene.fail_back(), None),
+    "confirm": (lambda scene, level: scene.fail_back("b"), None),
+    "put it first": (lambda scene, level: scene.apply(lists(level, "b a c")), None),
+    "rename": (lambda scene, level: scene.apply(lists(level, "x=a y=b z=c", prefix="new-")), "critical"),
+    "reorder others": (lambda scene, level: scene.apply(lists(level, "c a b")), "critical"),
+    "confirm, and fail again": (lambda scene, level: (scene.fail_back("b"), scene.fail("b")), "critical"),
+    "delete and restore": (lambda scene, level: (scene.apply([given.zone()]), scene.apply(lists(level))), "critical"),
+}
+
+
+@pytest.mark.parametrize(("act", "severity"), ACTS.values(), ids=ACTS)
+def test_a_failover_is_critical_until_an_operator_decides(level, act, severity):
+    scene = on_standby(lists(level))
+    act(scene, level)
+    assert problem_of(scene)[0] == severity
+
+
+def test_the_problem_is_as_old_as_the_stored_move(level):
+    scene = on_standby(lists(level))
+    put(scene, *(moved.model_copy(update={"since": 1000.0}) for moved in scene.config.active_members.values()))
+    scene.apply(lists(level, prefix="new-"))
+    standbys = Standbys()
+    standbys.follow(scene.config, given.availability(scene.config))
+    assert [finding.began for finding in standbys.findings] == [1000.0]
+
+
+def test_a_standby_is_confirmed_only_once(level):
+    scene = on_standby(lists(level))
+    scene.fail_back("b")
+    with pytest.raises(NotFound, match="b is already the active"):
+        scene.fail_back("b")
+
+
+def test_a_standby_that_its_checks_find_writable_is_no_problem(level):
+    scene = on_standby([*lists(level), given.monitor(protocol="redis")])
+    assert problem_of(scene) == (None, "")
+
+
+def test_the_problem_says_when_a_failback_would_end_an_outage(level):
+    scene = on_standby(lists(level, "a b"))
+    scene.fail_back("b")
+    scene.fail("a b")
+    assert problem_of(scene) == (None, "")
+    scene.fail("b")
+    severity, text = problem_of(scene)
+    assert severity == "critical"
+    assert "failing back to a would end the outage" in text
+
+
+@pytest.mark.parametrize(("rules", "severity"), [({}, "warning"), (own_schema().rules, "critical")])
+def test_nothing_is_stored_that_another_node_cannot_read(level, rules, severity):
+    other = [ClusterNode(name="ns2", joined=0), NodeSchema(name="ns2", digest="0", rules=rules)]
+    scene = on_standby([*lists(level), *other])
+    assert problem_of(scene)[0] == severity
+    scene.write(delete("access_domain", KEY, with_unused=True))
+    (kept,) = scene.config.active_members.values()
+    assert (kept.without_defaults().keys() == {"name", "member", "position"}) == (not rules)
+
+
+@pytest.mark.parametrize(
+    ("members", "machine"), [("a b", "b"), ("a=b b=a", "b"), ("b=a c a=b", "b"), ("a b=d", "d"), ("a=c b=d", "c")]
+)
+def test_a_name_that_is_created_again_finds_the_promoted_machine(level, members, machine):
+    scene = on_standby(lists(level, "a b"))
+    scene.apply([given.zone()])
+    scene.apply(lists(level, members))
+    assert scene.machines() == machine
+
+
+def export_of(scene, *, with_overrides=False):
+    documents = (document for document in scene.config.documents.values() if document.kind != ActiveMember.kind)
+    exported = [with_active_member(document, scene.config) for document in documents]
+    return [as_declared(document, 0) for document in exported] if with_overrides else exported
+
+
+@pytest.mark.parametrize(("mode", "severity"), [(MANUAL, "critical"), (STAYING, "warning")])
+def test_an_export_brings_the_standby_to_a_new_installation(level, mode, severity):
+    scene = Scene(Config())
+    scene.apply(export_of(on_standby(lists(level, mode=mode))))
+    assert (scene.machines(), problem_of(scene)[0]) == ("b", severity)
+    assert not any(owner.active for owner in (*scene.config.pools.values(), *scene.config.access_domains.values()))
+
+
+@pytest.mark.parametrize("with_overrides", [False, True])
+@pytest.mark.parametrize(("to", "machine"), [(None, "a"), ("c", "c")])
+def test_an_export_undoes_no_later_move(level, to, machine, with_overrides):
+    scene = on_standby(lists(level))
+    exported = export_of(scene, with_overrides=with_overrides)
+    scene.fail_back(to)
+    scene.apply(exported)
+    assert scene.machines() == machine
+
+
+@pytest.mark.parametrize(("with_overrides", "machines"), [(False, "aa"), (True, "ba")])
+def test_an_older_backup_takes_the_moves_of_an_export_on_request(level, with_overrides, machines):
+    running = on_standby(lists(level))
+    restored = Scene(given.config(lists(level)))
+    restored.fail("")
+    restored.apply(export_of(running, with_overrides=with_overrides))
+    after_failover = restored.machines()
+    running.fail_back()
+    restored.apply(export_of(running, with_overrides=with_overrides))
+    assert after_failover + restored.machines() == machines
 
 
 def active(member, position, returns=0):

@@ -141,7 +141,7 @@ def test_only_the_given_access_domains_are_updated() -> None:
 
 def test_a_shared_pool_has_one_active_member() -> None:
     put, _ = to_write(inside_a_pool(domain("other.example.com", ["P"])), "a1")
-    assert put == [active_member(pool("P"), "a2")]
+    assert put == [active_member(pool("P"), "a2").model_copy(update={"is_ordered": False})]
 
 
 def test_the_last_good_addresses_are_kept_while_none_is_available() -> None:

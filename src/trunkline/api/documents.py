@@ -32,6 +32,7 @@ from trunkline.control.price import price_of_address, price_of_change
 from trunkline.control.roles import OPERATORS, VIEWERS, Principal, readable_keys, readers
 from trunkline.control.teams.rights import require_member
 from trunkline.control.teams.scope import Scope
+from trunkline.control.writes.exported_members import with_active_member
 from trunkline.control.writes.plan import plan
 from trunkline.control.writes.prepare import prepare
 from trunkline.documents.config import Config
@@ -127,6 +128,8 @@ def _encode_documents(config: Config, caller: Principal, scope: Scope | None, *,
         documents = (config.documents[model.kind, name] for name in keys)
         for index, document in enumerate(scope.parts_of(documents) if scope else documents):
             visible_document = shown_to(caller, document, config) if secrets else without_secrets(document)
+            if config.active_members:
+                visible_document = with_active_member(visible_document, config)
             if index:
                 body += b","
             if scope and scope.covers_only_records(document):  # an apply would take defaults for new settings

@@ -341,6 +341,8 @@ def sections_of(
             if document.public_names:
                 body["public_names"] = list(document.public_names)
             body |= body_of_settings(document.settings)
+            if document.active:
+                body["active"] = document.active.without_defaults()
             if document.leaves_all_down_open:
                 body.pop("all_down", None)
             elif document.type == "AAAA":

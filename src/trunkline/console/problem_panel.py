@@ -48,7 +48,7 @@ from trunkline.console.teams import if_addresses_are_owned
 from trunkline.documents.drains.drain_tags import SITE_TAG
 from trunkline.reasons.reason import Reason
 from trunkline.results.problem_kinds import MAX_LISTED_ADDRESSES
-from trunkline.results.problem_types import ON_STANDBY
+from trunkline.results.problem_types import STANDBY_TYPES
 from trunkline.results.problems import ListedProblem, ProblemList
 from trunkline.results.servers import ServerStatus
 
@@ -331,7 +331,8 @@ def _incident_path(problem: ListedProblem) -> str:
 def _actions(ctx: PageContext, problem: ListedProblem) -> Iterator[tuple[str, Action]]:
     """The buttons. Several addresses are drained, put back and silenced together."""
     t = ctx.t
-    if problem.id == ON_STANDBY.kind.id_of(ON_STANDBY.code) and ctx.may_change("access_domain"):
+    is_on_standby = any(problem.id == standby.kind.id_of(standby.code) for standby in STANDBY_TYPES)
+    if is_on_standby and ctx.may_change("access_domain"):
         domain_names = dict.fromkeys(key.rpartition("/")[0] for key in problem.examples)
         for domain_name in filter(ctx.owns_name, domain_names):
             yield t("Fail back {name} …", name=domain_name), partial(fail_back, ctx, domain_name)

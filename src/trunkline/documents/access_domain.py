@@ -10,6 +10,7 @@ from pydantic import Field, model_validator
 from trunkline.documents.contact_group import DOMAIN_EVENTS, DomainEvent, Groups
 from trunkline.documents.containers.compact import construct, fields_from
 from trunkline.documents.document import Document, Part
+from trunkline.documents.exported_member import ACTIVE, ExportedMember
 from trunkline.documents.reference import (
     DEFAULT_POLICY,
     POLICIES,
@@ -144,6 +145,7 @@ class AccessDomain(SteeringSettings, Document):
         description="the names that users type, such as www.example.com with a CNAME record for this name. Commands "
         "accept them, and messages show them. Nodes ask each server for their home pages. Default: its own name",
     )
+    active: ExportedMember | None = Field(None, description=ACTIVE)
 
     @property
     def key(self) -> str:

@@ -95,6 +95,41 @@ def can_serve(pool: Pool, config: Config) -> bool:
     return pool.enabled and any(config.addresses[ref.address].enabled for ref in remaining_addresses(pool, config))
 
 
+def needs_writes(owner: Owner, config: Config) -> bool:
+    """Whether each enabled address of the list passes its checks only while its server accepts writes."""
+    names = (name for member in member_names(owner) for name in addresses_of_member(member, owner, config))
+    addresses = (address for address in map(config.addresses.__getitem__, names) if address.enabled)
+    return all(any(config.monitors[ref.monitor].needs_writes for ref in address.monitors) for address in addresses)
+
+
+def with_details(active: ActiveMember, config: Config, **details: object) -> ActiveMember:
+    """Sets fields beside the member and its progress, unless a node could not read them and would stop following."""
+    schemas = map(config.node_schemas.get, config.nodes)
+    is_readable = all(schema and f"{active.kind}/is_ordered" in schema.rules for schema in schemas)
+    return active.model_copy(update=details) if is_readable else active
+
+
+def with_cause(
+    active: ActiveMember, owner: Owner, config: Config, *, is_ordered: bool | None, since: float | None = None
+) -> ActiveMember:
+    """Notes how the list has come to this member. The first member needs no cause."""
+    if active.member == member_names(owner)[0]:
+        return active
+    return with_details(active, config, is_ordered=is_ordered, since=since)
+
+
+def stored_member(owner: Owner, config: Config) -> ActiveMember | None:
+    """The object that has the active member of the owner's list."""
+    return config.active_members.get(list_name(owner.kind, owner.key))
+
+
+def is_unconfirmed(owner: Owner, config: Config) -> bool:
+    """Whether the list is on a standby that neither an operator nor the database itself has vouched for."""
+    active = stored_member(owner, config)
+    is_on_standby = owner.enabled and active_position(owner, config) > 0
+    return bool(is_on_standby and active and not active.is_ordered and not needs_writes(owner, config))
+
+
 def moved_to(member: str, owner: Owner, former: ActiveMember | None) -> ActiveMember:
     """The object that makes a member the active one, in place of the `former` object."""
     name = list_name(owner.kind, owner.key)

@@ -18,6 +18,12 @@ class ActiveMember(Document):
     member: str = Field(description="name of the active pool or address")
     position: int | None = Field(None, description="with manual_failback: the number of members before it")
     returns: int = Field(0, description="with manual_failback: how often operators have lowered the position")
+    is_ordered: bool | None = Field(
+        None, description="after the first member: whether an operator has caused or confirmed the move, if known"
+    )
+    since: float | None = Field(None, description="seconds since the epoch, when checks moved the list here")
+    marks: tuple[str, ...] = Field((), description="once the list is deleted: the endpoints and servers of the member")
+    left_marks: tuple[str, ...] = Field((), description="the same for the members before it")
 
     @property
     def progress(self) -> tuple[int, int] | None:

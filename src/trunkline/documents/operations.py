@@ -1,8 +1,9 @@
 """What overrides, silences and maintenance have in common: a node signs them, and they may end."""
 
+from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.document import Document
 from trunkline.documents.maintenance import Maintenance
-from trunkline.documents.pool import Override
+from trunkline.documents.pool import Override, Pool
 from trunkline.documents.silence import Silence
 
 
@@ -21,7 +22,10 @@ def has_ended(document: Document, now: float) -> bool:
 
 
 def as_declared(document: Document, now: float) -> Document:
-    """An exported operation as if a user had written it, unless it has ended. Other objects stay as they are."""
+    """An exported operation or active member as if a user had written it, unless it has ended. Other objects stay as
+    they are."""
+    if (type(document) is AccessDomain or type(document) is Pool) and document.active:
+        return document.model_copy(update={"active": document.active.model_copy(update={"by": ""})})
     if is_exported(document) and not has_ended(document, now):
         return document.model_copy(update={"by": ""})
     return document

@@ -8,6 +8,7 @@ from pydantic import AfterValidator, Field, StringConstraints, ValidationInfo, f
 
 from trunkline.documents.document import Document, Name, Part
 from trunkline.documents.drains.drain_tags import SITE_TAG
+from trunkline.documents.exported_member import ACTIVE, ExportedMember
 from trunkline.documents.host import shown_endpoint
 from trunkline.documents.reading.text_length import REASON, SHORT_TEXT
 from trunkline.documents.reference import (
@@ -117,6 +118,7 @@ class Pool(TeamObject):
         description="where its servers are, for the policy proximity: a city, a Chinese province, a country, a cloud's "
         "region, or coordinates with a country",
     )
+    active: ExportedMember | None = Field(None, description=ACTIVE)
 
 
 Seconds = Annotated[float, Field(strict=True, ge=0, le=253_402_300_799, allow_inf_nan=False)]

@@ -91,7 +91,7 @@ class Problems:
         """Adds a problem, or updates its reason. An update is logged unless `log_update` is False."""
         code = _code(problem_type, zone)
         existing = self._known.get(code)
-        if existing and existing.reason == reason:
+        if existing and existing.reason == reason and existing.type is problem_type:
             return
         problem = NodeProblem(problem_type, reason, existing.since if existing else time.time(), zone=zone)
         self._known[code] = problem

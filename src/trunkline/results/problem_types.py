@@ -247,6 +247,13 @@ ON_STANDBY = ProblemType("on_standby", kinds.FAILOVER, shared=True, alert_delay=
 TWO_WRITERS = ProblemType("two_writers", kinds.DATABASE, shared=True, alert_delay=0.0)
 """Two databases in one sequence accept writes."""
 
+STANDBY_NEEDS_OPERATOR = ProblemType(
+    "on_standby", kinds.DATABASE, shared=True, alert_delay=0.0, title="fault_standby_needs_operator"
+)
+"""The same with manual_failback, if nobody has ordered the move, or if only a failback can end an outage."""
+
+STANDBY_TYPES = (ON_STANDBY, STANDBY_NEEDS_OPERATOR)
+
 UNREPLICATED = ProblemType("unreplicated_writes", kinds.NODE)
 """This node had writes that the other nodes never got."""
 

@@ -18,6 +18,9 @@ from trunkline.documents.active_members import (
     member_names,
     moved_to,
     service_of,
+    stored_member,
+    with_cause,
+    with_details,
 )
 from trunkline.documents.config import Config, Key
 from trunkline.documents.node_documents import ActiveMember, list_name
@@ -39,7 +42,7 @@ def followed_members(before: Config, after: Config, changed_keys: Collection[Key
     """The active members to write together with a change. Without them, lists would lead to the former primary."""
     keys = [(kind, key) for kind, key in changed_keys if kind in (Address.kind, Pool.kind, AccessDomain.kind)]
     follower = _Follower(before, after, keys)
-    members = []
+    members = [*follower.left_behind()]
     for key in sorted(after.dependents(keys)):
         owner = after.documents.get(key)
         if not (isinstance(owner, Owner) and is_non_preemptive(owner) and (member := follower.member_of(owner))):
@@ -49,7 +52,11 @@ def followed_members(before: Config, after: Config, changed_keys: Collection[Key
         former = before.active_members.get(name)
         active = moved_to(member, owner, former)
         if former and former.position == active.position:  # a rename is no return, so it outranks no failover
-            active = former.model_copy(update={"member": member})
+            active = active.model_copy(update={"returns": former.returns})
+        if member != member_names(owner)[0]:
+            origin = follower.origin_of(member, owner)
+            is_ordered, since = (origin.is_ordered, origin.since) if origin else (True, None)
+            active = with_cause(active, owner, after, is_ordered=is_ordered, since=since)
         if active != stored and (stored or member != member_names(owner)[0]):
             members.append(active)
     return members
@@ -74,6 +81,31 @@ class _Follower:
             return own
         candidates = [*filter(None, [own]), *self._of_peers(owner)] or [*self._of_related(owner)]
         return _last_of(candidates, names) or self._after_removal(former, owner)
+
+    def origin_of(self, member: str, owner: Owner) -> ActiveMember | None:
+        """The move that has brought clients to this member before the change. None if the change does that."""
+        marks = self._marks(member, owner)
+        own = stored_member(owner, self._before)
+        if own and (own.member == member or marks.intersection(own.marks)):
+            return own
+        on_machine = [self._standbys[mark] for mark in sorted(marks) if mark in self._standbys]
+        if own and any(own.name in by_name for by_name in on_machine):
+            return own
+        return next((active for by_name in on_machine for active in by_name.values()), None)
+
+    def left_behind(self) -> Iterator[ActiveMember]:
+        """The standbys of the lists that the change deletes, with the machines that their names have meant."""
+        for key in self._changed_keys:
+            former = self._before.documents.get(key)
+            if not isinstance(former, Owner) or key in self._after.documents:
+                continue
+            active = stored_member(former, self._after)
+            if active and active.position:
+                marks = tuple(sorted(self._active_marks(former)))
+                left_marks = tuple(sorted(self._left_marks(former)))
+                marked = with_details(active, self._after, marks=marks, left_marks=left_marks)
+                if marked != active:
+                    yield marked
 
     def _successor(self, former: Owner, owner: Owner) -> str | None:
         """The member that has the machine of the list's own active member, or else its name."""
@@ -110,13 +142,23 @@ class _Follower:
         names = member_names(owner)
         if not (names and is_manual(owner) and active_member(former, self._before)):
             return None
-        left = [self._marks(name, former, self._before) for name in left_members(former, self._before)]
-        left_marks = frozenset[str]().union(*left)
+        return self._first_without(self._left_marks(former), owner)
+
+    def _left_marks(self, former: Owner) -> Marks:
+        return frozenset({*self._marks(name, former, self._before) for name in left_members(former, self._before)})
+
+    def _first_without(self, left_marks: Marks, owner: Owner) -> str:
+        names = member_names(owner)
         return next((name for name in names if left_marks.isdisjoint(self._marks(name, owner))), names[-1])
 
     def _kept(self, owner: Owner) -> str | None:
-        """The member that a deleted list of the same name has left behind, by its name or else its position."""
+        """The member that a deleted list of the same name has left behind: by its machine if that is known, or else by
+        its name or position."""
         names = member_names(owner)
+        active = stored_member(owner, self._before)
+        if names and active and active.marks:
+            same_machine = self._most_alike(frozenset(active.marks), owner)
+            return same_machine or self._first_without(frozenset(active.left_marks), owner)
         kept = active_member(owner, self._before)
         return kept if kept in names else next(iter(names), None)
 
@@ -143,6 +185,18 @@ class _Follower:
     @cached_property
     def _by_service(self) -> dict[Hashable, list[Owner]]:
         return manual_lists_by_service(self._before)
+
+    @cached_property
+    def _standbys(self) -> dict[str, dict[str, ActiveMember]]:
+        """The active members that were not the first of their lists, by each of their marks and the list's name."""
+        by_mark: defaultdict[str, dict[str, ActiveMember]] = defaultdict(dict)
+        for name, active in sorted(self._before.active_members.items()):
+            kind, _, key = name.partition(" ")
+            former = self._before.documents.get((kind, key))
+            if isinstance(former, Owner) and active_position(former, self._before):
+                for mark in self._active_marks(former):
+                    by_mark[mark][name] = active
+        return by_mark
 
     @cached_property
     def _by_pools(self) -> dict[tuple[str, ...], dict[tuple[str, str | None], AccessDomain]]:

@@ -14,12 +14,15 @@ from trunkline.documents.active_members import (
     Owner,
     active_member,
     active_position,
+    addresses_of_member,
     is_manual,
     left_members,
     manual_lists_by_service,
     member_names,
     moved_to,
     service_of,
+    stored_member,
+    with_cause,
 )
 from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
@@ -35,6 +38,7 @@ from trunkline.documents.twin_lists import (
     servers_by_member,
     twins_of,
 )
+from trunkline.health.address_status import is_set_by_operator
 from trunkline.health.availability import Availability
 from trunkline.policies.policy import Member
 from trunkline.steering.candidates import address_members, available_members, pool_members
@@ -64,6 +68,7 @@ def documents_to_store(
         return owner.key not in (held_pools if isinstance(owner, Pool) else held)
 
     decided: dict[Hashable, Mapping[str, str]] = {}
+    ordered: dict[Hashable, bool] = {}
     free_lists = list(filter(is_free, _lists(domains, config)))
     for owner in free_lists:
         if (ActiveMember.kind, list_name(owner.kind, owner.key)) in wanted_documents:  # it has moved with another
@@ -77,7 +82,10 @@ def documents_to_store(
             moving = config.pools[ending] if isinstance(owner, Pool) else config.access_domains[stem + ending]
             active = config.active_members.get(list_name(moving.kind, moving.key))
             if active is None or active_member(moving, config) != member:
-                active = moved_to(member, moving, active)
+                if situation not in ordered:
+                    tied = moving_with(owner, config)
+                    ordered[situation] = any(_is_taken_out(twin, config, availability) for twin in tied)
+                active = with_cause(moved_to(member, moving, active), moving, config, is_ordered=ordered[situation])
             wanted_documents[active.kind, active.name] = active
     _move_partners(filter(is_manual, free_lists), wanted_documents, config)
     for domain in domains:
@@ -92,6 +100,19 @@ def documents_to_store(
     return put, deleted
 
 
+def _is_taken_out(owner: Owner, config: Config, availability: Availability) -> bool:
+    """Whether operators, and no failed checks, keep clients from the active member of a list."""
+    names = member_names(owner)
+    if not names:
+        return False
+    member = names[active_position(owner, config)]
+    if isinstance(owner, AccessDomain) and not config.pools[member].enabled:
+        return True
+    addresses = addresses_of_member(member, owner, config)
+    out = [config.addresses[name] for name in addresses if not availability.addresses[name].anywhere.available]
+    return bool(out) and all(is_set_by_operator(address, config) for address in out)
+
+
 def _move_partners(lists: Iterable[Owner], wanted: dict[Key, Document], config: Config) -> None:
     """Lets the lists for the other IP version, and those for the same service, follow each of these `lists` to its
     standby, whatever their own checks say. Otherwise some clients would write to the former primary."""
@@ -104,23 +125,25 @@ def _move_partners(lists: Iterable[Owner], wanted: dict[Key, Document], config: 
             return member_names(owner).index(active.member)
         return active_position(owner, config)
 
-    def move(partner: Owner, position: int) -> None:
+    def move(partner: Owner, position: int, leader: Owner) -> None:
         if position > position_of(partner):
             name = list_name(partner.kind, partner.key)
-            former = config.active_members.get(name)
-            wanted[ActiveMember.kind, name] = moved_to(member_names(partner)[position], partner, former)
+            active = moved_to(member_names(partner)[position], partner, stored_member(partner, config))
+            leading = wanted.get((ActiveMember.kind, list_name(leader.kind, leader.key)))
+            is_ordered = leading.is_ordered if isinstance(leading, ActiveMember) else None
+            wanted[ActiveMember.kind, name] = with_cause(active, partner, config, is_ordered=is_ordered)
 
     for owner in lists:
         position = position_of(owner)
         if not position:
             continue
         for twin in filter(is_manual, moving_with(owner, config)[1:]):
-            move(twin, listed_servers(twin, config).index(listed_servers(owner, config)[position]))
+            move(twin, listed_servers(twin, config).index(listed_servers(owner, config)[position]), owner)
         service = service_of(owner, config)
         if (service, position) not in followed:  # thousands of names may share it
             followed.add((service, position))
             for peer in by_service().get(service, ()):
-                move(peer, position)
+                move(peer, position, owner)
 
 
 def _situation_of(owner: Owner, config: Config, held: Collection[str]) -> tuple[Hashable, str]:

@@ -95,6 +95,18 @@ def test_a_stored_database_without_a_mode_can_be_edited_and_exported(run, write,
     assert run("apply", str(tmp_path / "export.yaml")).exit_code == 0
 
 
+def test_an_export_has_the_standby(run, gtm, write, tmp_path):
+    assert run("apply", write("manual_failback")).exit_code == 0
+    assert run("fail-back", NAME, "--to", "db-b").exit_code == 0
+    exported = tmp_path / "export.yaml"
+    exported.write_text(run("export").stdout)
+    assert "active: {member: db-b, is_ordered: true" in exported.read_text()
+    assert run("plan", str(exported), "--detailed-exitcode").exit_code == 0
+    assert run("fail-back", NAME).exit_code == 0
+    assert run("apply", str(exported), "--with-overrides").exit_code == 0
+    assert answer(gtm) == {"127.0.71.1"}
+
+
 def test_a_name_stays_on_its_standby_through_a_rename_until_an_operator_fails_back(run, gtm, write):
     assert run("apply", write("manual_failback")).exit_code == 0
     eventually(lambda: gtm.statuses("pool")[0].on_duty == "db-a")
@@ -104,7 +116,6 @@ def test_a_name_stays_on_its_standby_through_a_rename_until_an_operator_fails_ba
     assert run("undrain", "db-a").exit_code == 0
     assert run("apply", write("manual_failback", pool="orders"), "--prune", "--refuse-harm").exit_code == 0
     assert answer(gtm) == {"127.0.71.2"}
-    eventually(lambda: f"{NAME} is on its standby db-b" in run("status").output)
     assert f'trunkline_on_standby{{access_domain="{NAME}/A"}} 1' in gtm.request("GET", "/metrics").text
 
     refused = run("apply", write("preemptive", pool="orders"), "--refuse-harm")

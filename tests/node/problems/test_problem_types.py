@@ -43,7 +43,7 @@ WITH_CONTACT = given.config(OPS, Settings(alert_groups=("ops",)))
 REASONS = {
     problem_types.DISABLED_NAMES: Reason("disabled_names", name="www.example.com"),
     problem_types.CERTIFICATE_EXPIRES: Reason("certificate_ends", path="cert.pem", at=0.0),
-    problem_types.ON_STANDBY: Reason("on_standby", name="db.example.com", member="db-b"),
+    **dict.fromkeys(problem_types.STANDBY_TYPES, Reason("on_standby", name="db.example.com", member="db-b")),
 }
 """The reasons whose content is read. Any text serves for the other types."""
 

@@ -49,7 +49,10 @@ Teams = Annotated[
 ]
 WithOverrides = Annotated[
     bool,
-    typer.Option("--with-overrides", help="Also restore the overrides, silences and maintenance of an export."),
+    typer.Option(
+        "--with-overrides",
+        help="Also restore the overrides, silences, maintenance and later active members of an export.",
+    ),
 ]
 DetailedExitCode = Annotated[
     bool, typer.Option("--detailed-exitcode", help="Exit with code 10 if there are changes, and 0 if not.")

@@ -20,7 +20,11 @@ def fail_back(
     name: Annotated[str, typer.Argument(help="The domain name.")],
     *,
     to: Annotated[
-        str | None, typer.Option(metavar="MEMBER", help="A pool, address or server; default: the first member.")
+        str | None,
+        typer.Option(
+            metavar="MEMBER",
+            help="A pool, address or server; the active one confirms a failover. Default: the first member.",
+        ),
     ] = None,
     dry_run: DryRun = False,
     reason: Reason = "",

@@ -19,6 +19,10 @@ FIELDS = {
     # Overrides and maintenance
     "state": "状态",
     "reason": "原因",
+    "active": "当前成员",
+    "member": "成员",
+    "returns": "切回次数",
+    "is_ordered": "由运维人员发起或确认",
     "by": "操作人",
     "since": "开始时间",
     "starts": "开始时间",

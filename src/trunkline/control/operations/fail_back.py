@@ -11,6 +11,7 @@ from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.active_members import (
     Owner,
     active_member,
+    active_position,
     addresses_of_member,
     is_manual,
     is_non_preemptive,
@@ -19,9 +20,11 @@ from trunkline.documents.active_members import (
     member_names,
     moved_to,
     service_of,
+    stored_member,
+    with_cause,
 )
 from trunkline.documents.config import Config
-from trunkline.documents.node_documents import list_name
+from trunkline.documents.node_documents import ActiveMember
 from trunkline.documents.pool import Pool
 from trunkline.documents.twin_lists import moving_with
 from trunkline.errors import DocumentError, NotFound, Problem
@@ -33,6 +36,7 @@ from trunkline.steering.following import marks_of_addresses
 def fail_back(name: str, to: str | None, availability: Availability, caller: Principal) -> ConfigChange:
     """Makes the first member active in all non-preemptive lists of a name, or the member `to`: a pool, an address, a
     server or an endpoint. Names with the same pools and owner move too, or clients would write to two databases.
+    If `to` is active already, the move to it is confirmed.
 
     It is refused with NotFound if there is nothing to move, and with DocumentError if a member is not available: the
     next failover would follow at once.
@@ -51,17 +55,26 @@ def fail_back(name: str, to: str | None, availability: Availability, caller: Pri
             names = tuple(dict.fromkeys(member for owner in lists for member in member_names(owner)))
             raise NotFound(Reason("not_a_member", given=to, name=name, names=names))
         moves = [(owner, member) for owner, member in targets if member != active_member(owner, present)]
-        if not moves:
+        members = list(filter(None, (_ordered(member, owner, present) for owner, member in targets)))
+        if not members:
             raise NotFound(Reason("already_active", name=name, member=targets[0][1]))
-        former = present.active_members
-        members = [moved_to(member, owner, former.get(list_name(owner.kind, owner.key))) for owner, member in moves]
         after = present.changed(members, (), present.revision)
         for owner, member in moves:
             _require_available(member, owner, after, availability)
-        warning = Problem("", "", Reason("dns_does_not_fence", member=moves[0][1]))
+        warning = Problem("", "", Reason("dns_does_not_fence", member=members[0].member))
         return Draft(carried_over=members, warnings=(warning,))
 
-    return ConfigChange(derive, reason=str(Reason("change_failed_back", name=name)), is_undoable=False)
+    reason = Reason("change_member_chosen", name=name, member=to) if to else Reason("change_failed_back", name=name)
+    return ConfigChange(derive, reason=str(reason), is_undoable=False)
+
+
+def _ordered(member: str, owner: Owner, config: Config) -> ActiveMember | None:
+    """The object that makes a member active by an operator's order; None if that changes nothing."""
+    former = stored_member(owner, config)
+    if former and member == active_member(owner, config):
+        confirmed = with_cause(former, owner, config, is_ordered=True) if active_position(owner, config) else former
+        return None if confirmed == former else confirmed
+    return with_cause(moved_to(member, owner, former), owner, config, is_ordered=True)
 
 
 def _with_tied(owner: Owner, config: Config) -> Sequence[Owner]:

@@ -13,6 +13,7 @@ from trunkline.control.teams.handover import warn_of_handovers
 from trunkline.control.teams.losses import warn_of_losses
 from trunkline.control.teams.rights import authorise_team, refuse_foreign_secrets, refuse_former_keys
 from trunkline.control.writes.authors import with_author
+from trunkline.control.writes.exported_members import lists_with_active_member, restored_members
 from trunkline.control.writes.former_names import warn_of_former_names
 from trunkline.control.writes.hand_changes import (
     adopted_by_file,
@@ -25,6 +26,7 @@ from trunkline.control.writes.lost_orders import lost_orders
 from trunkline.control.writes.new_problems import find_new_problems
 from trunkline.control.writes.server_comparison import compare_servers
 from trunkline.documents.access_domain import AccessDomain
+from trunkline.documents.active_members import Owner
 from trunkline.documents.config import Config, Key
 from trunkline.documents.contact_group import ContactGroup
 from trunkline.documents.document import Document
@@ -93,6 +95,9 @@ def prepare(
     change.expected.require_of_store(present)
     draft = change.derive(present)
     is_for_all_names = change.covers_all and not (draft.as_sent or draft.warnings)  # or else it says what it leaves
+    if exported := lists_with_active_member(draft.put):
+        plain = {key_of(owner): owner.model_copy(update={"active": None}) for owner in exported}
+        draft = replace(draft, put=[plain.get(key_of(document), document) for document in draft.put])
     draft = _with_authors(draft, present, principal)
     draft = replace(draft, put=with_line_codes(draft.put, present.lines))
     draft = _with_orders_of_servers(_with_apprise_urls(draft), present)
@@ -146,7 +151,7 @@ def prepare(
     prepared = PreparedChange(present, after, draft, changed_keys, lost)
     if change.previewed and change.previewed != prepared.digest:
         raise Conflict(Reason("preview_outdated"))
-    return _with_active_members(prepared)
+    return _with_restored_members(_with_active_members(prepared), exported, principal)
 
 
 def _is_stand_in(document: Document) -> bool:
@@ -159,7 +164,24 @@ def _with_active_members(prepared: PreparedChange) -> PreparedChange:
     """Adds the active members of new and changed lists to the same write, so that no node ever answers with another."""
     if not prepared.before.active_members:
         return prepared
-    members = followed_members(prepared.before, prepared.after, prepared.changed_keys)
+    return _with_members(prepared, followed_members(prepared.before, prepared.after, prepared.changed_keys))
+
+
+def _with_restored_members(prepared: PreparedChange, lists: Sequence[Owner], principal: Principal) -> PreparedChange:
+    """Adds the active members that a file has in these lists."""
+    if not lists:
+        return prepared
+    restored = list(restored_members(lists, prepared.before, prepared.after))
+    members = [active for active in restored if isinstance(active, ActiveMember)]
+    warnings = (*prepared.draft.warnings, *(problem for problem in restored if isinstance(problem, Problem)))
+    keys = list(map(key_of, members))
+    draft = replace(prepared.draft, warnings=warnings)
+    prepared = _with_members(replace(prepared, draft=draft, changed_keys=[*prepared.changed_keys, *keys]), members)
+    authorise_team(principal, prepared.before, prepared.after, keys)
+    return prepared
+
+
+def _with_members(prepared: PreparedChange, members: Sequence[ActiveMember]) -> PreparedChange:
     if not members:
         return prepared
     keys = set(map(key_of, members))

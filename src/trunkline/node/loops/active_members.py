@@ -67,9 +67,9 @@ class ActiveMembers(Loop):
         )
         if tidy and not put:  # otherwise the next configuration decides
             self._findings = await asyncio.to_thread(_findings_in, config) if config.active_members else []
-        put = await self._without_manual_failovers(put)
-        if tidy:
-            await asyncio.to_thread(self._standbys.follow, config)
+        put = await self._without_manual_failovers([_with_time(document, now.wall) for document in put])
+        if config.active_members or tidy:
+            await asyncio.to_thread(self._standbys.follow, config, published.availability)
         if any(document.kind == ActiveMember.kind and document.key in config.active_members for document in put):
             await self._documents.meet_others()  # or a node that has just come back may never see that they differed
 
@@ -89,6 +89,11 @@ class ActiveMembers(Loop):
             await self._documents.change_without_store(new, (), why=str(REASON))
         names = {active.name for active in failovers}
         return [document for document in put if document.kind != ActiveMember.kind or document.key not in names]
+
+
+def _with_time(document: Document, now: float) -> Document:
+    is_failover = isinstance(document, ActiveMember) and document.is_ordered is False
+    return document.model_copy(update={"since": now}) if is_failover else document
 
 
 def _is_ahead(active: ActiveMember, present: ActiveMember | None) -> bool:

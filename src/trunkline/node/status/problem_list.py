@@ -36,9 +36,9 @@ from trunkline.results.problem_types import (
     CHECKS_OFTEN_FAIL,
     DISABLED_NAMES,
     NAME_FAILED_OVER,
-    ON_STANDBY,
     OVERLOAD,
     SPILLING,
+    STANDBY_TYPES,
     WITHOUT_PAGE,
     ProblemType,
 )
@@ -264,7 +264,7 @@ def _rows_of(problem: NodeProblem, sources: ProblemSources) -> Iterator[ListedPr
         if not statuses or any(status and status.anywhere.available for status in statuses):
             yield _about_servers(row, addresses) if addresses else row
         return
-    if problem.type in (NAME_FAILED_OVER, ON_STANDBY):
+    if problem.type in (NAME_FAILED_OVER, *STANDBY_TYPES):
         yield _about_names(row, problem, sources)
         return
     pages = (page for page in sources.lost_pages.pages if WITHOUT_PAGE.get(page.problem_type) is problem.type)

@@ -61,6 +61,11 @@ def lead_of(document: Document | None, other: Document | None) -> int:
     return (ours > theirs) - (ours < theirs) if ours and theirs else 0
 
 
+def _is_same_move(document: Document | None, other: Document | None) -> bool:
+    """Whether both make one member active. Each node notes its own time for a failover."""
+    return isinstance(document, ActiveMember) and isinstance(other, ActiveMember) and document.member == other.member
+
+
 class Stamp(NamedTuple):
     """Identifies a change, and orders the changes of one document."""
 
@@ -254,7 +259,8 @@ class UnwrittenChanges:
         self.stored[key] = stored
         if change.is_outdated_by(stored):
             kind, name = key
-            log.warning(f"dropped a change of {kind} {name} made without the store: others have changed it since")
+            if not _is_same_move(change.document, stored.document):
+                log.warning(f"dropped a change of {kind} {name} made without the store: others have changed it since")
             self.end(change)
         elif change.is_written_as(stored):
             self.end(change)

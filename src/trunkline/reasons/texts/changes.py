@@ -7,6 +7,7 @@ from trunkline.reasons.texts import Text
 
 TEXTS = {
     "change_active_members": Text("new active members or last available addresses", "当前成员或最后可用地址有变化"),
+    "change_member_chosen": Text("chose {member} as the active member of {name}", "将 {member} 选为 {name} 的当前成员"),
     "change_failed_back": Text("failback of {name}", "切回 {name}"),
     "change_left_addresses": Text("a name has left a server, or returned to it", "域名已切离或切回某台服务器"),
     "change_cookie_secret_rotated": Text("scheduled rotation of the cookie secret", "定期更换 Cookie 密钥"),

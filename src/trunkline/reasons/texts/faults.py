@@ -75,6 +75,9 @@ TEXTS = {
     "fault_second_primary": Text("there are several primaries", "存在多个主节点"),
     "fault_serials_differ": Text("nodes give a zone different serials", "各节点的区域序列号不一致"),
     "fault_on_standby": Text("{name} is on its standby {member}", "{name} 正在使用备用成员 {member}"),
+    "fault_standby_needs_operator": Text(
+        "{name} is on its standby {member}, and needs an operator", "{name} 正在使用备用成员 {member}，需要人工处理"
+    ),
     "fault_active_members_apart": Text("users are split between servers", "用户被分到不同的服务器"),
     "fault_active_members_differed": Text("nodes have used different active members", "各节点使用过不同的当前成员"),
     "fault_two_writers": Text("two databases accept writes", "两个数据库同时可写"),

@@ -309,12 +309,17 @@ TEXTS = {
         "{cause}‹；›其余节点继续按之前的配置应答：请修复该节点、更正配置或回滚，下一个配置版本将重新开始尝试",
     ),
     "on_standby": Text(
-        "{name} is on its standby {member}‹: ›clients stay there when the primary recovers[. Also on a standby: "
-        "{others:, }][ and {more:,} more][. No longer on a standby: {returned:, }] | when the primary has all data, "
-        "fail back« with `trunkline fail-back {name}`». To keep the standby, put it first in the list",
-        "{name} 正在使用备用成员 {member}‹：›主用成员恢复后，客户端仍留在备用成员上[。同样在使用备用成员的还有："
-        "{others:、}][ 及另外 {more:,} 个][。已不再使用备用成员：{returned:、}] | 请在主用成员拥有全部数据后切回"
-        "«：`trunkline fail-back {name}`»。如要长期使用备用成员，请把它排到列表首位",
+        "{name} is on its standby {member}‹: ›clients stay there when the primary recovers[. The standby is not "
+        "available, so failing back to {usable} would end the outage][. Also on a standby: {others:, }][ and {more:,} "
+        "more][. No longer on a standby: {returned:, }] | when the primary has all data, fail back« with `trunkline "
+        "fail-back {name}[ --to {usable}]`».[ If {unconfirmed} has been promoted, confirm it« with `trunkline "
+        "fail-back {name} --to {unconfirmed}`».] If you put the standby first in the list, the former primary takes "
+        "over at the next failure, so make it a replica before that",
+        "{name} 正在使用备用成员 {member}‹：›主用成员恢复后，客户端仍留在备用成员上[。备用成员不可用，切回 {usable} "
+        "即可恢复服务][。同样在使用备用成员的还有：{others:、}][ 及另外 {more:,} 个][。已不再使用备用成员："
+        "{returned:、}] | 请在主用成员拥有全部数据后切回«：`trunkline fail-back {name}[ --to {usable}]`»。"
+        "[如果 {unconfirmed} 已提升为主库，请确认这次切换«：`trunkline fail-back {name} --to {unconfirmed}`»。]"
+        "若把备用成员排到列表首位，下次故障时将由原主库接替，因此请先把原主库改为备库",
     ),
     "two_writers": Text(
         "{servers: and } both accept writes‹: ›their data may part[. So do the databases of {more} more lists] | stop "

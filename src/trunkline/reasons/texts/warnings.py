@@ -215,6 +215,9 @@ TEXTS = {
         "{name} 的 IP 地址 {endpoint} 是内网地址，公网用户会解析到该地址，但无法访问 | "
         "请将其 endpoint 改为公网 IP 地址，或只将其用于内网网段的自定义线路",
     ),
+    "active_member_restored": Text(
+        "{member} becomes the active member, as in the file", "按文件所记，{member} 成为当前成员"
+    ),
     "standbys_never_used": Text(
         "{name} has no monitors, so it always counts as up, and {standbys:, } will never be used | "
         "add monitors to {name}",
