@@ -9,7 +9,7 @@ from tests.console.conftest import Open
 from tests.console.console_server import TutorialConsole
 from tests.console.steps import serious
 from tests.console.translated_steps import agree, button, in_both_languages
-from tests.support.given import domain
+from tests.support.given import domain, override
 from trunkline.client import Client
 from trunkline.console.i18n import Translator
 
@@ -140,6 +140,7 @@ def test_a_team_is_offered_to_fail_back_only_its_names(open_page: Open, admin: C
     for name, pools in {"www.example.net": ["Mobile", "Unicom"], "db.example.net": ["Mobile", "Telecom"]}.items():
         admin.put(domain(name, pools, policy="sequence", sequence_mode="manual_failback"))
         admin.fail_back(name, to=pools[1])
+    admin.apply([override("server-unicom", "down"), override("server-telecom", "down")])
     page = open_page("/", token=token.secret)
     expect(page.locator(".problem-list > li").filter(has_text="standby")).to_contain_text("db.example.net")
     expect(page.get_by_role("button", name="Fail back")).to_have_text(["Fail back www.example.net …"])

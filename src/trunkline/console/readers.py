@@ -11,7 +11,7 @@ from threading import Lock
 from typing import Any
 
 from trunkline.client import Client, Json, StatusPage
-from trunkline.client.user_writes import is_by_user, recent_writes
+from trunkline.client.user_writes import NODE_ITSELF, is_by_user, recent_writes
 from trunkline.console.console_state import (
     STATUS_TYPES,
     ConsoleState,
@@ -22,6 +22,7 @@ from trunkline.console.console_state import (
     stored_documents,
 )
 from trunkline.documents.kinds import KINDS
+from trunkline.documents.node_documents import ActiveMember
 from trunkline.documents.settings import DEFAULT_SETTINGS
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import NotFound
@@ -202,6 +203,12 @@ class RecentActivity:
     tables: tuple[LoggedTable, ...] = ()
 
 
+def _is_recent_change(write: HistoryEntry) -> bool:
+    """Whether Home lists the write. A failback counts, although it changes no configuration."""
+    sets_member = any(change.kind == ActiveMember.kind for change in write.changes)
+    return is_by_user(write) or (sets_member and write.by != NODE_ITSELF)
+
+
 class RecentActivityReader:
     """Reads what Home shows. Its methods can be called from any thread, and raise TrunklineError."""
 
@@ -229,7 +236,7 @@ class RecentActivityReader:
                     self._table_version = table_version
             if revision != self._revision:
                 after = self._revision if revision > self._revision else 0  # a restore may lower the revision
-                newer = filter(is_by_user, recent_writes(self._client, MAX_DESCRIBED, after))
+                newer = filter(_is_recent_change, recent_writes(self._client, MAX_DESCRIBED, after))
                 known = (write for write in self._recent.writes if write.revision <= after)
                 self._recent = replace(self._recent, writes=tuple(islice(chain(newer, known), MAX_WRITES)))
                 self._revision = revision

@@ -158,6 +158,7 @@ class ApplyResult(_Warned):
 
     `harm` has the names that have stopped resolving or lost their last working server, as in a plan. It is missing from
     the response to a repeated request. `undoable` says whether an undo of `revision` reverts the change.
+    `sets_active_member` is true for a failback or the like, which `documents` does not show.
 
     `warnings` report valid but unusual settings in the changed objects. `warning_reasons` has these warnings as data.
     """
@@ -168,6 +169,7 @@ class ApplyResult(_Warned):
     warnings: tuple[Problem, ...] = ()
     harm: Harm | None = None
     undoable: bool = False
+    sets_active_member: bool = False
     warning_reasons: tuple[Reason, ...] = field(default=(), init=False)
 
     def __post_init__(self) -> None:

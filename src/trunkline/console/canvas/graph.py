@@ -31,7 +31,7 @@ from trunkline.documents.pool import Address, Pool
 from trunkline.policies import find_policy
 from trunkline.reasons.causes import DEAD_ENDS
 from trunkline.reasons.reason import Reason, several
-from trunkline.results.status import AddressStatus, DomainStatus, LineStatus, MonitorStatus
+from trunkline.results.status import AddressStatus, DomainStatus, LineStatus, MonitorStatus, PoolStatus
 
 MAX_SHARE_ROWS = 3
 
@@ -104,7 +104,8 @@ def _build_graph(t: Translator, state: ConsoleState, id: DocumentId, draft: Draf
     def card(id: DocumentId) -> Card:
         document = state.documents[id]
         full_note = (t("full"),) if id in full_addresses else ()
-        shared = _card(t, document, (*_facts(t, document, domain), *full_note), state, draft)
+        active_note = (t("Active member"),) if id in active else ()
+        shared = _card(t, document, (*_facts(t, document, domain), *active_note, *full_note), state, draft)
         if shared.state is UP and _is_left(document, row):
             return replace(shared, state=NO_PAGE, reason=t.reason(Reason("name_has_left")))
         has_own_page = state_of(row) is not NO_PAGE and not _is_left(document, row)
@@ -114,6 +115,8 @@ def _build_graph(t: Translator, state: ConsoleState, id: DocumentId, draft: Draf
 
     shares = (share for answer in row.answers for share in answer.shares)
     full_addresses = {DocumentId("address", share.address) for share in shares if share.full}
+    pool_rows = (pool for pool in map(state.rows.get, members(domain)) if isinstance(pool, PoolStatus))
+    active = {("pool", row.on_duty), *(("address", pool.on_duty) for pool in pool_rows)}
     dead_ends = _dead_ends(state)
     answers = in_order_of_pools(shown_answers(row), domain)
     lines = tuple(_line_card(t, answer, row, dead_ends) for answer in answers)

@@ -1,6 +1,9 @@
 """The ranked list of problems, in Chinese."""
 
 WORDS = {
+    "On its standby {name}": "正在使用备用成员 {name}",
+    "Confirm {name}": "确认使用 {name}",
+    "set the active member": "设置了当前成员",
     "Database": "数据库",
     "No server is left for {users}": "{users}没有可用的服务器",
     "A failing server is given to {users}": "{users}仍解析到故障服务器",

@@ -11,6 +11,7 @@ from trunkline.console.canvas.drawing import Drawing
 from trunkline.console.canvas.graph import EMPTY, Card, Graph, build_graph
 from trunkline.console.canvas.operations import FormButtons, OperationButtons
 from trunkline.console.canvas.sharing import SharingLine
+from trunkline.console.canvas.standby import StandbyLine
 from trunkline.console.console_state import ConsoleState, DocumentId
 from trunkline.console.diagnostics.explanation import explanation_url
 from trunkline.console.diagnostics.query_form import page_url
@@ -42,10 +43,11 @@ async def build(ctx: PageContext) -> None:
             other_types = MarkupElement("span")
         edit = ui.button(ctx.t("Edit"), icon="edit").props("outline").set_visibility(_may_change(ctx))
     draw_owner_note(ctx, ctx.state.name_owners.team_of(ctx.path["name"]))
+    standby = StandbyLine(ctx, may_change=_may_change(ctx))
     sharing = SharingLine(ctx, ctx.path["name"])
     sites = SitePanel(ctx, may_change=_may_change(ctx))
     with ui.element("div").classes("canvas-page") as element:
-        canvas = Canvas(ctx, element, public_names, other_types, sharing, sites)
+        canvas = Canvas(ctx, element, public_names, other_types, (standby, sharing, sites))
     draw_queries_of(ctx, f"{ctx.path['name']}/{ctx.path['type']}")
     AvailabilityPanel(ctx, ctx.path["name"])
     with panel(ctx.t("Send users to it")) as records:
@@ -95,14 +97,12 @@ class Canvas:
         element: ui.element,
         public_names: Text,
         other_types: MarkupElement,
-        sharing: SharingLine,
-        sites: SitePanel,
+        notes: Sequence[StandbyLine | SharingLine | SitePanel],
     ) -> None:
         self._ctx = ctx
         self._public_names = public_names
         self._other_types = other_types
-        self._sharing = sharing
-        self._sites = sites
+        self._notes = notes
         self._element = element
         self._graph = Graph((), ())
         self.id = DocumentId("access_domain", f"{ctx.path['name']}/{ctx.path['type']}")
@@ -133,8 +133,8 @@ class Canvas:
         state = self.session.state
         self._public_names.set_text(_public_names(self._ctx.t, state, self.id))
         self._other_types.show(*_other_types(self._ctx.t, state, self.id))
-        self._sharing.show(state, self.id)
-        self._sites.show(state, self.id)
+        for note in self._notes:
+            note.show(state, self.id)
         graph = build_graph(self._ctx.t, state, self.id, self.session.draft)
         self.not_found.set_visibility(graph is None)
         if graph is None:

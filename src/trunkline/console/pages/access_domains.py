@@ -292,6 +292,8 @@ def _state(t: Translator, rows: NameRow) -> Markup:
         cause = row.changed_within_pools or row
         reason = "" if state in (UP, DISABLED) else t.sentence(cause.reason)
         parts.append(html_tag("div", {}, chip(t, state), record_type, span(reason, "quiet block why")))
+    standbys = dict.fromkeys(row.standby for row in rows if row.standby)
+    parts += (span(t("On its standby {name}", name=name), "block") for name in standbys)
     return join_markup(*parts)
 
 

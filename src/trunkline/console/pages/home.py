@@ -151,6 +151,8 @@ def _write(t: Translator, write: HistoryEntry) -> _Change:
         own_reason = "" if read_change_reason(write.why) else write.why
         return _Change(write.at, write.by, renaming_text(t, write.renamed), own_reason)
     text = describe_changes(t, write.changes, write.groups, write.left_out)
+    if not any(change.kind in SECTION_OF for change in write.changes):
+        text = t("set the active member")
     return _Change(write.at, write.by, text, write_reason(t, write.why))
 
 

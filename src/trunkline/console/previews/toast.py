@@ -30,7 +30,7 @@ class UndoToast:
 
     def _follow(self, result: ApplyResult) -> None:
         # A write without changes returns the current revision, which may be another user's and must not be undone.
-        if result.documents:
+        if result.documents or result.sets_active_member:
             shown = self._page.storage.pop(SHOWN_WARNINGS, ())
             warnings = [
                 self._ctx.t.located_problem(warning) for warning in result.warnings if str(warning) not in shown

@@ -107,10 +107,12 @@ async def end_silence(ctx: PageContext, *addresses: str) -> ApplyResult:
     return await ctx.write(ctx.client.unsilence, names)
 
 
-async def fail_back(ctx: PageContext, name: str) -> None:
-    """Moves a name back from its standby, after a preview."""
-    plan = await ctx.call(ctx.client.plan_fail_back, name)
-    await confirm_write(ctx, plan, ctx.client.fail_back, name, subject=ctx.t("Fail back {name}", name=name))
+async def fail_back(ctx: PageContext, name: str, standby: str | None = None) -> None:
+    """Moves a name back from its standby after a preview, or confirms the move to this `standby`."""
+    t = ctx.t
+    subject = t("Confirm {name}", name=standby) if standby else t("Fail back {name}", name=name)
+    plan = await ctx.call(ctx.client.plan_fail_back, name, to=standby)
+    await confirm_write(ctx, plan, ctx.client.fail_back, name, to=standby, subject=subject)
 
 
 async def put_back(ctx: PageContext, *addresses: str) -> None:

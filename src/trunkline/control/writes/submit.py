@@ -37,7 +37,7 @@ from trunkline.documents.document import Document
 from trunkline.documents.kind_names import OPERATIONS
 from trunkline.documents.line import CustomLine
 from trunkline.documents.monitors.monitor import Location
-from trunkline.documents.node_documents import HandChange
+from trunkline.documents.node_documents import ActiveMember, HandChange
 from trunkline.documents.pool import Address, Override, Pool
 from trunkline.documents.settings import Settings
 from trunkline.documents.token import Token
@@ -320,7 +320,8 @@ class _Submission:
         if self._change.revision_only:
             return result
         changes = await off_loop(partial(document_changes, prepared.before, prepared.after), _size_of(prepared))
-        return replace(result, documents=changes)
+        sets_member = any(kind == ActiveMember.kind for kind, _ in prepared.changed_keys)
+        return replace(result, documents=changes, sets_active_member=sets_member)
 
     async def _write(self, prepared: PreparedChange) -> Revision:
         """Raises Conflict if the change conflicts with writes of other nodes, which can happen because the lock
