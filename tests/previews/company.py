@@ -30,6 +30,7 @@ SERVERS = (1, 2, 3, 4)
 LAST_RESORTS = {version: f"{network}99" for version, network in NETWORKS.items()}
 POOLS = ("web", "db", "first", "second")
 STAYING = {"policy": "sequence", "sequence_mode": "non_preemptive"}
+MANUAL = STAYING | {"sequence_mode": "manual_failback"}
 
 
 def address(server: int, version: int) -> Json:
@@ -77,7 +78,10 @@ def random_list(random: Random, length: int, *other_policies: str) -> tuple[Json
 def random_pools(random: Random, name: str) -> list[Json]:
     """The same servers in a pool for each IP version. Databases have a standby, and do not fail back."""
     servers = random.sample(SERVERS, random.choice([2, 3] if name == "db" else [1, 2, 2, 3]))
-    policy, settings = (STAYING, [{}] * len(servers)) if name == "db" else random_list(random, len(servers))
+    if name == "db":
+        policy, settings = random.choice([STAYING, MANUAL]), [{}] * len(servers)
+    else:
+        policy, settings = random_list(random, len(servers))
     policy = policy | {"site": random.choice(SITES)}
     pools = []
     for version in NETWORKS:
