@@ -4,7 +4,7 @@ import asyncio
 import subprocess
 import sys
 from collections.abc import AsyncIterator
-from contextlib import asynccontextmanager, suppress
+from contextlib import asynccontextmanager, nullcontext, suppress
 from pathlib import Path
 from typing import Any
 
@@ -17,6 +17,7 @@ from trunkline.checks.login_pauses import LoginPauses
 from trunkline.checks.prober import NetworkProber
 from trunkline.documents.monitors.requests import Login, SqlError, SqlReply, TcpReply
 from trunkline.errors import CannotProbe
+from trunkline.health.observation import Observation
 from trunkline.reasons.reason import Reason
 from trunkline.runtime.destinations import Destinations, read_networks
 
@@ -81,24 +82,25 @@ def test_the_password_is_in_no_reason_or_repr(protocol: str) -> None:
 
 
 @pytest.mark.parametrize(
-    ("logins", "pauses"),
+    ("logins", "pauses", "is_down"),
     [
-        ([Login.REFUSED] * 5, [60, 300, 1200, 3600, 3600]),
-        ([Login.UNANSWERED] * 3, [0, 60, 300]),
-        ([Login.REFUSED, Login.UNANSWERED], [60, 300]),
+        ([Login.REFUSED] * 5, [60, 300, 1200, 3600, 3600], False),
+        ([Login.UNANSWERED] * 3, [0, 60, 300], True),
+        ([Login.REFUSED, Login.UNANSWERED], [60, 300], False),
     ],
 )
-def test_pauses_grow_until_a_login_succeeds(logins: list[Login], pauses: list[int]) -> None:
+def test_pauses_grow_until_a_login_succeeds(logins: list[Login], pauses: list[int], is_down: bool) -> None:
     noted = LoginPauses()
     attempt = "key", HERE, 3306
-    reason = Reason("refused")
     for _ in range(2):
         for login, pause in zip(logins, pauses, strict=True):
-            noted.note_failure(attempt, login, reason, 100)
-            assert noted.obstacle(attempt, 100 + pause - 1) == reason
-            assert noted.obstacle(attempt, 100 + pause) is None
-        assert noted.obstacle(("key", HERE, 3307), 100) is None
-        noted.note_success(attempt)
+            seen = Observation(False, Reason("refused"), login=login)
+            noted.note(attempt, seen, 100)
+            with nullcontext() if is_down else pytest.raises(CannotProbe):
+                assert noted.standing_result(attempt, 100 + pause - 1) == seen
+            assert noted.standing_result(attempt, 100 + pause) is None
+        assert noted.standing_result(("key", HERE, 3307), 100) is None
+        noted.note(attempt, Observation(True, Reason("accepts_writes", milliseconds=1)), 100)
 
 
 @asynccontextmanager

@@ -214,6 +214,21 @@ async def test_an_hour_with_a_wrong_password_blocks_nobody(server: Mysql, monkey
 
 
 @at("mysql-9")
+async def test_a_refused_certificate_is_a_failure_that_is_rarely_repeated(
+    server: Mysql, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(mysql, "open_socket", partial(handshake.open_socket, source=SOURCE))
+    server.sql("TRUNCATE performance_schema.host_cache")
+    network = NetworkProber()
+    monitor = monitor_of("mysql", **server.tls | {"ca_certificate": None})
+    for now in range(0, 3600, 10):
+        monkeypatch.setattr(prober, "monotonic", partial(float, now))
+        assert (await network.check(monitor, HERE, server.port)).reason.code == "certificate_untrusted"
+    await wait_until(lambda: server.counter("Threads_connected") == 1)
+    assert server.sql("SELECT sum_connect_errors FROM performance_schema.host_cache") == [(5,)]
+
+
+@at("mysql-9")
 async def test_a_login_that_is_delayed_beyond_the_timeout_ends_the_delays(server: Mysql) -> None:
     for _ in range(3):
         await refusal("mysql", server.port, password="mistaken")

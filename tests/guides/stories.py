@@ -562,43 +562,56 @@ def failover(reader: Reader) -> None:
 
 @story
 def databases(reader: Reader) -> None:
-    """Two PostgreSQL servers without replication. Web servers with a file stand for Patroni."""
+    """PostgreSQL servers without replication: a file makes one a standby."""
     primary, standby = "192.0.2.10", "198.51.100.10"
     as_owner = "cd /; setpriv --reuid nobody"
     control = f"{as_owner} {postgres_program('pg_ctl')} --log /run/data/log --pgdata /run/data"
 
-    def start(address: str) -> None:
+    def start(address: str, *, is_standby: bool = False) -> None:
+        reader.run(f"test -e /run/data/{address} || cp --archive /run/data/empty /run/data/{address}")
+        if is_standby:
+            reader.run(f"touch /run/data/{address}/standby.signal")
         reader.run(f"({control}/{address} start --options '-h {address} -k /run/data/{address} -F')")
 
     def stop(address: str) -> None:
-        reader.run(f"({control}/{address} stop --mode immediate)")
+        reader.run(f"({control}/{address} stop --mode fast)")
+
+    def promote(address: str) -> None:
+        reader.run(f"({control}/{address} promote)")
 
     reader.run("rm -rf /run/data; install --directory --owner nobody /run/data")
-    reader.run(f"({as_owner} {postgres_program('initdb')} --no-sync --no-locale /run/data/{primary})")
-    reader.run(f"cp --archive /run/data/{primary} /run/data/{standby}")
+    initdb = f"{postgres_program('initdb')} --no-sync --no-locale --username trunkline"
+    reader.run(f"({as_owner} {initdb} /run/data/empty)")
+    reader.run("echo 'host all all all trust' >> /run/data/empty/pg_hba.conf")
     start(primary)
-    start(standby)
+    start(standby, is_standby=True)
     start_node(reader, "zones: [{name: example.com, records: [{type: NS, data: ns.example.org.}]}]")
     dig = "dig @127.0.0.1 -p 5300 +short"
-    healthy_count = "trunkline show addresses | grep -c 'answered in'"
+    reader.run("export TRUNKLINE_CHECK_PASSWORD=my-password")
     reader.paste("trunkline scenario")
+    reader.wait_for("trunkline show servers", "standby")
     reader.wait_for(f"{dig} db.example.com", primary)
     stop(primary)
+    promote(standby)
     reader.wait_for(f"{dig} db.example.com", standby)
-    start(primary)
-    reader.wait_for(healthy_count, "2")
+    start(primary, is_standby=True)
+    stop(standby)
+    start(standby, is_standby=True)
+    promote(primary)
+    reader.wait_for("trunkline show addresses | grep primary", "accepts writes")
     assert standby in reader.run(f"{dig} db.example.com").output
     reader.paste("trunkline fail-back")
     reader.wait_for(f"{dig} db.example.com", primary)
     stop(primary)
     stop(standby)
 
-    reader.write("pg-2/primary", "")
-    reader.run("python -m http.server 8008 --bind 192.0.2.11 --directory pg-1")
-    reader.run("python -m http.server 8008 --bind 198.51.100.11 --directory pg-2")
+    start("192.0.2.11", is_standby=True)
+    start("198.51.100.11")
     reader.write("patroni.yaml", reader.page.files()[0])
     reader.run("trunkline apply patroni.yaml")
     reader.wait_for(f"{dig} pg.example.com", "198.51.100.11")
+    stop("192.0.2.11")
+    stop("198.51.100.11")
 
 
 @story

@@ -3,7 +3,8 @@
 from typing import NamedTuple
 
 from trunkline.documents.monitors.requests import Login
-from trunkline.reasons.reason import Reason
+from trunkline.errors import CannotProbe
+from trunkline.health.observation import Observation
 
 PAUSES = (60.0, 300.0, 1200.0, 3600.0)
 """The seconds after the first failed login, the second, and so on. The last one repeats."""
@@ -17,7 +18,8 @@ Attempt = tuple[str, str, int]
 class _Failures(NamedTuple):
     pauses: int
     until: float
-    reason: Reason
+    last: Observation
+    was_refused: bool
 
 
 class LoginPauses:
@@ -26,21 +28,30 @@ class LoginPauses:
     def __init__(self) -> None:
         self._failures: dict[Attempt, _Failures] = {}
 
-    def obstacle(self, attempt: Attempt, now: float) -> Reason | None:
-        """Why this login must not be tried now; None if it may."""
-        failures = self._failures.get(attempt)
-        return failures.reason if failures and now < failures.until else None
+    def standing_result(self, attempt: Attempt, now: float) -> Observation | None:
+        """The failure that stands for a check during a pause; None if the login may be tried.
 
-    def note_failure(self, attempt: Attempt, login: Login, reason: Reason, now: float) -> None:
+        Raises CannotProbe after a refusal, which says nothing about clients, and may be the cause of later delays.
+        """
+        failures = self._failures.get(attempt)
+        if failures is None or now >= failures.until:
+            return None
+        if failures.was_refused:
+            raise CannotProbe(failures.last.reason)
+        return failures.last
+
+    def note(self, attempt: Attempt, seen: Observation, now: float) -> None:
         """One unanswered login causes no pause: the server may have failed in that moment."""
+        if seen.ok:
+            self._failures.pop(attempt, None)
+        if seen.login is None:
+            return
         earlier = self._failures.pop(attempt, None)
-        if earlier is None and login is Login.UNANSWERED:
-            self._failures[attempt] = _Failures(0, now, reason)
+        if earlier is None and seen.login is Login.UNANSWERED:
+            self._failures[attempt] = _Failures(0, now, seen, was_refused=False)
         else:
             pauses = min(earlier.pauses if earlier else 0, len(PAUSES) - 1)
-            self._failures[attempt] = _Failures(pauses + 1, now + PAUSES[pauses], reason)
+            was_refused = seen.login is Login.REFUSED or (earlier is not None and earlier.was_refused)
+            self._failures[attempt] = _Failures(pauses + 1, now + PAUSES[pauses], seen, was_refused)
         if len(self._failures) > MAX_REMEMBERED:
             del self._failures[next(iter(self._failures))]
-
-    def note_success(self, attempt: Attempt) -> None:
-        self._failures.pop(attempt, None)

@@ -6,7 +6,7 @@ import struct
 from time import monotonic
 
 from trunkline.checks.connection import context_with_name
-from trunkline.checks.errors import BadReply, HungUp, find_cause
+from trunkline.checks.errors import BadReply, HungUp, describe_error, find_cause
 from trunkline.checks.handshake import open_socket
 from trunkline.checks.target import Target
 from trunkline.checks.time_limit import TimeLimit
@@ -39,9 +39,9 @@ class _Connection(aiomysql.Connection):
         self._reader, self._writer = await asyncio.open_connection(sock=tcp)
         self._next_seq_id = 0
         await self._get_server_information()
+        self.awaits_login = True
         if self._ssl_context and not self.server_capabilities & CLIENT.SSL:  # it would log in without TLS
             raise BadReply(Reason("database_without_tls"))
-        self.awaits_login = True
         await self._request_authentication()
         self.awaits_login = False
 
@@ -65,7 +65,7 @@ class _Connection(aiomysql.Connection):
 
 
 async def ask(request: SqlRequest, target: Target, limit: TimeLimit) -> SqlReply:
-    """Raises TimeoutError, OSError or BadReply unless the server sends a result or an error, or delays the login."""
+    """Raises TimeoutError, OSError or BadReply unless the server sends a result or an error, or has greeted."""
     began = monotonic()
     connection = _Connection(
         host=await target.address(),
@@ -83,9 +83,11 @@ async def ask(request: SqlRequest, target: Target, limit: TimeLimit) -> SqlReply
             row_count = await connection.query(request.query)
             reply = SqlReply(monotonic() - began, has_row=row_count > 0)
             await connection.log_out()
-    except OSError as error:
-        if isinstance(error, TimeoutError) and connection.awaits_login:
-            return SqlReply(monotonic() - began, is_login_late=True)
+    except (OSError, BadReply) as error:
+        if connection.awaits_login:
+            late = Reason("login_unanswered", seconds=target.timeout)
+            reason = late if isinstance(error, TimeoutError) else describe_error(error)
+            return SqlReply(monotonic() - began, broken_login=reason)
         if reply is None:
             raise
     except aiomysql.MySQLError as error:

@@ -24,6 +24,8 @@ TLS_REQUEST = bytes.fromhex("00000008 04d2162f")
 FIRST_BYTES = b"REv"
 """A server begins with a request to authenticate, an error, or the versions of the protocol that it knows."""
 
+INVALID_AUTHORIZATION = "28000"
+
 _NOT_POSTGRESQL = Reason("not_database", service="PostgreSQL")
 
 
@@ -115,6 +117,8 @@ async def ask(request: SqlRequest, target: Target, limit: TimeLimit) -> SqlReply
             raise BadReply(_NOT_POSTGRESQL) from None
         if reply is None and isinstance(error, OSError):
             raise
+        if connection is None and isinstance(error, asyncpg.InterfaceError):  # it lacks the method, such as Kerberos
+            return SqlReply(monotonic() - began, error=SqlError(INVALID_AUTHORIZATION, str(error)))
         return reply or SqlReply(monotonic() - began, error=_sent_error(error))
     finally:
         if connection:
@@ -149,9 +153,5 @@ def _sent_error(error: BaseException | None) -> SqlError:
             return SqlError(error.sqlstate or "", error.message or "")
         case None | OSError():
             raise HungUp(Reason("connection_closed")) from None
-        case asyncpg.InterfaceError() if "unsupported" in str(
-            error
-        ):  # a method of authentication that asyncpg lacks, such as Kerberos
-            return SqlError("", str(error))
         case _:
             raise BadReply(_NOT_POSTGRESQL) from None

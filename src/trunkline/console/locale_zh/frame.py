@@ -43,6 +43,7 @@ WORDS = {
     "Drained": "已摘除",
     "{field} no. {number}": "{field}第 {number} 项",
     "Not monitored": "未监控",
+    "Standby": "备库",
     "Unknown": "未知",
     "{count} s ago": "{count} 秒前",
     "{count} min ago": "{count} 分钟前",

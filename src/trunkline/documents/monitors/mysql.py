@@ -7,7 +7,6 @@ from pydantic import Field
 from trunkline.documents.monitors.database import AccountName, DatabaseMonitor
 from trunkline.documents.monitors.requests import CheckResult, Login, MysqlRequest, SqlReply
 from trunkline.documents.reading.secrecy import HARMLESS
-from trunkline.reasons.reason import Reason
 
 # The variable is a number, and from MariaDB 12 on a word.
 ROW_IF_WRITABLE = "SELECT 1 FROM DUAL WHERE CONCAT(@@read_only) IN ('0', 'OFF') AND NOT @@innodb_read_only"
@@ -37,9 +36,9 @@ class MysqlMonitor(DatabaseMonitor):
         return MysqlRequest(self.judge, self.user, self.password, self.database, ROW_IF_WRITABLE, self._tls)
 
     def judge(self, reply: SqlReply) -> CheckResult:
-        """The plugin connection_control delays the logins of an account that was refused, also the right ones."""
-        if reply.is_login_late:
-            return CheckResult(False, Reason("login_unanswered", seconds=self.timeout), login=Login.UNANSWERED)
+        """MySQL blocks a host whose logins keep breaking off, and connection_control delays a refused account."""
+        if reply.broken_login:
+            return CheckResult(False, reply.broken_login, login=Login.UNANSWERED)
         error = reply.error
         if error is None:
             return self._answered(reply.latency, accepts_writes=reply.has_row)

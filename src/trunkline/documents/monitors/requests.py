@@ -140,8 +140,8 @@ class SqlReply:
     latency: float
     has_row: bool = False
     error: SqlError | None = None
-    is_login_late: bool = False
-    """Whether the timeout expired between the server's greeting and its reply to the login."""
+    broken_login: Reason | None = None
+    """Why the server has greeted but sent no reply to the login, as after a timeout or a refused certificate."""
 
 
 @dataclass(frozen=True, slots=True)
