@@ -13,7 +13,9 @@ from trunkline.documents.monitors.monitor import PROTOCOLS, Monitor
 from trunkline.documents.monitors.requests import (
     HttpReply,
     HttpRequest,
+    MysqlRequest,
     PingRequest,
+    PostgresRequest,
     TcpRequest,
     TlsOptions,
     UdpRequest,
@@ -21,7 +23,11 @@ from trunkline.documents.monitors.requests import (
 from trunkline.documents.reading.read import read_data, read_texts
 from trunkline.errors import DocumentError, Problem
 
-REQUIRED_FIELDS: dict[str, dict[str, Any]] = {name: {} for name in PROTOCOLS} | {"dns": {"query_name": "example.com"}}
+REQUIRED_FIELDS: dict[str, dict[str, Any]] = {name: {} for name in PROTOCOLS} | {
+    "dns": {"query_name": "example.com"},
+    "postgresql": {"user": "checks"},
+    "mysql": {"user": "checks"},
+}
 """The required fields of each protocol."""
 
 
@@ -40,6 +46,7 @@ REQUESTS = {
     "ping": PingRequest, "tcp": TcpRequest, "udp": UdpRequest, "dns": UdpRequest,
     "http": HttpRequest, "https": HttpRequest,
     "grpc": HttpRequest,
+    "postgresql": PostgresRequest, "mysql": MysqlRequest, "redis": TcpRequest,
 }  # fmt: skip
 
 

@@ -67,19 +67,15 @@ def test_an_address_causes_an_alert_when_it_gets_worse_or_better(
 
 
 @pytest.mark.parametrize(("was", "now"), list(product(Health, Health)))
-@pytest.mark.parametrize(
-    ("before", "after", "event"),
-    [
-        (True, True, None),
-        (False, False, None),
-        (True, False, Event.ADDR_POOL_UNAVAILABLE),
-        (False, True, Event.ADDR_POOL_AVAILABLE),
-    ],
-)
-def test_a_pool_causes_an_alert_when_its_availability_changes(
-    was: Health, now: Health, before: bool, after: bool, event: Event | None
-) -> None:
-    assert alert_event("pool", status(was, available=before), status(now, available=after)) is event
+def test_a_pool_causes_an_alert_when_its_availability_changes(was: Health, now: Health) -> None:
+    events = {(True, False): Event.ADDR_POOL_UNAVAILABLE, (False, True): Event.ADDR_POOL_AVAILABLE}
+    before = status(was, available=was in GOOD)
+    after = status(now, available=now in GOOD)
+    assert alert_event("pool", before, after) is events.get((before.available, after.available))
+
+
+def test_a_pool_whose_database_becomes_a_standby_causes_no_alert() -> None:
+    assert alert_event("pool", status(OK), status(OK, available=False)) is None
 
 
 @pytest.mark.parametrize("kind", ["address", "pool"])
