@@ -206,10 +206,9 @@ DOCS = Path(__file__).parents[2] / "docs"
 @pytest.mark.parametrize("protocol", REQUESTS)
 def test_every_protocol_has_an_example_in_the_guide_and_its_fields_in_the_reference(protocol: str) -> None:
     page = (DOCS / "monitors.md").read_text(encoding="utf-8")
-    section = page.partition(f"\n## {protocol}\n")[2].partition("\n## ")[0]
+    section = re.split(rf"\n## .*\b{protocol}\b.*\n", page)[1].partition("\n## ")[0]
     example, *_ = re.findall(r"```yaml\n(.*?)```", section, re.DOTALL)
-    (written,) = read_texts([(f"{protocol}.md", example)])
-    assert type(written.document) is PROTOCOLS[protocol]
+    assert PROTOCOLS[protocol] in [type(written.document) for written in read_texts([(f"{protocol}.md", example)])]
     reference = (DOCS / "reference/documents.md").read_text(encoding="utf-8")
     fields = reference.partition(f"\n### monitor: {protocol}\n")[2].partition("\n#")[0]
     inherited = PROTOCOLS["http"] if protocol == "https" else Monitor

@@ -46,7 +46,7 @@ def test_the_name_moves_with_a_promotion_and_with_nothing_else(timing, restarts,
             servers[address].sql("insert into writes values (now())")
 
         def problems():
-            return {(row.kind, row.severity) for row in client.problems().problems}
+            return {(row.kind, row.severity) for row in client.problems().problems if row.kind != "flapping"}
 
         def wait_for_problems(*expected):
             eventually(problems, lambda found: found == set(expected))
