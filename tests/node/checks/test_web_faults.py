@@ -346,7 +346,7 @@ async def test_a_lost_page_stays_critical_if_its_users_move_to_a_suspected_serve
     site.spoil(SHARED, 502, "a")
     assert await site.settled() == {"shared_name_fails": "critical"}
     site.spoil(SHARED, 502, broken)
-    site.record.faults.to_repeat.update(site.record.faults.visits_of_name[SHARED])
+    site.record.faults._to_repeat.update(site.record.faults.visits_of_name[SHARED])
     await site.settled(2)
     site.configure(down=["a"])
     assert {(await site.settled(1))["shared_name_fails"] for _ in range(6)} == severities

@@ -1,7 +1,5 @@
 """Decides when a fault that is no longer seen is over, and whether it was repaired. All times are monotonic."""
 
-from collections.abc import Iterator
-
 from trunkline.health.web.name_faults import CERTIFICATE_TYPES, MAX_ENDING_SECONDS, FaultKey, NameFaults, can_show
 from trunkline.health.web.response import Grade
 from trunkline.health.web.symptoms import Symptom
@@ -25,9 +23,8 @@ class FaultEnds:
     def settle(self, now: float) -> None:
         """Drops the ending faults of names whose state is known again."""
         faults = self._faults
-        if not (faults.ending or faults.just_broken):
+        if not faults.ending:
             return
-        self._find_repeats()
         continued = {
             (visit.name, problem_type) for (visit, problem_type), fault in faults.faults.items() if fault.alert
         }
@@ -42,38 +39,17 @@ class FaultEnds:
             ended_at = max(faults.ending[key].ended_at for key in keys)
             if (name, problem_type) not in continued:
                 may_continue = name in suspected or problem_type in suspected_types
-                is_awaited = may_continue or name in unserved or any(self._not_seen_since(ended_at, name))
+                is_awaited = may_continue or name in unserved or any(faults.not_seen_since(ended_at, name))
                 if is_awaited and problem_type is not UNEXPECTED_STATUS and now < ended_at + MAX_ENDING_SECONDS:
                     continue
                 code = problem_type.code
                 has_doubtful_certificate = is_awaited and any((name, other) in by_name for other in CERTIFICATE_TYPES)
                 is_in_doubt = problem_type is UNEXPECTED_STATUS and has_doubtful_certificate
                 repaired[code] = repaired.get(code, True) and not is_in_doubt and self._is_repaired(name, keys)
-            for key in keys:
-                del faults.ending[key]
+            faults.close(keys)
         self.was_repaired |= repaired
-        faults.has_expired &= SERVER_CERTIFICATE_EXPIRES.code not in repaired
-
-    def _find_repeats(self) -> None:
-        """A fault may have moved to another server. And what a check finds often holds for the shared names too."""
-        faults = self._faults
-        names = {visit.name for visit in faults.just_ended}
-        renewed = {visit.endpoint for visit in faults.just_ended if not visit.domain}
-        faults.just_ended.clear()
-        ended_at = {visit.name: fault.ended_at for (visit, _), fault in faults.ending.items()}
-        repeats = [visit for name in names for visit in self._not_seen_since(ended_at[name], name)]
-        repeats += [visit for visit, _ in faults.faults if visit.endpoint in renewed]
-        if faults.just_broken:
-            repeats += [visit for visit in faults.server_of if visit.endpoint in faults.just_broken]
-            faults.just_broken.clear()
-        faults.to_repeat.update(visit for visit in repeats if visit.domain)
-
-    def _not_seen_since(self, time: float, name: str) -> Iterator[Visit]:
-        """The result of a check is always the latest."""
-        faults = self._faults
-        for visit in filter(faults.is_in_view, faults.visits_of_name.get(name, ())):
-            if visit not in faults.results or (visit.domain and faults.known_at[visit] < time):
-                yield visit
+        if SERVER_CERTIFICATE_EXPIRES.code in repaired:
+            faults.forget_expiry()
 
     def _without_known_replacement(self) -> set[str]:
         """The names whose users have met a fault, and now get a server that has not served them since."""

@@ -8,7 +8,7 @@ A reported fault stays for as long as its server gives no response that shows th
 is a fault. All times are monotonic.
 """
 
-from collections.abc import Callable, Container, Iterable, Iterator, Mapping
+from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Set
 from dataclasses import dataclass, replace
 from http import HTTPStatus
 from math import inf
@@ -16,9 +16,9 @@ from typing import NamedTuple
 
 from trunkline.documents.monitors.http import GATE_STATUSES
 from trunkline.health.observation import Task
-from trunkline.health.web.page_count import ScatteredFailures
+from trunkline.health.web.page_count import Counted
 from trunkline.health.web.response import Cause, Grade, Response
-from trunkline.health.web.symptoms import Baselines, Symptom
+from trunkline.health.web.symptoms import Baselines, SeenWithout, Symptom
 from trunkline.health.web.visits import Site, Visit
 from trunkline.reasons.reason import Reason
 from trunkline.results.problem_types import (
@@ -104,10 +104,14 @@ class StoredFailure(NamedTuple):
 
 
 class NameFaults:
-    """The last result of each visit, and the faults that follow from them. `is_in_service` takes an address's name."""
+    """The last result of each visit, and the faults that follow from them. Only its own methods change it.
 
-    def __init__(self, is_in_service: Callable[[str], bool]) -> None:
+    `is_in_service` takes an address's name.
+    """
+
+    def __init__(self, is_in_service: Callable[[str], bool], counted: Counted) -> None:
         self.is_in_service = is_in_service
+        self.counted = counted
         self.baselines = Baselines()
         self.server_of: Mapping[Visit, str] = {}
         self.visits_of_name: dict[str, list[Visit]] = {}
@@ -122,27 +126,24 @@ class NameFaults:
         """Why visits have no result."""
         self.faults: dict[FaultKey, NameFault] = {}
         self.ending: dict[FaultKey, NameFault] = {}
-        self.to_repeat: set[Visit] = set()
-        """The visits of shared names that should be made out of turn, because a fault may have ended."""
+        self._to_repeat: set[Visit] = set()
         self._stored: Mapping[StoredPage, StoredFailure] = {}
-        self.relapsed: set[Visit] = set()
-        """The visits whose stored failure stays until they have been calm for a while."""
-        self.behind_failed_check: dict[Visit, bool] = {}
-        """The visits that have failed on a server which was down, and which users still got. The value says whether
-        three requests have proved that. Nothing is stored for them, because no move would help."""
-        self.may_leave: set[Visit] = set()
-        """The visits that have just begun to fail, and whose name may be about to leave the server."""
-        self.scattered: dict[Visit, ScatteredFailures] = {}
-        """The visits that fail often, whatever their last response was."""
         self.has_expired = False
         """Whether the last notice of an expiry ended because the certificate had expired."""
         self.known_at: dict[Visit, float] = {}
-        self.just_ended: set[Visit] = set()
-        self.just_broken: set[str] = set()
+        self._just_ended: set[Visit] = set()
+        self._just_broken: set[str] = set()
         """The endpoints at which a check has just lost its page."""
         self._left_with_fault: set[Site] = set()
 
     # The configuration
+
+    def resume(self, seen_without: SeenWithout, faults: Iterable[tuple[Visit, NameFault]]) -> None:
+        """Continues with what an earlier process has saved."""
+        self.baselines.seen_without = dict(seen_without)
+        for visit, fault in faults:
+            fault.has_worked |= not self.baselines.was_always_so(visit, fault.symptom)
+            self.faults[visit, fault.symptom.problem_type] = fault
 
     def expect(self, server_of: Mapping[Visit, str], now: float) -> None:
         """Sets the visits. A new one continues with what is known of the same request."""
@@ -191,8 +192,9 @@ class NameFaults:
             if (fault := self.faults.get((former, problem_type))) and fault.alert:
                 self.faults.setdefault((present, problem_type), replace(fault))
 
-    def accept(self, accepted_at: Mapping[str, float], now: float) -> None:
-        """Sets the accepted gaps, and ends the faults that they cover."""
+    def accept(self, accepted_at: Mapping[str, float], guessed_names: Set[str], now: float) -> None:
+        """Sets the accepted gaps and the names that perhaps nobody types, and ends the faults that they cover."""
+        self.baselines.guessed_names = guessed_names
         if accepted_at != self.baselines.accepted_at:  # the last checks are read anew, as a good one ends an acceptance
             self.results = {visit: result for visit, result in self.results.items() if visit.domain}
         self.baselines.accepted_at = accepted_at
@@ -249,7 +251,7 @@ class NameFaults:
         if not visit.domain:
             fault.alert = fault.alert or visit.task.address
             if is_worse:
-                self.just_broken.add(visit.endpoint)
+                self._just_broken.add(visit.endpoint)
         elif fault.confirmed_at is None and self.known_at[visit] >= fault.since + CONFIRM_SECONDS:
             fault.confirmed_at = now
         if fault is seen and seen.symptom is Symptom.EXPIRED:
@@ -263,6 +265,22 @@ class NameFaults:
             if other.domain and _identity(other, fault) == notice:
                 since = replace(expired, has_worked=True, unused_at=fault.unused_at, confirmed_at=None)
                 self.faults.setdefault((other, SERVER_CERTIFICATE_EXPIRED), since)
+
+    def note_obstacle(self, visit: Visit, cause: Reason) -> None:
+        self.obstacles[visit] = cause
+
+    def note_unused(self, visit: Visit, now: float) -> None:
+        self.unused_at[visit] = now
+
+    def note_unmet(self, key: FaultKey, now: float) -> None:
+        """Notes that no user gets the server of a fault."""
+        self.faults[key].unused_at = now
+
+    def take_repeats(self) -> list[Visit]:
+        """The visits of shared names that should be made out of turn, as when a fault may have ended."""
+        repeats = sorted(self._to_repeat & self.server_of.keys())
+        self._to_repeat.clear()
+        return repeats
 
     def give_up(self, visit: Visit, now: float) -> None:
         """Ends the faults of a visit from which no more results can be expected."""
@@ -300,7 +318,7 @@ class NameFaults:
         ):
             is_as_stored = visit in self.results and self.has_fault(visit) == (_page_of(visit) in stored)
             if _page_of(visit) in changed and not (is_as_stored or self.has_left(visit)):
-                self.to_repeat.add(visit)
+                self._to_repeat.add(visit)
 
     def is_stored(self, visit: Visit) -> bool:
         return _page_of(visit) in self._stored
@@ -316,7 +334,7 @@ class NameFaults:
 
     def has_users(self, visit: Visit) -> bool:
         """Whether the server is in service, or users get it because there is no better one."""
-        return self.is_in_service(visit.task.address) or visit in self.behind_failed_check
+        return self.is_in_service(visit.task.address) or visit in self.counted.behind_failed_check
 
     def is_in_view(self, visit: Visit) -> bool:
         """Whether users get the server, and results can be expected."""
@@ -324,7 +342,7 @@ class NameFaults:
 
     def met_relapses(self) -> Iterator[Visit]:
         """The visits whose users would not be moved if the page failed once more."""
-        return filter(self._met_failure, self.relapsed)
+        return filter(self._met_failure, self.counted.relapsed)
 
     def is_in_doubt(self, visit: Visit, now: float) -> bool:
         """Whether a shared name's first response is awaited, or its last one had no page. A 401 or 403 may hide a
@@ -377,13 +395,13 @@ class NameFaults:
             return self._found_by_most(*key)
         if visit in self.obstacles:
             return None
-        is_up_again = visit in self.behind_failed_check and self.is_in_service(visit.task.address)
+        is_up_again = visit in self.counted.behind_failed_check and self.is_in_service(visit.task.address)
         if is_up_again or self.known_at[visit] <= fault.unused_at:
-            self.to_repeat.add(visit)
+            self._to_repeat.add(visit)
             return None
-        if key in covered and self.faults[covered[key]].takes_page and visit not in self.may_leave:
+        if key in covered and self.faults[covered[key]].takes_page and visit not in self.counted.may_leave:
             return self._found_by_most(*covered[key])
-        is_counted = self.is_stored(visit) or self.behind_failed_check.get(visit)
+        is_counted = self.is_stored(visit) or self.counted.behind_failed_check.get(visit)
         is_confirmed = is_counted or self.known_at[visit] >= fault.since + CONFIRM_SECONDS
         return fault if is_confirmed else None
 
@@ -445,7 +463,7 @@ class NameFaults:
         fault = self.faults.pop((visit, problem_type), None)
         if fault and fault.alert:
             self.ending[visit, problem_type] = replace(fault, ended_at=now)
-            self.just_ended.add(visit)
+            self._just_ended.add(visit)
 
     def note_expiry(self, visit: Visit) -> None:
         """Drops the notices of a certificate whose expiry now fails this check. That failure has its own problem."""
@@ -456,6 +474,9 @@ class NameFaults:
                 del self.faults[key]
                 self.results.pop(key[0], None)
             self.has_expired = True
+
+    def forget_expiry(self) -> None:
+        self.has_expired = False
 
     def settle(self, now: float) -> None:
         """Reports the stored failures that users meet. Drops suspicions of servers that are out, and the faults that a
@@ -469,7 +490,7 @@ class NameFaults:
             if fault.costs_page and not fault.alert and (stored := self._met_failure(visit)):
                 fault.alert = alerts.get((visit.name, problem_type), stored.alert)
                 fault.alerted_at = now
-            elif fault.costs_page and not fault.alert and self.behind_failed_check.get(visit):
+            elif fault.costs_page and not fault.alert and self.counted.behind_failed_check.get(visit):
                 fault.alert = OF_FAILED_CHECK
                 fault.alerted_at = now
             is_replaced = fault.costs_page and self.has_left(visit)
@@ -477,6 +498,32 @@ class NameFaults:
             if is_replaced or (needs_users and not self.has_users(visit)):
                 self.end(visit, problem_type, now)
                 self.results.pop(visit, None)
+        if self.ending or self._just_broken:
+            self._find_repeats()
+
+    def _find_repeats(self) -> None:
+        """A fault may have moved to another server. And what a check finds often holds for the shared names too."""
+        names = {visit.name for visit in self._just_ended}
+        renewed = {visit.endpoint for visit in self._just_ended if not visit.domain}
+        self._just_ended.clear()
+        ended_at = {visit.name: fault.ended_at for (visit, _), fault in self.ending.items()}
+        repeats = [visit for name in names for visit in self.not_seen_since(ended_at[name], name)]
+        repeats += [visit for visit, _ in self.faults if visit.endpoint in renewed]
+        if self._just_broken:
+            repeats += [visit for visit in self.server_of if visit.endpoint in self._just_broken]
+            self._just_broken.clear()
+        self._to_repeat.update(visit for visit in repeats if visit.domain)
+
+    def not_seen_since(self, time: float, name: str) -> Iterator[Visit]:
+        """The visits of a name whose result is awaited. That of a check is always the latest."""
+        for visit in filter(self.is_in_view, self.visits_of_name.get(name, ())):
+            if visit not in self.results or (visit.domain and self.known_at[visit] < time):
+                yield visit
+
+    def close(self, keys: Iterable[FaultKey]) -> None:
+        """Forgets ending faults whose outcome is known."""
+        for key in keys:
+            del self.ending[key]
 
 
 def _page_of(visit: Visit) -> StoredPage:

@@ -53,6 +53,21 @@ class ScatteredFailures(NamedTuple):
         return self.first_failed - missed_checks(self.share) * QUICK_ROUND_SECONDS
 
 
+@dataclass(frozen=True, slots=True)
+class Counted:
+    """What the counts say about faults. Only `PageCounts` changes these tables."""
+
+    relapsed: set[Visit] = field(default_factory=set)
+    """The visits whose stored failure stays until they have been calm for a while."""
+    behind_failed_check: dict[Visit, bool] = field(default_factory=dict)
+    """The visits that have failed on a server which was down, and which users still got. The value says whether
+    three requests have proved that. Nothing is stored for them, because no move would help."""
+    may_leave: set[Visit] = field(default_factory=set)
+    """The visits that have just begun to fail, and whose name may be about to leave the server."""
+    scattered: dict[Visit, ScatteredFailures] = field(default_factory=dict)
+    """The visits that fail often, whatever their last response was."""
+
+
 @dataclass(slots=True)
 class PageCount:
     """The latest results of one visit.

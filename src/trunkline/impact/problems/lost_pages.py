@@ -193,7 +193,7 @@ def find_lost_pages(faults: NameFaults, state: EngineState, former: LostPages, n
     found: set[tuple[object, ...]] = set()
     for (visit, problem_type), fault in faults.faults.items():
         at_any_location = visit.check, problem_type
-        if not fault.takes_page or at_any_location in found or visit in faults.scattered:
+        if not fault.takes_page or at_any_location in found or visit in faults.counted.scattered:
             continue
         address = visit.task.address
         if not visit.domain and address in asked(visit.name):  # the request for the home page knows better
@@ -201,12 +201,17 @@ def find_lost_pages(faults: NameFaults, state: EngineState, former: LostPages, n
         of_name = [visit.domain] if visit.domain else keys_of_check(visit.name, address)
         keys = [key for key in of_name if _is_met(visit, answered(key), state)]
         if not keys:
-            fault.unused_at = now
+            faults.note_unmet((visit, problem_type), now)
         elif fault.alert and (proof := faults.proof_of((visit, problem_type), covered())):
             found.add(at_any_location)
             began = _onset(proof, fault.unused_at, now, wall)
             (server,) = config.servers.titles([address])
-            details = began, server, visit in faults.behind_failed_check, wall - now + faults.served_at.get(visit, -inf)
+            details = (
+                began,
+                server,
+                visit in faults.counted.behind_failed_check,
+                wall - now + faults.served_at.get(visit, -inf),
+            )
             pages += [LostPage(key, visit, problem_type, as_reason(fault.cause), *details) for key in keys]
     pages += _scattered_pages(faults, state, wall - now)
     lost = LostPages(pages, doubted=_doubts(faults, state, wall - now), unconfirmed=former.all).within(state)
@@ -227,7 +232,7 @@ def _unused_pages(
 
 def _scattered_pages(faults: NameFaults, state: EngineState, offset: float) -> Iterator[LostPage]:
     """The pages that users meet, and that fail only some requests."""
-    for visit, failures in faults.scattered.items():
+    for visit, failures in faults.counted.scattered.items():
         if visit.task.address in _answered_addresses(visit.domain, state):
             (server,) = state.config.servers.titles([visit.task.address])
             began = Bounds(offset + failures.earliest, offset + failures.first_failed)

@@ -23,7 +23,6 @@ from trunkline.health.web.visits import Visit
 from trunkline.impact.problems.avoided_pages import avoided_pages_of
 from trunkline.node.cluster import Cluster
 from trunkline.node.loops.loop import WATCH_CPU_SHARE, Loop, Now, Outcome
-from trunkline.node.pages.count import PageCounts
 from trunkline.node.pages.queue import PageQueue
 from trunkline.node.pages.record import PageRecord
 from trunkline.node.pages.wording import address_warning
@@ -52,7 +51,7 @@ class PageRequests(Loop):
         self._health = health
         self._record = record
         self._faults = record.faults
-        self.counts = PageCounts(record.faults, record.published)
+        self.counts = record.counts
         self._cluster = cluster
         self._asked_at: dict[Visit, float] = {}
         self._queued: Mapping[Visit, str] = {}
@@ -111,10 +110,8 @@ class PageRequests(Loop):
             self._queues = {server: self._queues.get(server) or PageQueue() for server in visits}
             for server, queue in self._queues.items():
                 queue.expect(visits[server], quick=counts.of_visit)
-        for visit in sorted(self._faults.to_repeat):
-            if visit in server_of:
-                self._queues[server_of[visit]].hasten(visit)
-        self._faults.to_repeat.clear()
+        for visit in self._faults.take_repeats():
+            self._queues[server_of[visit]].hasten(visit)
 
     def _last_check(self, now: float, task: Task) -> Report | None:
         """The report that shows the server at work: this node's, if it runs the monitor. None if there is none.
@@ -152,9 +149,9 @@ class PageRequests(Loop):
                 return True
             self.counts.interrupt(visit)
             if not is_candidate:
-                faults.unused_at[visit] = now
+                faults.note_unused(visit, now)
             if self._is_up_only_elsewhere(visit.task):
-                faults.obstacles[visit] = Reason("no_passed_check")
+                faults.note_obstacle(visit, Reason("no_passed_check"))
             return False
 
         limit = len(self.running) + MAX_STARTS
@@ -180,7 +177,7 @@ class PageRequests(Loop):
         try:
             result, cost, needs_get = self.running.pop(visit).result()
         except CannotProbe as error:
-            faults.obstacles[visit] = reason_of(error)
+            faults.note_obstacle(visit, reason_of(error))
             self.counts.interrupt(visit)
             if reason_of(error).code in ("destination_denied", "no_route"):
                 faults.give_up(visit, now)
@@ -192,7 +189,7 @@ class PageRequests(Loop):
         if check is None:
             return
         if result.failure and check.place != self._record.location:
-            faults.obstacles[visit] = result.failure  # the cause may be this node's route to the server
+            faults.note_obstacle(visit, result.failure)  # the cause may be this node's route to the server
             return
         faults.baselines.note_status(visit, result.status)
         for repeat in self.counts.add(visit, result, asked_at, check):

@@ -9,7 +9,7 @@ from trunkline.documents.monitors.http import GATE_STATUSES
 from trunkline.health.observation import Report
 from trunkline.health.steadiness import CALM_TIME
 from trunkline.health.tally import Tally
-from trunkline.health.web.name_faults import NameFaults
+from trunkline.health.web.name_faults import OF_FAILED_CHECK, NameFaults
 from trunkline.health.web.page_count import CONSECUTIVE, REPEAT_SECONDS, Page, PageCount, observation_of
 from trunkline.health.web.response import Response
 from trunkline.health.web.visits import Visit
@@ -40,8 +40,15 @@ class PageCounts:
         self.of_visit: Mapping[Visit, PageCount] = {}
         self.visits_of_domain: Mapping[str, Sequence[Visit]] = {}
         self._faults = faults
+        self._counted = faults.counted
         self._published = published
         self._passed_before_failure: dict[Visit, float] = {}
+
+    def resume(self) -> None:
+        """Continues what an earlier process has found on servers that are still down. Others can share its alert."""
+        for (visit, _), fault in self._faults.faults.items():
+            if fault.alert == OF_FAILED_CHECK and not self._faults.is_in_service(visit.task.address):
+                self._counted.behind_failed_check[visit] = True
 
     def expect(self, config: Config, *, decides: bool) -> None:
         """Finds the visits to count. A page that is stored as left needs good responses before it counts as up."""
@@ -57,9 +64,9 @@ class PageCounts:
                 if counts[visit].tally.state is TaskState.NO_DATA and self.is_left(visit):
                     counts[visit].tally = Tally(TaskState.ALERT)
         self.of_visit = counts
-        self._faults.relapsed.intersection_update(counts)
-        self._faults.may_leave.intersection_update(counts)
-        for visit in {*self._faults.behind_failed_check, *self._faults.scattered} - counts.keys():
+        self._counted.relapsed.intersection_update(counts)
+        self._counted.may_leave.intersection_update(counts)
+        for visit in {*self._counted.behind_failed_check, *self._counted.scattered} - counts.keys():
             self._forget(visit)
         self.visits_of_domain = by_domain
         self._passed_before_failure = {
@@ -119,12 +126,12 @@ class PageCounts:
         count = self.of_visit.get(visit)
         if count and count.tally.checked:
             count.interrupt()
-            self._faults.may_leave.discard(visit)
+            self._counted.may_leave.discard(visit)
             self._forget(visit)
 
     def _forget(self, visit: Visit) -> None:
-        self._faults.behind_failed_check.pop(visit, None)
-        self._faults.scattered.pop(visit, None)
+        self._counted.behind_failed_check.pop(visit, None)
+        self._counted.scattered.pop(visit, None)
 
     def add(self, visit: Visit, response: Response, asked_at: float, check: Report) -> Sequence[Repeat]:
         """Counts a response. `check` is the last one that shows the server at work.
@@ -145,22 +152,22 @@ class PageCounts:
             self._passed_before_failure[visit] = check.checked
         is_deciding = not observation.ok and count.tally.failures == CONSECUTIVE - 1
         if observation.ok or (count.tally.failures and asked_at >= count.changed_at + LEAVING_SECONDS):
-            self._faults.may_leave.discard(visit)
+            self._counted.may_leave.discard(visit)
         else:
-            self._faults.may_leave.add(visit)
+            self._counted.may_leave.add(visit)
         if is_deciding and check.checked == self._passed_before_failure[visit]:
             return [Repeat(visit, asked_at + REPEAT_SECONDS, is_urgent=False)]
         count.add(observation, asked_at)
         count.was_server_up = check.state is TaskState.OK
         self._forget(visit)
         if not (observation.ok or count.was_server_up):
-            self._faults.behind_failed_check[visit] = count.fails
+            self._counted.behind_failed_check[visit] = count.fails
         if count.fails_sometimes and not count.tally.steadiness.is_dead_now and (scattered := count.scattered):
-            self._faults.scattered[visit] = scattered
+            self._counted.scattered[visit] = scattered
         if count.is_down and (count.calm or count.is_unsteady):
-            self._faults.relapsed.add(visit)
+            self._counted.relapsed.add(visit)
         else:
-            self._faults.relapsed.discard(visit)
+            self._counted.relapsed.discard(visit)
         return list(self._repeats_after(visit, asked_at))
 
     def _repeats_after(self, visit: Visit, now: float) -> Iterator[Repeat]:

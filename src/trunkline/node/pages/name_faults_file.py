@@ -8,6 +8,7 @@ from typing import Any, NamedTuple
 
 from trunkline.health.observation import Task
 from trunkline.health.web.name_faults import CERTIFICATE_TYPES, NameFault, NameFaults
+from trunkline.health.web.page_count import Counted
 from trunkline.health.web.response import Cause, Grade, Response
 from trunkline.health.web.shared_names import NameCheck
 from trunkline.health.web.symptoms import SeenWithout, Symptom
@@ -36,6 +37,9 @@ class SavedFault(NamedTuple):
     @classmethod
     def of(cls, visit: Visit, fault: NameFault) -> SavedFault:
         return cls(visit, fault.symptom, fault.cause, fault.alert, fault.has_worked)
+
+    def resumed(self, now: float) -> NameFault:
+        return NameFault(self.symptom, self.cause, alert=self.alert, alerted_at=now, has_worked=self.has_worked)
 
 
 class SavedFaults(NamedTuple):
@@ -121,7 +125,7 @@ def _read_response(row: Mapping[str, Any]) -> Response:
 
 def _from_results(rows: Iterable[Any], visits: Mapping[Visit, str], since: Mapping[str, float]) -> SavedFaults:
     """The older format has the responses from which the reported faults follow."""
-    replay = NameFaults(lambda address: True)
+    replay = NameFaults(lambda address: True, Counted())
     replay.expect(visits, 0.0)
     visit_of = {visit.check: visit for visit in visits}
     for row in rows:

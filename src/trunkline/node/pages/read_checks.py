@@ -98,7 +98,7 @@ class PassedCheckWatch(Loop):
         """A lost location keeps no fault that others find repaired. And a status that a stricter monitor has made a
         failure is no longer unexpected."""
         faults = self._faults
-        faults.obstacles[visit] = _NO_REPORT
+        faults.note_obstacle(visit, _NO_REPORT)
         report = self._health.reports.get(visit.task, {}).get(visit.location)
         if report and not elsewhere and "certificate_expired" in report.reason.codes:
             faults.note_expiry(visit)

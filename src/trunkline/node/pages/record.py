@@ -7,11 +7,13 @@ from pathlib import Path
 
 from trunkline.documents.config import Config
 from trunkline.health.resolution import NOTHING_RESOLVED
-from trunkline.health.web.name_faults import OF_FAILED_CHECK, NameFault, NameFaults
+from trunkline.health.web.name_faults import NameFaults
+from trunkline.health.web.page_count import Counted
 from trunkline.health.web.response import Response
 from trunkline.health.web.shared_names import acceptance_times, guessed_names
 from trunkline.health.web.visits import find_visits
 from trunkline.node.loops.loop import Now
+from trunkline.node.pages.count import PageCounts
 from trunkline.node.pages.name_faults_file import SavedFault, SavedFaults, read_name_faults, write_name_faults
 from trunkline.results.problem_types import ProblemType
 from trunkline.runtime.threads import off_loop
@@ -31,7 +33,8 @@ class PageRecord:
         file: Path,
         may_save: Callable[[], bool],
     ) -> None:
-        self.faults = NameFaults(self._is_in_service)
+        self.faults = NameFaults(self._is_in_service, Counted())
+        self.counts = PageCounts(self.faults, published)
         self.config = Config()
         self.location = location
         self.published = published
@@ -76,21 +79,15 @@ class PageRecord:
             self._resolutions = resolutions
             if is_first or visits != self.faults.server_of:
                 self.faults.expect(visits, now.monotonic)
-            self.faults.baselines.guessed_names = guessed_names(self.faults.visits_of_name, config)
-            self.faults.accept(acceptance_times(config), now.monotonic)
+            guessed = guessed_names(self.faults.visits_of_name, config)
+            self.faults.accept(acceptance_times(config), guessed, now.monotonic)
 
     def _resume(self, saved: SavedFaults, now: float) -> None:
         self._saved = saved
         self.saved_since = dict(saved.since)
-        self.faults.baselines.seen_without = dict(saved.seen_without)
-        for visit, symptom, cause, alert, has_worked in saved.faults:
-            has_worked |= not self.faults.baselines.was_always_so(visit, symptom)
-            fault = NameFault(symptom, cause, alert=alert, alerted_at=now, has_worked=has_worked)
-            self.faults.faults[visit, symptom.problem_type] = fault
-            is_in_service = self._is_in_service(visit.task.address)
-            if alert == OF_FAILED_CHECK and not is_in_service:  # the faults of other servers can share that alert
-                self.faults.behind_failed_check[visit] = True
-            self.resumed_alerts.add((symptom.problem_type, alert))
+        self.resumed_alerts = {(fault.symptom.problem_type, fault.alert) for fault in saved.faults}
+        self.faults.resume(saved.seen_without, ((fault.visit, fault.resumed(now)) for fault in saved.faults))
+        self.counts.resume()
 
     async def save(self, faults: Set[SavedFault], since: Mapping[str, float]) -> None:
         """Writes the file if these reported faults, or what has worked, have changed."""

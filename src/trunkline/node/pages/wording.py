@@ -191,7 +191,7 @@ def _reason(problem_type: ProblemType, shown: Shown, faults: NameFaults, config:
     more = len(causes[MAX_NAMED:]) or None
     if not serving:
         return Reason("faults_of_servers_out" if out else "faults_until_recently", causes=named, more=more)
-    if problem_type is SHARED_NAME_FAILS and all(visit in faults.behind_failed_check for visit in serving):
+    if problem_type is SHARED_NAME_FAILS and all(visit in faults.counted.behind_failed_check for visit in serving):
         return Reason("page_causes", causes=named, more=more)
     remedy = _remedy_for_all_servers(serving, faults)
     if problem_type is SHARED_NAME_FAILS and remedy:
