@@ -394,3 +394,23 @@ async def test_the_failure_of_a_verifying_check_replaces_the_notice_of_the_expir
     assert message.title == "trunkline: a server's certificate has expired"
     assert message.body.splitlines()[-1].startswith("Warning, ")
     assert "Resolved" not in message.body
+
+
+async def test_each_alert_ends_with_its_own_name_although_the_log_is_read_late(tmp_path):
+    other = "blog.example.com"
+    site = WebSite(tmp_path)
+    site.configure(given.domain(other, ["all"], public_names=[other]))
+    await site.settled(3)
+    for name, server in ((SHARED, "a"), (other, "b")):
+        site.symptoms[name, SERVERS[server], "here"] = 502
+        await site.settled(12)
+        await site.settled(6)
+    site.start()
+    logged = site.loops.open_before_start
+    assert len(logged) == 2
+    site.loops.open_before_start = None
+    await site.settled(1)
+    site.loops.open_before_start = logged
+    del site.symptoms[SHARED, SERVERS["a"], "here"]
+    await site.settled(12)
+    assert [alert.problem for alert in site.alerts if alert.event is Event.NODE_RECOVERED] == [f"pages/{SHARED}"]

@@ -48,6 +48,9 @@ FURTHER_NAMES_WAIT = 30.0
 FURTHER_NAMES_FACTOR = 10
 """Once a message could not list all names without a page, the next one waits until there are so many times as many."""
 
+LOG_WAIT = 60.0
+"""Seconds for which a start waits for the open alerts in the log. A store that is unreadable must not stop alerts."""
+
 INCIDENT_WAIT = 0.05
 """Seconds until the next step, while the record of incidents is behind."""
 
@@ -127,14 +130,18 @@ class PageAlerts(Loop):
         """By the name of an access domain."""
         self._followed: LostPages | None = None
         self._is_restored = False
+        self._waits_until = inf
 
     async def step(self, now: Now) -> Outcome:
         """Compares the record with what contacts know. The incidents must have taken it first."""
         lost = self._report.lost
         if not (lost.is_known and (lost.all or self._stories or not self._is_restored)):
             return Outcome()
+        self._waits_until = min(self._waits_until, now.monotonic + LOG_WAIT)
         if not self._is_restored and self._reporter.open_before_start is not None:
             self._restore(self._reporter.open_before_start, lost, now)
+        if not self._is_restored and now.monotonic < self._waits_until:
+            return Outcome()
         if lost is not self._followed:
             self._follow(lost, now)
         if not self._incidents.has_taken(lost):
