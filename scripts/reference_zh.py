@@ -178,6 +178,7 @@ TEXTS = {
     "The pools that answer for one name and record type, and the policy that chooses among them.": "为一个名称和记录类型提供应答的地址池，以及从中选择的负载均衡策略。",
     "a name in a hosted zone; *.example.com for all names that have no access domain of their own": "某个区域内的名称；*.example.com 表示所有没有单独设置接入域名的名称",
     "the names that users type, such as www.example.com with a CNAME record for this name. Commands accept them, and messages show them. Nodes ask each server for their home pages. Default: its own name": "业务域名，即用户实际访问的域名，例如通过 CNAME 记录指向本域名的 www.example.com。命令中可以直接使用，消息中也会显示。节点会向每台服务器请求其首页。默认为本域名",
+    "what shows that the name works: a path, followed by the right statuses unless they are 2xx and 3xx, such as `/ping` or `/ 200 404`; `none` for a name that is no web site. Default: the home page, compared with its past. It holds for A and AAAA": "用什么判断域名是否正常：一个路径；正确的状态码不是 2xx 和 3xx 时，在其后列出，如 `/ping` 或 `/ 200 404`；不是网站则为 `none`。默认：首页，与其以往的响应比较。对 A 和 AAAA 同时生效",
     "it leaves a server that passes its checks, but fails its home page": "服务器的检查通过，但域名的首页在其上访问失败时，切离该服务器",
     "record type of the answers; one name can have an access domain for A and one for AAAA": "应答的记录类型；同一名称可以有 A 和 AAAA 两个接入域名",
     "true: it answers in place of the zone's records of the same name and type. Without this field, a stored access domain keeps its value": "省略时，已保存的接入域名保持原值。true：取代区域中同名、同类型的记录进行应答",

@@ -12,6 +12,7 @@ from trunkline.api.router import V1Router
 from trunkline.control.doctor import accept_gaps, read_installation, reopen_gap
 from trunkline.control.roles import OPERATORS, VIEWERS
 from trunkline.errors import DocumentError, NotFound, Problem
+from trunkline.health.web.symptoms import FAILS_EVERYWHERE
 from trunkline.impact.gaps.installation import Installation
 from trunkline.impact.gaps.rules import RULES, examine, is_gap
 from trunkline.node.node import Node
@@ -61,7 +62,8 @@ async def accept(
     if gap not in RULES:
         installation = await _installation(request.http, request.node, search=True, query=False)
         if not await asyncio.to_thread(is_gap, installation, gap):
-            raise NotFound(Reason("gap_unknown", name=gap))
+            is_of_site = gap.startswith(f"{FAILS_EVERYWHERE}:")
+            raise NotFound(Reason("acceptance_would_end" if is_of_site else "gap_unknown", name=gap))
     result = await request.submit(accept_gaps([gap, *also], why, request.caller.name))
     return AcceptanceChanged(gap, result.revision)
 

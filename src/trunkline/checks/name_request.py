@@ -1,4 +1,4 @@
-"""Asks a server for the home page of a shared name."""
+"""Asks a server for the page of a shared name."""
 
 from http import HTTPStatus
 from typing import NamedTuple
@@ -8,9 +8,11 @@ from trunkline.documents.monitors.host import host_for, port_suffix
 from trunkline.documents.monitors.http import REDIRECTS, WebMonitor
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.monitors.requests import CheckCost
+from trunkline.documents.monitors.status_codes import is_listed
+from trunkline.documents.page import read_page
 from trunkline.errors import CannotProbe
 from trunkline.health.observation import Observation
-from trunkline.health.web.response import EMPTY_PAGE, Response
+from trunkline.health.web.response import Response
 from trunkline.health.web.shared_names import NameCheck
 from trunkline.reasons.check_results import CLOSED
 from trunkline.reasons.reason import Reason
@@ -43,7 +45,7 @@ async def ask_for_name(
     """
 
     async def ask(method: str) -> tuple[Response, CheckCost]:
-        response, observation = await _ask(prober, check, _monitor_for(check.name, shared, method), endpoint)
+        response, observation = await _ask(prober, check, _monitor_for(check, shared, method), endpoint)
         return response, observation.cost or _cost_of_failure(observation)
 
     first, first_cost = await ask("GET" if needs_get or has_failed else "HEAD")
@@ -57,30 +59,28 @@ async def ask_for_name(
 
 async def fetch_page(prober: Prober, check: NameCheck, shared: Monitor, endpoint: str) -> Response:
     """Sends GET at once, which alone shows an empty page. Raises CannotProbe if there is no result."""
-    response, observation = await _ask(prober, check, _monitor_for(check.name, shared, "GET"), endpoint)
-    if response.status == HTTPStatus.OK and observation.is_empty:
-        return response._replace(substitute=EMPTY_PAGE)
-    if response.status in REDIRECTS:
-        return response._replace(substitute=Reason("trial_other_host", status=response.status))
-    return response
+    response, observation = await _ask(prober, check, _monitor_for(check, shared, "GET"), endpoint)
+    return response._replace(is_empty=response.status == HTTPStatus.OK and observation.is_empty and not check.stated)
 
 
 async def _ask(prober: Prober, check: NameCheck, monitor: Monitor, endpoint: str) -> tuple[Response, Observation]:
     observation = await prober.check(monitor, endpoint, check.task.port)
-    response = Response.of_page(monitor, observation.reason)
+    response = Response.of_page(monitor, observation.reason, check.stated)
     if response.status == HTTPStatus.TOO_MANY_REQUESTS:
         raise CannotProbe(Reason("http_rate_limited"))
     return response, observation
 
 
-def _monitor_for(name: str, shared: Monitor, method: str) -> Monitor:
+def _monitor_for(check: NameCheck, shared: Monitor, method: str) -> Monitor:
     """Copies only fields that hold no secret. Every status passes, so that the certificate is always judged."""
     fields = shared.model_dump(include={"protocol", "ip_version", "certificate_days"})
-    host = host_for(name)
+    host = host_for(check.name)
     if host and isinstance(shared, WebMonitor):
         host += port_suffix(shared.host)
     fields |= {"name": "shared names", "host": host, "method": method, "status_codes": ["200-599"]}
-    fields |= {"follow_redirects": True, "same_host_only": True, "interval": TIMEOUT, "timeout": TIMEOUT}
+    page = read_page(check.stated)
+    fields |= {"path": page.path, "follow_redirects": not any(is_listed(code, page.statuses) for code in REDIRECTS)}
+    fields |= {"same_host_only": True, "interval": TIMEOUT, "timeout": TIMEOUT}
     # A stored monitor needs `verify` beside its CA. This one lets the handshake pass, and judges the chain afterwards.
     return Monitor.model_validate(fields).model_copy(update=shared.model_dump(include={"ca_certificate"}))
 

@@ -340,6 +340,8 @@ def sections_of(
                 body["remark"] = document.remark
             if document.public_names:
                 body["public_names"] = list(document.public_names)
+            if document.page:
+                body["page"] = document.page
             body |= body_of_settings(document.settings)
             if document.active:
                 body["active"] = document.active.without_defaults()

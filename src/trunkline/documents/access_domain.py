@@ -11,6 +11,7 @@ from trunkline.documents.contact_group import DOMAIN_EVENTS, DomainEvent, Groups
 from trunkline.documents.containers.compact import construct, fields_from
 from trunkline.documents.document import Document, Part
 from trunkline.documents.exported_member import ACTIVE, ExportedMember
+from trunkline.documents.page import DESCRIPTION, PageText
 from trunkline.documents.reference import (
     DEFAULT_POLICY,
     POLICIES,
@@ -38,7 +39,7 @@ MAX_PUBLIC_NAMES = 100
 
 
 class SteeringSettings(Part):
-    """The settings of an access domain: all of its fields but the names and the remark."""
+    """The settings of an access domain: all of its fields but the names, the page and the remark."""
 
     kind: ClassVar[str] = "access_domain"
 
@@ -145,6 +146,7 @@ class AccessDomain(SteeringSettings, Document):
         description="the names that users type, such as www.example.com with a CNAME record for this name. Commands "
         "accept them, and messages show them. Nodes ask each server for their home pages. Default: its own name",
     )
+    page: PageText = Field("", description=f"{DESCRIPTION}. It holds for A and AAAA")
     active: ExportedMember | None = Field(None, description=ACTIVE)
 
     @property
@@ -171,8 +173,8 @@ class AccessDomain(SteeringSettings, Document):
 
     @cached_property
     def settings(self) -> SharedSettings:
-        """All fields except names and remark. Access domains with equal settings return the same object, so results
-        that depend only on the settings can be computed once for all of them."""
+        """All fields except names, page and remark. Access domains with equal settings return the same object, so
+        results that depend only on the settings can be computed once for all of them."""
         settings = construct(SharedSettings, fields_from(SharedSettings, self), _NO_FIELDS_SET)
         # If two threads get here at the same time, there may be two equal objects. That only costs time.
         return _shared_settings.setdefault(tuple(settings.__dict__.values()), settings)

@@ -55,6 +55,7 @@ def _endpoints(domain: AccessDomain, config: Config) -> set[str]:
 def _like_ipv4(domain: AccessDomain, ipv4: AccessDomain, scenario: Scenario) -> AccessDomain:
     fields = {field: getattr(ipv4, field) for field in _INHERITED}
     fields["public_names"] = ipv4.public_names or domain.public_names
+    fields["page"] = domain.page or ipv4.page
     if not scenario.model_fields_set & {"ttl", "within"}:
         fields["ttl"] = ipv4.ttl
     if ipv4.policy == domain.policy and "sequence_mode" not in scenario.model_fields_set:

@@ -39,7 +39,9 @@ def sharing_domains(
             fields = domain.settings.without_defaults() | {"type": domain.type, "enabled": True}
             if not scenario.enable:
                 del fields["enabled"]
-            domains.append(build_document("access_domains", name=name, public_names=typed, **fields))
+            domains.append(
+                build_document("access_domains", name=name, public_names=typed, page=scenario.page, **fields)
+            )
     return tuple(domains)
 
 

@@ -18,6 +18,7 @@ from trunkline.documents.monitors.database import Password
 from trunkline.documents.monitors.known_ports import DATABASE_PROTOCOLS
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.monitors.tls import Certificates
+from trunkline.documents.page import DESCRIPTION, PageText
 from trunkline.documents.reading.read import read_document
 from trunkline.documents.values.dns_name import DomainName, with_parents
 from trunkline.documents.values.endpoint import Endpoint, endpoint_type
@@ -83,6 +84,7 @@ class Scenario(Part):
         "database: postgresql://USER@NAME/DATABASE, mysql://… or redis://…, with ?sslmode=require or verify-full for "
         "TLS; the command asks for the password, or reads TRUNKLINE_CHECK_PASSWORD",
     )
+    page: PageText = Field("", description=DESCRIPTION)
     password: Password = Field("", repr=False, description="the password for the database in check")
     verify: bool | None = Field(
         None,
@@ -307,6 +309,7 @@ class Scenario(Part):
         if self.enable:
             fields["enabled"] = True
         fields["public_names"] = self._fit.public_names
+        fields["page"] = self.page
         return build_document("access_domains", **fields, **self.access_domain_fields(record_type))
 
 

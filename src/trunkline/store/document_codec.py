@@ -45,7 +45,7 @@ def edit_of(document: Document, expected: int | None = None) -> Edit:
 def _text_of(document: Document) -> str:
     if type(document) is Zone:
         return zone_text(document)
-    if type(document) is AccessDomain and not (document.remark or document.public_names):
+    if type(document) is AccessDomain and not (document.remark or document.public_names or document.page):
         return encode({**_body_of_settings(document.settings), "name": document.name})
     return encode(stored_body_of(document))
 

@@ -152,13 +152,12 @@ class Company:
 
     def gaps(self) -> list[str]:
         installation = Installation(self.published.config, 0, "here", "", (), sites=survey(self.record.faults))
-        checkup = examine(installation, ["fails_everywhere", "no_web_site"])
+        checkup = examine(installation, ["fails_everywhere", "no_web_site", "page_proves_nothing"])
         return [*(gap.id for gap in checkup.gaps), *(str(unknown.reason) for unknown in checkup.unchecked)]
 
-    def accepting(self, message: str) -> AcceptedGap:
-        """What the command in this message stores."""
-        gap = message.partition("doctor --accept ")[2].split()[0]
-        assert self.gaps() == [gap]
+    def accepting(self) -> AcceptedGap:
+        """The acceptance of the only gap."""
+        (gap,) = self.gaps()
         return AcceptedGap(name=gap, gap=gap, why="meant", by="test", at=self.now)
 
     async def after(self, minutes: float) -> dict[str, str]:
@@ -234,7 +233,10 @@ async def test_a_failure_counts_only_beside_a_better_response(
     await company.after(3)
     assert len(company.alerts) == bool(message)
     for alert in company.alerts:
-        assert alert.startswith(f"users of {PAY} get no page: {PAY} {message}")
+        if "404" in message:
+            assert alert.startswith(f"{PAY} {message} The servers have always differed")
+        else:
+            assert alert.startswith(f"users of {PAY} get no page: {PAY} {message}")
 
 
 @pytest.mark.slow_cases
@@ -347,7 +349,9 @@ async def test_faults_outlast_a_restart_and_the_loss_of_the_good_server_and_end_
 @pytest.mark.slow_cases
 @pytest.mark.parametrize("fault", FAULTS)
 async def test_only_a_good_response_resolves_a_fault(company: Company, fault: str) -> None:
+    await company.after(0.2)
     company.spoil(fault, "primary")
+    company.start()
     (code,) = await company.after(2.5)
     company.configure([PAY], given.override("primary", "drain"))
     assert "now down or drained" in (await company.after(0.2))[code]
@@ -360,11 +364,11 @@ async def test_only_a_good_response_resolves_a_fault(company: Company, fault: st
     assert company.critical == [True, False, True]
     company.spoil(fault, "primary", "standby")
     company.start()
-    assert "doctor --accept" in (await company.after(2.5))[code]
+    assert "If the change is meant" in (await company.after(2.5))[code]
     company.cluster = StandingBy()
     company.configure([PAY])
     company.start()
-    assert "doctor --accept" in (await company.after(0.5))[code]
+    assert "If the change is meant" in (await company.after(0.5))[code]
     company.spoil(fault)
     assert await company.after(5.5) == {}
     assert company.critical == [True, False, True, True]
@@ -378,8 +382,8 @@ async def test_a_change_on_all_servers_is_a_fault_until_it_is_accepted(company: 
     await company.after(0.2)
     company.spoil(fault, "primary", "standby")
     company.start()
-    (message,) = (await company.after(2.5)).values()
-    company.configure([PAY], company.accepting(message))
+    assert await company.after(2.5)
+    company.configure([PAY], company.accepting())
     await company.after(0.5)
     company.start()
     assert await company.after(2.5) == {}
@@ -486,16 +490,23 @@ async def test_the_host_for_a_wildcard_needs_a_certificate_only_if_it_had_one(
     assert ("no_web_site:*.example.com" in company.gaps()) != was_covered
 
 
-async def test_the_alert_has_the_command_for_a_name_that_is_no_web_site(company: Company) -> None:
-    company.configure(["mqtt.example.net"])
+@pytest.mark.parametrize("is_stated", [True, False])
+async def test_a_name_that_is_no_web_site_is_not_asked_for(company: Company, is_stated: bool) -> None:
+    names = ["mqtt.example.net"]
+    company.configure(names)
     (message,) = (await company.after(2.5)).values()
-    company.configure(["mqtt.example.net"], company.accepting(message))
+    assert "`trunkline set domain mqtt.example.net page=" in message
+    stating = given.domain(pools=["A"], public_names=names, page="none")
+    company.configure(names, stating if is_stated else company.accepting())
     company.requests.clear()
     assert await company.after(3) == {}
     assert (company.requests, company.alerts[1:]) == ([], [CLOSED])
 
 
-@pytest.mark.parametrize(("status", "gap"), [("502", f"no_web_site:{PAY}"), ("429", "this node cannot ask")])
+@pytest.mark.parametrize(
+    ("status", "gap"),
+    [("502", f"no_web_site:{PAY}"), ("401", f"page_proves_nothing:{PAY}"), ("429", "this node cannot ask")],
+)
 async def test_doctor_names_what_has_never_been_seen_working(company: Company, status: str, gap: str) -> None:
     company.spoil(status, "primary", "standby")
     await company.after(0.2)

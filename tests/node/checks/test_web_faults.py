@@ -104,7 +104,7 @@ async def test_a_second_check_does_not_take_over_the_status_of_the_first(tmp_pat
         (CHECKED, "untrusted", "a", ["drain --reason 'no page' a"]),
         (CHECKED, 404, "a", ["drain --reason 'no page' a"]),
         (SHARED, 502, "b", ["drain --reason 'no page' b"]),
-        (SHARED, 502, "ab", [f"doctor --accept fails_everywhere:{SHARED}:5xx --reason TEXT"]),
+        (SHARED, 502, "ab", [f"set domain {SHARED} page=…"]),
     ],
 )
 async def test_the_alert_names_the_web_site_and_what_moves_its_users(tmp_path, name, symptom, servers, commands):
@@ -170,6 +170,7 @@ async def test_a_standby_is_critical_only_if_it_still_fails_when_it_gets_users(t
     in_order = given.pool("all", list(SERVERS), policy="sequence")
     site = WebSite(tmp_path)
     site.configure(in_order)
+    await site.settled(2)
     site.spoil(name, 404, "b")
     assert list((await site.settled()).values()) == ["warning"]
     site.spoil(name, None if is_repaired else 404, "b")
@@ -405,7 +406,9 @@ async def test_each_alert_ends_with_its_own_name_although_the_log_is_read_late(t
         site.symptoms[name, SERVERS[server], "here"] = 502
         await site.settled(12)
         await site.settled(6)
+    find = site.loops.incidents.find
     site.start()
+    site.loops.incidents.find = find
     logged = site.loops.open_before_start
     assert len(logged) == 2
     site.loops.open_before_start = None

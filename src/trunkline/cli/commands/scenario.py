@@ -120,8 +120,8 @@ def _option(name: str, schema: Mapping[str, Any]) -> inspect.Parameter:
         return _parameter(name, Annotated[bool | None, typer.Option("--verify/--no-verify", **settings)])
     if name == "ca_certificate":
         settings |= {"metavar": "FILE", "parser": _read_certificates}
-    if name == "check":
-        settings["metavar"] = "URL"
+    if metavar := {"check": "URL", "page": "PAGE"}.get(name):
+        settings["metavar"] = metavar
     if name in ("servers_of", "pools_of"):
         settings["metavar"] = "NAME"
     if schema["type"] == "array":

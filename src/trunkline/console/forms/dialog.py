@@ -221,7 +221,7 @@ class FormDialog:
         before = self._earlier.changes[id].after if id in self._earlier.changes else self._original
         if not (isinstance(document, AccessDomain) and isinstance(before, AccessDomain)):
             return
-        values = {name: getattr(document, name) for name in ("public_names", "fail_over_alone")}
+        values = {name: getattr(document, name) for name in ("public_names", "page", "fail_over_alone")}
         edited = {name: value for name, value in values.items() if value != getattr(before, name)}
         for other_id in id.other_types() if edited else ():
             if other := self._draft.document(self._state, other_id):

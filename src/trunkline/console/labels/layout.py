@@ -119,6 +119,7 @@ STATUS_THRESHOLD = Field(
     "status_threshold", "Status codes that fail", choices={500: "500 and above", 400: "400 and above"}
 )
 
+PAGE = Field("page", "Page that shows whether it works", "such as /ping, / 200 404, or none; empty: the home page")
 SEQUENCE_MODE = Field(
     "sequence_mode",
     "When an earlier one recovers",
@@ -145,6 +146,7 @@ ACCESS_DOMAIN = Layout(
         Field(
             "public_names", "Names that users type", "one per line, such as www.example.com; for A and AAAA together"
         ),
+        PAGE,
     ),
     (
         Field(

@@ -8,6 +8,8 @@ WORDS = {
     "Its access domains": "查看接入域名",
     "Names: {count}": "共 {count} 个域名",
     "Names that users type": "业务域名",
+    "Page that shows whether it works": "用于判断是否正常的页面",
+    "such as /ping, / 200 404, or none; empty: the home page": "如 /ping、/ 200 404，不是网站则填 none；留空：首页",
     "one per line, such as www.example.com; for A and AAAA together": "用户实际访问的域名，每行一个，如 www.example.com；A 和 AAAA 共用",
     "Public name: {names}": "业务域名：{names}",
     "Show {type}": "查看 {type}",

@@ -8,7 +8,7 @@ from trunkline.client import Json
 from trunkline.console.console_state import DocumentId, stored_documents
 from trunkline.console.drafts.draft import DocumentEdit, Draft
 from trunkline.console.forms.related import addresses_with
-from trunkline.console.labels.layout import SEQUENCE_MODE, Field
+from trunkline.console.labels.layout import PAGE, SEQUENCE_MODE, Field
 from trunkline.console.new_domain.site_rows import SITES, SiteRows
 from trunkline.console.page import PageContext
 from trunkline.console.parts.fields import Fields, Schema, field_error
@@ -79,6 +79,7 @@ MAIN_FIELDS = (
 )
 
 MORE_FIELDS = (
+    PAGE,
     Field("ttl", "TTL", "empty: to suit the health check"),
     Field("prefix", "Beginning of the objects' names", "empty: from the domain name"),
 )

@@ -44,7 +44,9 @@ def fitted(scenario: Scenario, config: Config) -> Scenario:
 def _with_more_names(scenario: Scenario, config: Config) -> Scenario:
     """The further names share the pools of the first, as if they were added later with `pools_of`. All must be new."""
     planned = config.changed(scenario.documents(config.zones), (), config.revision)
-    later = Custom.model_construct(name=scenario.name, more_names=scenario.more_names, enable=scenario.enable)
+    later = Custom.model_construct(
+        name=scenario.name, more_names=scenario.more_names, page=scenario.page, enable=scenario.enable
+    )
     try:
         domains = _sharing(later, scenario.name, planned)
     except DocumentError as error:

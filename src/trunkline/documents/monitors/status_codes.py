@@ -12,7 +12,7 @@ _CODE_OR_RANGE = re.compile(r"([1-5][0-9]{2})(?: *- *([1-5][0-9]{2}))?")
 _CLASS = re.compile(r"([1-5])xx", re.IGNORECASE)
 
 
-def _normalize_entry(value: Any) -> int | str:
+def normalize_entry(value: Any) -> int | str:
     """Normalizes one entry of the list: a single code becomes a number, and `2xx` becomes `200-299`."""
     text = str(value).strip() if isinstance(value, int | str) else ""
     if whole_class := _CLASS.fullmatch(text):
@@ -26,7 +26,7 @@ def _normalize_entry(value: Any) -> int | str:
     return f"{first}-{last}" if last else int(first)
 
 
-StatusCodes = tuple[Annotated[int | str, BeforeValidator(_normalize_entry)], ...]
+StatusCodes = tuple[Annotated[int | str, BeforeValidator(normalize_entry)], ...]
 
 
 def is_listed(status: int, entries: Iterable[int | str]) -> bool:

@@ -11,7 +11,9 @@ from trunkline.documents.contact_group import DOMAIN_EVENTS, Event
 from trunkline.documents.containers.large_sort import sorted_in_steps
 from trunkline.documents.document import Document
 from trunkline.documents.field_problem import FieldProblem, FieldProblems, run_rule
+from trunkline.documents.monitors.http import WebMonitor
 from trunkline.documents.monitors.monitor import Monitor
+from trunkline.documents.page import NO_PAGE
 from trunkline.documents.pool import Address, Pool
 from trunkline.documents.reference import Share
 from trunkline.documents.settings import DEFAULT_SETTINGS, Settings
@@ -140,6 +142,8 @@ def _warnings_of_access_domain(
     domain: AccessDomain, config: Config, once_per_settings: OncePerSettings, host_warnings: HostWarnings
 ) -> FieldProblems:
     yield from once_per_settings(_warnings_of_steering, domain, config)
+    if domain.page not in ("", NO_PAGE) and domain.pools and not _has_web_check(domain, config):
+        yield FieldProblem("page", Reason("page_not_asked"))
     zone = config.zone_of(domain.name)
     if zone is None or not domain.enabled:
         return
@@ -151,6 +155,11 @@ def _warnings_of_access_domain(
         _, field = targets[0]
         yield from host_warnings.cname_target_warnings(domain, field)
         yield from _warnings_of_weighted_cname(domain, zone, config)
+
+
+def _has_web_check(domain: AccessDomain, config: Config) -> bool:
+    references = (*address.monitors for address in config.addresses_of([domain]) if not address.flatten)
+    return any(isinstance(config.monitors[reference.monitor], WebMonitor) for reference in references)
 
 
 def _warnings_of_steering(domain: SteeringSettings, config: Config) -> FieldProblems:

@@ -82,12 +82,16 @@ class NameFault:
     @property
     def takes_page(self) -> bool:
         """Whether users of the server had a page, and have none now."""
-        return self.has_worked and self.costs_page and self.status not in GATE_STATUSES
+        return self.has_worked and self.costs_page and not self._may_be_of_gate
 
     @property
     def may_hide_failure(self) -> bool:
         """Whether a gateway's status has replaced a failure. One that came before the failure is no news."""
-        return self.began_without_page and self.status in GATE_STATUSES
+        return self.began_without_page and self._may_be_of_gate
+
+    @property
+    def _may_be_of_gate(self) -> bool:
+        return self.status in GATE_STATUSES and self.symptom is not Symptom.FAILS
 
 
 FaultKey = tuple[Visit, ProblemType]
@@ -179,7 +183,7 @@ class NameFaults:
             if former := by_request.get(visit.request):
                 self.baselines.pass_on(former.site, visit.site)
                 self._copy_faults(former, visit, [type_ for type_ in types_of(visit) if type_ is not UNEXPECTED_STATUS])
-                if former.domain and visit.domain and former in self.results:
+                if former.domain and visit.domain and former in self.results and former.stated == visit.stated:
                     self.results[visit] = self.results[former]
                     self.known_at[visit] = self.known_at[former]
             if former := by_page.get((visit.request, visit.page)):
@@ -211,7 +215,7 @@ class NameFaults:
         self.known_at[visit] = now
         self.results[visit] = result
         self.obstacles.pop(visit, None)
-        is_news = self.baselines.learn(visit, _absent_symptoms(visit, result))
+        is_news = self.baselines.learn(visit, absent_symptoms(visit, result))
         is_suspected = False
         for peer in self.peers(visit) if is_news else [visit]:
             if peer in self.results:
@@ -240,6 +244,7 @@ class NameFaults:
         """Returns whether the fault is new. So is one that begins to take the page, like a 404 after a 403."""
         fault = self.faults.setdefault((visit, seen.symptom.problem_type), seen)
         took_page = fault.takes_page
+        fault.has_worked &= seen.symptom is fault.symptom or seen.symptom is not Symptom.CLIENT_ERROR
         fault.symptom = seen.symptom
         fault.cause = seen.cause
         fault.has_worked |= not self.baselines.was_always_so(visit, seen.symptom)
@@ -540,10 +545,11 @@ def can_show(visit: Visit, result: Response, problem_type: ProblemType) -> bool:
     return problem_type in types_of(visit) and (problem_type is SHARED_NAME_FAILS or not result.failure)
 
 
-def _absent_symptoms(visit: Visit, result: Response) -> Iterator[Symptom]:
-    """A check without a host sees a certificate that users may never get."""
+def absent_symptoms(visit: Visit, result: Response) -> Iterator[Symptom]:
+    """A check without a host sees a certificate that users may never get. A stated page says nothing about `/`."""
     problem_types = types_of(visit) if visit.domain or visit.host else (UNEXPECTED_STATUS,)
-    return (symptom for symptom in result.ruled_out if symptom.problem_type in problem_types)
+    absent = result.ruled_out - {Symptom.CLIENT_ERROR} if visit.stated else result.ruled_out
+    return (symptom for symptom in absent if symptom.problem_type in problem_types)
 
 
 def _identity(visit: Visit, fault: NameFault) -> tuple[object, ...]:

@@ -11,6 +11,7 @@ from typing import NamedTuple
 from trunkline.documents.monitors.http import HttpsMonitor, WebMonitor
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.monitors.tls import TlsMonitor
+from trunkline.documents.page import read_page
 from trunkline.health.outlook import Outlook
 from trunkline.health.web.symptoms import Symptom
 from trunkline.reasons.check_results import FLAWS, PASSES, REFUSED_CERTIFICATE
@@ -26,9 +27,6 @@ _PASSED_AS_TEXT = re.compile(r"HTTP ([0-9]{3}) in ")
 
 _WRONG_NAME = Reason("browsers_refuse", cause=Reason("certificate_for_another_name"))
 """It leaves out the name, so that many names have one cause."""
-
-EMPTY_PAGE = Reason("trial_empty_page")
-"""Caddy gives it for a name for which it has a certificate, but no site."""
 
 
 class Grade(IntEnum):
@@ -52,8 +50,8 @@ class Response(NamedTuple):
     is_unasked: bool = False
     """Whether a check has passed with a 3xx or 4xx status that its monitor does not name."""
     is_expired_copy: bool = False
-    substitute: Reason | None = None
-    """What a trial has got in place of a home page: an empty one, or a redirect to another host."""
+    is_empty: bool = False
+    """Whether a trial has got an empty home page, as Caddy gives for a name that has a certificate, but no site."""
     has_lost_trust: bool = False
     """Whether a trial has got an untrusted chain for a name that is known to have no private CA."""
     leaves_host: bool = False
@@ -97,17 +95,20 @@ class Response(NamedTuple):
         return cls(Grade.FAILS, status if isinstance(status, int) else None, reason)
 
     @classmethod
-    def of_page(cls, monitor: Monitor, reason: Reason) -> Response:
-        """The response for a home page, which this monitor has asked for. It accepts every status."""
+    def of_page(cls, monitor: Monitor, reason: Reason, stated: str = "") -> Response:
+        """The response for a name's page, which this monitor has asked for. It accepts every status."""
         passed = cls.of_pass(monitor, reason)
         if not (passed and passed.status):
             return cls.of_check(monitor, reason, passes=False)
         flaws = tuple(_WRONG_NAME if Symptom.of_flaw(flaw) is Symptom.WRONG_NAME else flaw for flaw in passed.flaws)
-        return passed._replace(grade=_grade_of(passed.status), flaws=flaws, is_expired_copy=False)
+        grade = _grade_of(passed.status)
+        if stated:
+            grade = Grade.WORKS if read_page(stated).accepts(passed.status) else Grade.FAILS
+        return passed._replace(grade=grade, flaws=flaws, is_expired_copy=False)
 
     @property
     def fails(self) -> bool:
-        """Whether the check fails, or the page has a 5xx or no response."""
+        """Whether the check fails, or the page has a 5xx, another status than is stated, or no response."""
         return self.grade is Grade.FAILS
 
     @property
@@ -148,7 +149,7 @@ class Response(NamedTuple):
     def faults(self) -> tuple[Reason, ...]:
         """All that may cost users their page."""
         faults = tuple(as_reason(cause) for symptom, cause in self.symptoms.items() if symptom.costs_page)
-        return (self.substitute, *faults) if self.substitute else faults
+        return (Reason("trial_empty_page"), *faults) if self.is_empty else faults
 
     @property
     def badness(self) -> tuple[Grade, int]:
@@ -163,14 +164,9 @@ class Response(NamedTuple):
         """For home pages. With an expired certificate or one for another name, users have no page to lose."""
         if present.is_refused_by_all:
             return False
-        if not present.grade and self._emptiness > present._emptiness:
+        if not present.grade and self.is_empty and not present.is_empty:
             return True
         return self.is_worse_than(present._replace(has_certificate=True))  # no browser refuses plain HTTP
-
-    @property
-    def _emptiness(self) -> tuple[bool, bool]:
-        """Orders a page before a redirect, and that before an empty page."""
-        return self.substitute is not None, self.substitute == EMPTY_PAGE
 
     @property
     def fails_verification(self) -> bool:

@@ -12,6 +12,7 @@ from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.documents.monitors.host import host_for
 from trunkline.documents.monitors.http import HttpsMonitor, WebMonitor
+from trunkline.documents.page import NO_PAGE
 from trunkline.documents.pool import Address
 from trunkline.health.observation import Task
 
@@ -35,23 +36,19 @@ MISSING_PAGE = (HTTPStatus.NOT_FOUND, HTTPStatus.GONE)
 """The 4xx statuses for which a name leaves a server. Any other may be meant only for the node."""
 
 NO_WEB_SITE = "no_web_site"
-"""The rule of `trunkline doctor` with whose gaps operators stop the requests for a name."""
+"""The rule of `trunkline doctor` whose accepted gaps stop the requests for a name, like `page: none`."""
 
 
 class NameCheck(NamedTuple):
     """A request to one address for a `name` that users type to reach the access domain with the key `domain`.
 
-    `task` is the health check of that address from which it takes protocol and port.
+    `task` is the health check of that address from which it takes protocol and port. `stated` is the name's `page`.
     """
 
     name: str
     domain: str
     task: Task
-
-    @property
-    def site(self) -> tuple[str, str]:
-        """Equal for the checks that should get the same response, over IPv4 and IPv6."""
-        return self.name, self.domain.rpartition("/")[0]
+    stated: str = ""
 
 
 class WebTask(NamedTuple):
@@ -72,20 +69,21 @@ class WebTask(NamedTuple):
 
 def name_checks(config: Config) -> dict[str, list[NameCheck]]:
     """The checks of all enabled access domains, by the name of the server. One without `public_names` is asked for if
-    it stands for itself, or if a check has its name."""
+    it stands for itself or states a page, or if a check has its name."""
     tasks_of = cache(lambda pools: list(web_tasks(pools, config)))
     checks: dict[str, list[NameCheck]] = {}
     checked_hosts = _checked_hosts(config)
     own_names = standing_for_themselves(config)
     for key, domain in config.access_domains.items():
-        is_watched = key in own_names or domain.public_names or domain.name in checked_hosts
+        stated = config.page_of(domain)
+        is_watched = stated or key in own_names or domain.public_names or domain.name in checked_hosts
         tasks = tasks_of(domain.settings.pool_names) if domain.enabled and is_watched else ()
         for name in permitted_names(domain, config) if tasks else ():
             host = host_for(name)
             for web_task in tasks:
-                if host and web_task.asks_for(host, domain):
+                if host and (stated or web_task.asks_for(host, domain)):
                     server = config.servers.of(web_task.task.address)
-                    checks.setdefault(server.name, []).append(NameCheck(name, key, web_task.task))
+                    checks.setdefault(server.name, []).append(NameCheck(name, key, web_task.task, stated))
     return {server: sorted(of_server) for server, of_server in checks.items()}
 
 
@@ -113,7 +111,7 @@ def permitted_names(domain: AccessDomain, config: Config) -> list[str]:
     """The public names that are web sites. One team must not cause requests for the names of another, nor messages
     about them."""
     accepted = config.of_kind(AcceptedGap.kind)
-    names = domain.public_names or (domain.name,)
+    names = () if config.page_of(domain) == NO_PAGE else domain.public_names or (domain.name,)
     sites = [name for name in names if name_for(f"{NO_WEB_SITE}:{name}") not in accepted]
     team = config.team_of(domain)
     return [name for name in sites if not team or config.name_owners.team_of(name) in (None, team)]

@@ -1,14 +1,14 @@
 """Finds the sites that work on no server, and the shared names of which nothing is known."""
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
+from collections.abc import Iterable, Mapping, Sequence, Set
 from typing import NamedTuple
 
 from trunkline.documents.config import Config
 from trunkline.health.observation import Report
-from trunkline.health.web.name_faults import NameFaults
+from trunkline.health.web.name_faults import NameFaults, absent_symptoms
 from trunkline.health.web.response import Cause, Grade, Response
 from trunkline.health.web.symptoms import Symptom
-from trunkline.health.web.visits import Visit, visit_of
+from trunkline.health.web.visits import visit_of
 from trunkline.reasons.reason import Reason, several
 
 
@@ -22,12 +22,13 @@ class SiteFault(NamedTuple):
 
 
 class SiteSurvey(NamedTuple):
-    """What `trunkline doctor` reads. `names` are all that are asked for, and `unseen` says why some have no result."""
+    """What `trunkline doctor` reads. `unseen` says why some names have no result."""
 
     failing: Sequence[SiteFault] = ()
     never_served: Sequence[SiteFault] = ()
     unseen: Mapping[str, Reason] = {}
-    names: Set[str] = frozenset()
+    acceptable: Set[str] = frozenset()
+    """The gaps whose acceptance would hold, because no server is known to be without their symptom."""
     spent: Mapping[str, float] = {}
     """The times of the acceptances that no longer cover a failing site, because it has worked since; by gap."""
     working: Set[str] = frozenset()
@@ -38,19 +39,23 @@ def survey(faults: NameFaults) -> SiteSurvey:
     """The state of all sites."""
     unseen = {}
     working = set()
-    never_served: list[SiteFault] = []
+    acceptable: set[str] = set()
+    unserved: list[SiteFault] = []
     for name, visits in faults.visits_of_name.items():
+        seen = (visit for visit in visits if visit in faults.results and visit not in faults.obstacles)
+        absent = {*absent_symptoms(visit, faults.results[visit]) for visit in seen}
+        acceptable.update(symptom.gap_of(name) for symptom in set(Symptom) - absent if symptom.may_be_meant)
         if shared := [visit for visit in visits if visit.domain]:
-            never_served += () if faults.baselines.is_guessed(shared[0]) else _never_served(shared, faults)
+            unserved += filter(None, [never_served(name, faults)])
             if {faults.results[visit].grade for visit in shared if visit in faults.results} == {Grade.WORKS}:
                 working.add(name)
             seen_servers = {faults.server_of[visit] for visit in shared if visit not in faults.obstacles}
             if hidden := [visit for visit in shared if faults.server_of[visit] not in seen_servers]:
                 unseen[name] = faults.obstacles[hidden[0]]
-    failing = [fault for fault in failing_everywhere(faults) if fault not in never_served]
+    failing = [fault for fault in failing_everywhere(faults) if fault not in unserved]
     gaps = {fault.symptom.gap_of(fault.name) for fault in failing}
     spent = {gap: at for gap, at in faults.baselines.accepted_at.items() if gap in gaps}
-    return SiteSurvey(failing, never_served, unseen, set(faults.visits_of_name), spent, working)
+    return SiteSurvey(failing, unserved, unseen, acceptable, spent, working)
 
 
 def failing_everywhere(faults: NameFaults) -> list[SiteFault]:
@@ -84,13 +89,17 @@ def fault_in_passes(reports: Iterable[Report], config: Config, faults: NameFault
     return several(found[0]) if found and all(found) else None
 
 
-def _never_served(visits: Sequence[Visit], faults: NameFaults) -> Iterator[SiteFault]:
-    results = [faults.results.get(visit) for visit in visits if faults.is_in_view(visit)]
-    for symptom in (Symptom.WRONG_NAME, Symptom.FAILS):
-        causes = [result.symptoms[symptom] for result in results if result and symptom in result.symptoms]
-        if causes and len(causes) == len(results) and faults.baselines.was_always_so(visits[0], symptom):
-            yield SiteFault(visits[0].name, symptom, _as_reason(causes[0]), has_worked=False)
-            return
+def never_served(name: str, faults: NameFaults) -> SiteFault | None:
+    """The symptom that all servers have always had for a shared name. May be called from another thread."""
+    visits = [visit for visit in faults.visits_of_name.get(name, ()) if visit.domain and faults.is_in_view(visit)]
+    results = list(filter(None, map(faults.results.get, visits)))
+    for symptom in (Symptom.WRONG_NAME, Symptom.FAILS, Symptom.CLIENT_ERROR):
+        causes = [result.symptoms[symptom] for result in results if symptom in result.symptoms]
+        is_constant = all(faults.baselines.was_always_so(visit, symptom) for visit in visits)
+        if causes and len(causes) == len(visits) and is_constant:
+            is_known = not faults.baselines.may_be_unknown_name(visits[0], symptom)
+            return SiteFault(name, symptom, _as_reason(causes[0]), has_worked=False) if is_known else None
+    return None
 
 
 def _as_reason(cause: Cause) -> Reason:

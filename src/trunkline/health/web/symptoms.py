@@ -3,8 +3,9 @@
 An API may have no home page, and users may trust a private authority. So most symptoms are faults only at a site that
 has been seen without them, on any server and at any time. A fault therefore does not end by reaching all servers.
 
-If nobody types a name, each server answers it with a default site of its own. So for a name that is only guessed, the
-same server must have been seen without the symptom.
+A 4xx may be what a name has always had, and the server without it the one that lacks the site. So it takes the page
+only where the same server has given a better response. If nobody types a name, each server answers it with a default
+site, so there that holds for all symptoms. A stated page needs no such past for its status.
 """
 
 from collections.abc import Iterable, Mapping, Set
@@ -120,17 +121,17 @@ class Baselines:
             self._learn_of_endpoint(visit, Symptom.FAILS)
 
     def _learn_of_endpoint(self, visit: Visit, symptom: Symptom) -> None:
-        if self.may_be_unknown_name(visit, symptom):
-            site = visit.site_at_endpoint
-            self.seen_without[site] = {**self.seen_without.get(site, {}), symptom: 0.0}
+        known = self.seen_without.get(visit.site_at_endpoint, {})
+        if symptom not in known and (_is_by_server(visit, symptom) or self.is_guessed(visit)):
+            self.seen_without[visit.site_at_endpoint] = {**known, symptom: 0.0}
 
     def is_guessed(self, visit: Visit) -> bool:
         """Whether the visit asks for a name that perhaps nobody types."""
-        return bool(visit.domain) and visit.name in self.guessed_names
+        return bool(visit.domain) and visit.name in self.guessed_names and not visit.stated
 
     def may_be_unknown_name(self, visit: Visit, symptom: Symptom) -> bool:
         """Whether the symptom may just be how this server treats a name that nobody types."""
-        if not (symptom.costs_page and self.is_guessed(visit)):
+        if not (symptom.costs_page and self.is_guessed(visit)) or _is_by_server(visit, symptom):
             return False
         return symptom not in self.seen_without.get(visit.site_at_endpoint, ())
 
@@ -139,8 +140,9 @@ class Baselines:
         self.seen_without[present] = {**self.seen_without.get(former, {}), **self.seen_without.get(present, {})}
 
     def was_always_so(self, visit: Visit, symptom: Symptom) -> bool:
-        """Whether the site has never been seen without the symptom."""
-        return symptom not in self.seen_without.get(_site_of(visit, symptom), ())
+        """Whether the site has never been seen without the symptom; for a 4xx, on this server."""
+        site = visit.site_at_endpoint if _is_by_server(visit, symptom) else _site_of(visit, symptom)
+        return not (visit.stated and symptom is Symptom.FAILS) and symptom not in self.seen_without.get(site, ())
 
     def is_fault(self, visit: Visit, symptom: Symptom) -> bool:
         """No browser accepts a wrong name. But the host that stands for a wildcard is invented, and may not exist."""
@@ -149,15 +151,20 @@ class Baselines:
         if not symptom.may_be_meant:
             return True
         is_never_meant = symptom is Symptom.WRONG_NAME and not visit.name.startswith("*")
-        if self.was_always_so(visit, symptom) and not is_never_meant:
+        of_site = self.seen_without.get(visit.site, {})
+        if self.was_always_so(visit, symptom) and not (is_never_meant or symptom in of_site):
             return False
-        return self._acceptance(visit, symptom) <= self.seen_without.get(visit.site, {}).get(symptom, 0.0)
+        return self._acceptance(visit, symptom) <= of_site.get(symptom, 0.0)
 
     def _acceptance(self, visit: Visit, symptom: Symptom) -> float:
         """An authority that is accepted for a monitor's host is accepted for the names that share this check."""
         names = (visit.name, visit.host) if symptom is Symptom.UNTRUSTED else (visit.name,)
         gaps = FAILS_EVERYWHERE, *map(symptom.gap_of, names)
         return max(self.accepted_at.get(gap, 0.0) for gap in gaps)
+
+
+def _is_by_server(visit: Visit, symptom: Symptom) -> bool:
+    return bool(visit.domain) and symptom is Symptom.CLIENT_ERROR
 
 
 def _site_of(visit: Visit, symptom: Symptom) -> Site:

@@ -29,7 +29,7 @@ class Visit(NamedTuple):
     """One location asks one machine for a name. The monitor of `task` judges certificates for `host`, if any.
 
     `domain` is the key of the access domain of a shared name; empty if the visit is the monitor's own check. `page`
-    identifies what such a check asks for over HTTP.
+    identifies what such a check asks for over HTTP. `stated` is the `page` of the access domain.
     """
 
     name: str
@@ -39,11 +39,12 @@ class Visit(NamedTuple):
     location: str
     host: str
     page: str = ""
+    stated: str = ""
 
     @property
     def check(self) -> NameCheck:
         """The request, for a shared name."""
-        return NameCheck(self.name, self.domain, self.task)
+        return NameCheck(self.name, self.domain, self.task, self.stated)
 
     @property
     def site(self) -> Site:
@@ -52,7 +53,7 @@ class Visit(NamedTuple):
 
     @property
     def site_at_endpoint(self) -> Site:
-        """Like `site`, for a name that each server may treat in its own way."""
+        """Like `site`, for what each server may treat in its own way."""
         return self.name, f"at {self.endpoint}", self.location
 
     @property
@@ -87,11 +88,11 @@ def reports_of_up(task: Task, health: HealthState, now: float) -> list[Report]:
 
 def _of_shared_names(config: Config, location: str) -> Iterator[Visit]:
     for checks in name_checks(config).values():
-        for name, domain, task in checks:
+        for name, domain, task, stated in checks:
             # An endpoint that only other locations check may be private to their networks.
             target = assignment_of(task, config, location) or config.addresses[task.address]
             monitor = config.monitors[task.monitor]
-            yield Visit(name, domain, task, target.endpoint, location, _judged_name(monitor, config))
+            yield Visit(name, domain, task, target.endpoint, location, _judged_name(monitor, config), stated=stated)
 
 
 def _of_monitors(config: Config, own_location: str, resolutions: Resolutions) -> Iterator[Visit]:

@@ -26,6 +26,7 @@ RULES: Mapping[str, Callable[[Installation], Findings]] = {
     "check_of_other_name": sites.check_of_other_name,
     "unwatched_names": sites.unwatched_names,
     "no_web_site": sites.no_web_site,
+    "page_proves_nothing": sites.page_proves_nothing,
     "check_passes_3xx": failover.check_passes_3xx,
     "check_passes_4xx": failover.check_passes_4xx,
     "weak_point": failover.weak_point,

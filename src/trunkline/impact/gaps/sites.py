@@ -9,6 +9,7 @@ from trunkline.documents.editing.sharing import MAX_NAMES
 from trunkline.documents.monitors.host import host_for
 from trunkline.documents.monitors.http import HttpsMonitor, WebMonitor
 from trunkline.documents.values.ip_text import is_address
+from trunkline.health.web.advice import remedy_for_all_servers, state_page
 from trunkline.health.web.shared_names import NO_WEB_SITE
 from trunkline.health.web.symptoms import Symptom
 from trunkline.health.web.unexpected_status import named_servers
@@ -23,22 +24,34 @@ def fails_everywhere(installation: Installation) -> Findings:
     """Faults of shared names and certificates that all servers have, and that may be meant to last."""
     for name, symptom, cause, _ in installation.sites.failing:
         summary = Reason("gap_fails_everywhere", name=name, cause=cause)
-        yield Finding(f"{name}:{symptom}", summary, Reason("repair_or_accept", name=name, gap=symptom.gap_of(name)))
+        yield Finding(f"{name}:{symptom}", summary, remedy_for_all_servers(name, symptom))
 
 
 def no_web_site(installation: Installation) -> Findings:
     """Shared names that no server has ever served."""
     config = installation.config
-    for name, _, cause, _ in installation.sites.never_served:
+    for name, symptom, cause, _ in installation.sites.never_served:
+        if symptom is Symptom.CLIENT_ERROR:
+            continue
         summary = Reason("gap_no_web_site", name=name, cause=cause)
         domains = [config.access_domains[key] for key in config.domains_of_public_name.get(name, ())]
         if not name.startswith("*"):
-            yield Finding(name, summary, Reason("close_no_web_site", name=name, gap=f"{NO_WEB_SITE}:{name}"))
+            yield Finding(name, summary, Reason("set_up_web_site", name=name, advice=state_page(name)))
         elif domains and all(domain.public_names == (name,) for domain in domains):
             command = set_command("domain", domains[0].name, public_names=[name, name.replace("*", "SITE")])
             yield Finding(name, Reason("gap_wildcard_unwatched", name=name), Reason("list_real_names"), [command])
     for name, cause in sorted(installation.sites.unseen.items()):
         yield Unknown(Reason("unchecked_shared_name", name=name, cause=cause), name)
+
+
+def page_proves_nothing(installation: Installation) -> Findings:
+    """Names whose home page has always had a 4xx, as from a proxy. If users type another name, that is the gap."""
+    config = installation.config
+    for name, symptom, cause, _ in installation.sites.never_served:
+        is_typed = name in config.domains_of_public_name or name in likely_names(name, config)
+        if symptom is Symptom.CLIENT_ERROR and is_typed:
+            summary = Reason("gap_page_proves_nothing", name=name, cause=cause)
+            yield Finding(name, summary, state_page(name))
 
 
 def unwatched_names(installation: Installation) -> Findings:
@@ -96,7 +109,5 @@ def _names_without(host: str, monitor: WebMonitor, config: Config) -> list[str]:
 
 def possible_gaps(installation: Installation) -> Set[str]:
     """The gaps that can be accepted before this node has found them, because another node may ask sooner."""
-    symptoms = [symptom for symptom in Symptom if symptom.may_be_meant]
-    of_symptoms = {symptom.gap_of(name) for name in installation.sites.names for symptom in symptoms}
-    names = *installation.config.domains_of_public_name, *installation.sites.names
-    return of_symptoms | {f"{NO_WEB_SITE}:{name}" for name in names}
+    names = *installation.config.domains_of_public_name, *installation.sites.unseen, *installation.sites.working
+    return installation.sites.acceptable | {f"{NO_WEB_SITE}:{name}" for name in names}

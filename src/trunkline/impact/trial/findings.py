@@ -6,6 +6,7 @@ from http import HTTPStatus
 from typing import NamedTuple
 
 from trunkline.errors import Problem
+from trunkline.health.web.advice import state_page
 from trunkline.health.web.response import Response
 from trunkline.health.web.unexpected_status import named_servers
 from trunkline.impact.changes.losses import Loss
@@ -45,6 +46,7 @@ class Findings:
         self._worse: set[_Fault] = set()
         self._noticed: set[_Fault] = set()
         self._redirected: set[str] = set()
+        self._without_proof: set[str] = set()
         self._harmful: dict[Service, set[_Fault]] = {}
         self._untried: dict[Request, Reason] = {}
 
@@ -67,6 +69,10 @@ class Findings:
         """Notes a new monitor that cannot verify the certificates that users get."""
         self._redirected.add(monitor)
 
+    def add_without_proof(self, name: str) -> None:
+        """Notes a new name whose home page has a 4xx on all servers."""
+        self._without_proof.add(name)
+
     def add_worse(self, request: Request, response: Response, keys: Iterable[str], loss: Loss | None) -> None:
         """Notes a response that is worse than the present ones, and the `loss` that it causes these access domains."""
         fault = _Fault.of(request, response)
@@ -83,8 +89,8 @@ class Findings:
 
     def cause_of(self, service: Service) -> dict[str, Reason | None]:
         """The responses that cause this kind of loss, and their remedy, as parameters of a reason."""
-        causes, responses = zip(*_described(self._harmful[service]), strict=True)
-        return {"cause": several(causes[:MAX_CAUSES]), "remedy": next(filter(None, map(_remedy_for, responses)), None)}
+        causes, faults = zip(*_described(self._harmful[service]), strict=True)
+        return {"cause": several(causes[:MAX_CAUSES]), "remedy": next(filter(None, map(_remedy_for, faults)), None)}
 
     def warnings(self) -> list[Problem]:
         """One warning for each distinct fault, and one note for all that was not tried."""
@@ -95,14 +101,16 @@ class Findings:
         ]
         if self._redirected:
             reasons.append(Reason("trial_leads_to_https", subjects=named_servers(self._redirected)))
+        if names := self._without_proof:
+            reasons.append(Reason("trial_proves_nothing", names=named_servers(names), advice=state_page(min(names))))
         if self._untried:
             reasons.append(self._note())
         return [Problem("", "", reason) for reason in reasons]
 
     def _warnings_of(self, code: str, faults: Iterable[_Fault]) -> Iterator[Reason]:
-        for cause, response in _described(faults):
-            remedy = _remedy_for(response)
-            if code == "trial_failed" and cause.code == "trial_check" and _is_4xx(response):
+        for cause, fault in _described(faults):
+            remedy = _remedy_for(fault)
+            if code == "trial_failed" and not fault.is_page and _is_4xx(fault.response):
                 remedy = Reason("trial_usual_status")
             yield Reason(code, place=self._location, cause=cause, remedy=remedy)
 
@@ -135,8 +143,11 @@ def _joined(loss: Loss, other: Loss) -> Loss:
     return Loss(loss.service)
 
 
-def _remedy_for(response: Response) -> Reason | None:
-    """What to do about a refused certificate."""
+def _remedy_for(fault: _Fault) -> Reason | None:
+    """What to do about the status of a page, or a refused certificate."""
+    response = fault.response
+    if fault.is_page and response.grade and 0 < (response.status or 0) < HTTPStatus.INTERNAL_SERVER_ERROR:
+        return Reason("trial_prepare_or_state", advice=state_page(fault.subject))
     if not (response.failure and response.fails_verification):
         return None
     return Reason("trial_unverified" if response.failure.codes.isdisjoint(OF_OTHER_NAME) else "trial_other_name")
@@ -167,8 +178,10 @@ def _grouped(faults: Iterable[_Fault]) -> dict[tuple[tuple[str, ...], bool, Resp
     return endpoints_of
 
 
-def _described(faults: Iterable[_Fault]) -> Iterator[tuple[Reason, Response]]:
+def _described(faults: Iterable[_Fault]) -> Iterator[tuple[Reason, _Fault]]:
+    """Each sentence, with one of its faults."""
     for (names, is_page, response), endpoints in _grouped(faults).items():
         code = "trial_page" if is_page else "trial_check"
         servers = named_servers(endpoints)
-        yield Reason(code, subjects=named_servers(names), servers=servers, causes=response.faults), response
+        example = _Fault(endpoints[0], names[0], is_page, response)
+        yield Reason(code, subjects=named_servers(names), servers=servers, causes=response.faults), example

@@ -16,7 +16,7 @@ from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Report, Task
 from trunkline.health.outlook import is_response
 from trunkline.health.web.name_faults import CONFIRM_SECONDS
-from trunkline.health.web.response import Response
+from trunkline.health.web.response import Grade, Response, as_reason
 from trunkline.health.web.shared_names import ROUND_SECONDS, NameCheck
 from trunkline.health.web.symptoms import Symptom
 from trunkline.health.web.visits import Visit
@@ -192,6 +192,8 @@ class PageRequests(Loop):
             faults.note_obstacle(visit, result.failure)  # the cause may be this node's route to the server
             return
         faults.baselines.note_status(visit, result.status)
+        if result.grade is Grade.CLIENT_ERROR and self.counts.stored_cause(visit) == as_reason(result.status or 0):
+            faults.baselines.learn(visit, [Symptom.CLIENT_ERROR])  # another process has seen the page work there
         for repeat in self.counts.add(visit, result, asked_at, check):
             if repeat.visit not in self.running:
                 self._queues[faults.server_of[repeat.visit]].repeat(repeat.visit, repeat.at, is_urgent=repeat.is_urgent)

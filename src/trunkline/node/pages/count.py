@@ -14,6 +14,7 @@ from trunkline.health.web.page_count import CONSECUTIVE, REPEAT_SECONDS, Page, P
 from trunkline.health.web.response import Response
 from trunkline.health.web.visits import Visit
 from trunkline.impact.analyses import once_per_state
+from trunkline.reasons.reason import Reason, read_reason
 from trunkline.results.checks import TaskState
 from trunkline.snapshot.state import EngineState
 from trunkline.steering.choice import distinct_choices
@@ -79,8 +80,14 @@ class PageCounts:
 
     def is_left(self, visit: Visit) -> bool:
         """Whether a failure of this visit is stored."""
+        return self.stored_cause(visit) is not None
+
+    def stored_cause(self, visit: Visit) -> Reason | None:
         stored = self.config.left_addresses.get(visit.domain)
-        return bool(stored and any((left.endpoint, left.name) == self.page_of(visit) for left in stored.addresses))
+        entries = (
+            (left for left in stored.addresses if (left.endpoint, left.name) == self.page_of(visit)) if stored else ()
+        )
+        return next((read_reason(left.cause, "") for left in entries), None)
 
     def is_candidate(self, visit: Visit) -> bool:
         """Whether the name's users could get this server. One that is down counts if the name has nothing better,

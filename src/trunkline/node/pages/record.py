@@ -7,7 +7,7 @@ from pathlib import Path
 
 from trunkline.documents.config import Config
 from trunkline.health.resolution import NOTHING_RESOLVED
-from trunkline.health.web.name_faults import NameFaults
+from trunkline.health.web.name_faults import NameFaults, absent_symptoms
 from trunkline.health.web.page_count import Counted
 from trunkline.health.web.response import Response
 from trunkline.health.web.shared_names import acceptance_times, guessed_names
@@ -61,7 +61,7 @@ class PageRecord:
             for (name, endpoint), response in responses.items():
                 for visit in self.faults.visits_of_name.get(name, ()):
                     if visit.domain and visit.endpoint == endpoint:
-                        self.faults.baselines.learn(visit, response.ruled_out)
+                        self.faults.baselines.learn(visit, absent_symptoms(visit, response))
 
     async def _follow_config(self, now: Now) -> None:
         """Derives the visits from a new configuration. With the first one, resumes the saved faults."""

@@ -7,10 +7,11 @@ from trunkline.documents.config import Config
 from trunkline.documents.monitors.http import GATE_STATUSES
 from trunkline.documents.monitors.tls import TlsMonitor
 from trunkline.documents.pool import Address
+from trunkline.health.web.advice import remedy_for_all_servers, state_page
 from trunkline.health.web.name_faults import FAULT_TYPES, NameFault, NameFaults
 from trunkline.health.web.response import Cause
-from trunkline.health.web.shared_names import NO_WEB_SITE
 from trunkline.health.web.site_survey import failing_everywhere
+from trunkline.health.web.symptoms import Symptom
 from trunkline.health.web.unexpected_status import MAX_NAMED, find_unexpected, named_servers, warning_of
 from trunkline.health.web.visits import Visit
 from trunkline.impact.problems.avoided_pages import AvoidedPage, causes_in_words, stranded_on
@@ -199,13 +200,15 @@ def _reason(problem_type: ProblemType, shown: Shown, faults: NameFaults, config:
     if problem_type is SHARED_NAME_FAILS and any(just_returned(name, faults) for name in {one.name for one in serving}):
         return Reason("page_causes", causes=named, more=more)
     if problem_type is SHARED_NAME_FAILS:
-        return Reason("shared_name_fails", causes=named, more=more)
+        code = "shared_name_fails" if any(fault.has_worked for fault in serving.values()) else "servers_differ"
+        is_guess = any(fault.symptom is Symptom.CLIENT_ERROR for fault in serving.values())
+        return Reason(code, causes=named, more=more, advice=state_page(min(serving).name) if is_guess else None)
     if problem_type is not SERVER_CERTIFICATE_REFUSED:
         will_move = problem_type is SERVER_CERTIFICATE_EXPIRES and all(_moves_at_expiry(one, config) for one in serving)
         remedy = Reason("renew_before_failover") if will_move else None
         return Reason("server_certificates", causes=named, more=more, remedy=remedy)
     if not remedy and all(visit.domain for visit in serving):
-        remedy = Reason("install_certificate_of_name", gap=f"{NO_WEB_SITE}:{min(serving).name}")
+        remedy = Reason("install_certificate_for_name", advice=state_page(min(serving).name))
     return Reason("refused_certificates", causes=named, more=more, remedy=remedy)
 
 
@@ -222,10 +225,9 @@ def _remedy_for_all_servers(shown: Shown, faults: NameFaults) -> Reason | None:
     for name, symptom, _, has_worked in failing_everywhere(faults):
         visit = visits.get((name, symptom))
         if visit and has_worked:
-            code = "repair_or_accept" if symptom.problem_type is SHARED_NAME_FAILS else "install_or_accept"
-            return Reason(code, name=name, gap=symptom.gap_of(name))
+            return remedy_for_all_servers(name, symptom)
         if visit and visit.domain:
-            return Reason("close_no_web_site", name=name, gap=f"{NO_WEB_SITE}:{name}")
+            return Reason("set_up_web_site", name=name, advice=state_page(name))
     return None
 
 

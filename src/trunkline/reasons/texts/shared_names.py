@@ -35,9 +35,9 @@ TEXTS = {
     ),
     "shared_name_fails": Text(
         "{causes:‹; ›}[‹; ›and {more} more]‹. ›Other addresses do not have this fault, but no users move, because "
-        "the shared check passes | repair the web site on that server",
+        "the shared check passes | repair the web site on that server[. If the response is meant, {advice}]",
         "{causes:‹；›}[‹；›另有 {more} 项]‹。›其他地址没有此故障，但共用的健康检查仍然通过，因此用户不会被切走 | "
-        "请修复该服务器上的站点",
+        "请修复该服务器上的站点[。如果该响应是有意的，{advice}]",
     ),
     "fault_name_failed_over": Text(
         "[{names}: ]users are kept away[ from {servers}]", "[{names}：]用户已避开故障服务器[ {servers}]"
@@ -107,20 +107,7 @@ TEXTS = {
     "note_on_outage": Text("Note: {note}.", "注意：{note}。"),
     "certificate_of_names": Text("{servers}, for {names}‹: ›{cause}", "{servers} 上的 {names}‹：›{cause}"),
     "certificate_for_another_name": Text("it was issued for another name", "证书是为其他域名签发的"),
-    "install_certificate_of_name": Text(
-        "install a certificate for that name, with its intermediate certificates.[ If the name is no web site, «run "
-        "`trunkline doctor --accept {gap} --reason TEXT`¦ignore the gap {gap} in the checklist on Home».] The server "
-        "stays in answers",
-        "请安装适用于该域名的证书及其中间证书。[如果该域名不是网站，请«运行 `trunkline doctor --accept {gap} --reason "
-        "TEXT`¦在首页的检查清单中忽略隐患 {gap}»。]该服务器仍留在解析结果中",
-    ),
     "shared_name_fails_everywhere": Text("{causes:‹; ›}[‹; ›and {more} more]", "{causes:‹；›}[‹；›另有 {more} 项]"),
-    "repair_or_accept": Text(
-        "{name} fails on every server that users get: repair it. If the change is meant to last, «run `trunkline "
-        "doctor --accept {gap} --reason TEXT`¦ignore that gap in the checklist on Home»",
-        "{name} 在用户解析到的所有服务器上都不可用，请修复。如果这是有意的长期变更，请«运行 `trunkline doctor "
-        "--accept {gap} --reason TEXT`¦在首页的检查清单中忽略该隐患»",
-    ),
     "install_or_accept": Text(
         "no server that users get has a good certificate for {name}: install one, with its intermediate certificates. "
         "If the change is meant to last, «run `trunkline doctor --accept {gap} --reason TEXT`¦ignore that gap in the "
@@ -161,12 +148,6 @@ TEXTS = {
     "gap_no_web_site": Text("no server has served {name} yet: {cause}", "尚无服务器正常提供过 {name}：{cause}"),
     "because_of_no_web_site": Text(
         "nodes cannot tell whether the name works for its users", "节点无法判断用户能否正常使用该域名"
-    ),
-    "close_no_web_site": Text(
-        "set up {name} and its certificate on the servers. If it is no web site, stop the requests for it: "
-        "«`trunkline doctor --accept {gap} --reason TEXT`¦ignore this gap»",
-        "请在服务器上部署 {name} 及其证书。如果该域名不是网站，可停止对它的请求：«`trunkline doctor --accept {gap} "
-        "--reason TEXT`¦忽略此隐患即可»",
     ),
     "gap_wildcard_unwatched": Text(
         "the web sites under {name} are not watched, because the servers do not serve an invented name",
@@ -221,5 +202,56 @@ TEXTS = {
     "close_check_of_other_name": Text(
         "ask for a name that is in use and has the checked page. If the host exists only for checks, accept this gap",
         "请改为请求仍在使用且有该检查页面的域名。如果该域名专用于健康检查，请接受此隐患",
+    ),
+    "state_page": Text(
+        "state what shows that {name} works: «`trunkline set domain {word} page=…` takes¦its form takes» a path, the "
+        "right statuses, or none for a name that is no web site",
+        "请指定用什么判断 {name} 是否正常：«`trunkline set domain {word} page=…` 的值¦其表单中的页面»可以是路径、"
+        "正确的状态码，不是网站则为 none",
+    ),
+    "repair_or_state": Text(
+        "{name} fails on every server that users get: repair it. If the change is meant, {advice}",
+        "{name} 在用户解析到的所有服务器上都不可用，请修复。如果这是有意的变更，{advice}",
+    ),
+    "set_up_web_site": Text(
+        "set up {name} and its certificate on the servers, or {advice}",
+        "请在服务器上部署 {name} 及其证书；否则，{advice}",
+    ),
+    "install_certificate_for_name": Text(
+        "install a certificate for that name, with its intermediate certificates, or {advice}. The server stays in "
+        "answers",
+        "请安装适用于该域名的证书及其中间证书；否则，{advice}。该服务器仍留在解析结果中",
+    ),
+    "servers_differ": Text(
+        "{causes:‹; ›}[‹; ›and {more} more]‹. ›The servers have always differed, so nobody knows which is right, and "
+        "no users move[ | {advice}]",
+        "{causes:‹；›}[‹；›另有 {more} 项]‹。›各服务器的响应一直不同，无法判断哪个正确，因此用户不会被切走"
+        "[ | {advice}]",
+    ),
+    "gap_page_proves_nothing": Text(
+        "the home page of {name} proves nothing, because on all servers {cause}",
+        "{name} 的首页不能说明任何问题，因为在所有服务器上{cause}",
+    ),
+    "because_of_page_proves_nothing": Text(
+        "a proxy may give that status itself, so the application can fail without a failover or an alert",
+        "该状态码可能由代理直接返回，应用故障时既不会切换，也不会告警",
+    ),
+    "acceptance_would_end": Text(
+        "{name} cannot be accepted: a server still responds without that fault, which would end the acceptance | to "
+        "announce another status, set the field page of the access domain. Accept a certificate once all servers have "
+        "it",
+        "无法接受 {name}：仍有服务器没有该故障，接受会随即失效 | 如需预先声明其他状态码，请设置接入域名的 page 字段；"
+        "证书请在所有服务器都更换后再接受",
+    ),
+    "invalid_page": Text(
+        "this is no page | write a path without a query, and the right statuses unless they are 2xx and 3xx, such as "
+        "/ping or '/ 200 404'; or none for a name that is no web site",
+        "不是有效的页面 | 请填写不带查询参数的路径；正确的状态码不是 2xx 和 3xx 时，再列出状态码，如 /ping 或 "
+        "'/ 200 404'；不是网站则填 none",
+    ),
+    "page_not_asked": Text(
+        "no server is asked for this page | give the addresses an http or https monitor, whose protocol and port it "
+        "uses, and do not flatten them",
+        "节点不会向任何服务器请求该页面 | 请为地址添加 http 或 https 监控（请求使用其协议和端口），且不要展平",
     ),
 }

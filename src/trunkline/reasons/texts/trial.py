@@ -46,7 +46,6 @@ TEXTS = {
         "--check https://…，或»将监控的 protocol 设为 https、verify 设为 true",
     ),
     "trial_empty_page": Text("HTTP 200 with an empty page", "HTTP 200，但页面为空"),
-    "trial_other_host": Text("HTTP {status}, a redirect to another host", "HTTP {status}，重定向到其他主机"),
     "trial_shut_out": Text(
         "{endpoint} passes the checks of other locations, but not those of this node",
         "{endpoint} 通过了其他探测点的检查，但未通过本节点的检查",
@@ -80,4 +79,12 @@ TEXTS = {
         "监控 {monitor} 的请求可能带有凭据或会修改数据",
     ),
     "trial_redirected": Text("a trial follows no redirect to another host", "预检不跟随指向其他主机的重定向"),
+    "trial_prepare_or_state": Text(
+        "prepare the server first. If the response is meant, {advice}", "请先准备好服务器。如果该响应是有意的，{advice}"
+    ),
+    "trial_proves_nothing": Text(
+        "{names}: the home page has a 4xx on all servers, so the application can fail without a failover or an alert "
+        "| {advice}",
+        "{names}：首页在所有服务器上都返回 4xx，应用故障时既不会切换，也不会告警 | {advice}",
+    ),
 }
