@@ -84,9 +84,10 @@ def test_packing_keeps_all_fields_of_an_outcome() -> None:
         is_client_error=True,
         is_standby=True,
         login=Login.REFUSED,
+        is_rate_limited=True,
     )
     unset = [field.name for field in fields(seen) if getattr(seen, field.name) == field.default]
-    assert unset == ["has_references"], "which the parent adds"
+    assert unset == ["has_references", "certificate"], "the parent adds the first, and only its own requests need the second"
     outcome = Outcome(seen, True, 1.0, 2.0)
     assert repr(unpacked(packed(outcome))) == repr(outcome)
 

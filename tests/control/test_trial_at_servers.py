@@ -16,7 +16,7 @@ from tests.support.waiting import wait_until
 from trunkline.checks.prober import NetworkProber
 from trunkline.health.observation import Observation
 from trunkline.health.web.response import Grade, Response
-from trunkline.impact.trial.findings import _remedy_for
+from trunkline.impact.trial.findings import _Fault, _remedy_for
 from trunkline.node.loops.loop import Now
 from trunkline.reasons.reason import Reason
 
@@ -83,7 +83,7 @@ CASES = {
     "an empty page": (HTTP, {"new": EMPTY}, "trial_empty_page"),
     "an empty page in place of a redirect": (HTTPS, {"present": ELSEWHERE, "new": EMPTY}, "trial_empty_page"),
     "empty pages everywhere": (HTTPS, {"present": EMPTY, "new": EMPTY}, None),
-    "a redirect to another host": (HTTP, {"new": ELSEWHERE}, "trial_other_host"),
+    "a redirect to another host": (HTTP, {"new": ELSEWHERE}, None),
     "a redirect in place of an empty page": (HTTPS, {"present": EMPTY, "new": ELSEWHERE}, None),
 }
 
@@ -116,7 +116,7 @@ async def test_a_new_site_is_told_how_to_check_it(tmp_path, fields, advice):
 )
 def test_a_certificate_for_another_name_gets_no_advice_about_private_cas(code, is_about_ca):
     failure = Reason("certificate_untrusted", error=Reason(code, name=WWW))
-    advice = str(_remedy_for(Response(max(Grade), failure=failure)))
+    advice = str(_remedy_for(_Fault(NEW, "web", False, Response(max(Grade), failure=failure))))
     assert "correct the monitor's host" in advice
     assert ("--ca-certificate" in advice) == is_about_ca
 

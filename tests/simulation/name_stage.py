@@ -44,7 +44,15 @@ from trunkline.store.contract import Edit
 from trunkline.store.document_codec import edit_of
 
 TIMING = TIMINGS[30]
-LOOPS = ("shared_names", "leaving_names", "left_names", "passed_checks", "blind_spots", "active_members")
+LOOPS = (
+    "shared_names",
+    "leaving_names",
+    "left_names",
+    "passed_checks",
+    "blind_spots",
+    "active_members",
+    "silence_ends",
+)
 PAGE_LOOPS = "trunkline.node.pages."
 ONE_NODE = Installation((on("mobile", "ns1"),))
 TWO_NODES = Installation((on("mobile", "ns1"), on("telecom", "ns2")))
@@ -111,6 +119,10 @@ class NameStory:
     public_names: tuple[str, ...] = (name_of(0),)
     unused: dict = field(default_factory=dict)
     mistyped: tuple = ()
+    home_status: int | None = None
+    """What a proxy gives for `/`. The failures are then those of `/ping`."""
+    queries: dict = field(default_factory=dict)
+    """By the number of a name."""
     seconds: float = 240
     seed: int = 0
 
@@ -250,10 +262,12 @@ class NameStage(Stage):
         carrier = self._carrier_of.get(endpoint)
         number = number_of(monitor.host)
         failure = self.story.failure_at(self._timeline.now, number, carrier) if monitor.path != "/health" else None
+        if monitor.path == "/" and self.story.home_status:
+            failure = Failure(carrier, 0, response=self.story.home_status)
         if failure and self._network._chance(endpoint, monitor.host) >= failure.share:
             failure = None
-        self.requests[carrier] += monitor.path == "/"
-        response = 200 if monitor.path in ("/", "/health") else 404
+        self.requests[carrier] += monitor.path in ("/", "/ping")
+        response = 200 if monitor.path in ("/", "/ping", "/health") else 404
         if server_of(carrier) in self._network.world.off:
             response = "silence"
         elif failure:
@@ -270,12 +284,18 @@ class NameStage(Stage):
         refusal = Reason("certificate_self_signed") if response == "untrusted" else None
         headers = {"cf-mitigated": "challenge"} if response == "challenge" else {}
         status = {"untrusted": 200, "expired": 200, "challenge": 503}.get(response, response)
-        certificate = SeenCertificate(-1 if response == "expired" else 80 * DAY, 90 * DAY, refusal=refusal)
+        identity = 2 if response in ("untrusted", "expired") else 1
+        left = -1 if response == "expired" else 80 * DAY
+        certificate = SeenCertificate(left, 90 * DAY, refusal=refusal, identity=identity)
         reply = HttpReply(status, 0.05, headers, certificate=certificate)
         result = monitor.judge(reply)
         if result.says_nothing:
             raise CannotProbe(result.reason)
-        return Observation(result.ok, result.reason, seen_outlook=None if result.ok else Outlook.of_reply(reply))
+        outlook = None if result.ok else Outlook.of_reply(reply)
+        limited = status == 429 and not result.ok
+        return Observation(
+            result.ok, result.reason, seen_outlook=outlook, certificate=identity, is_rate_limited=limited
+        )
 
     def _write_at_primary(self, documents):
         """A function among the documents gets the configuration, and returns a document."""
@@ -289,6 +309,8 @@ class NameStage(Stage):
         def all_loops(node):
             health_loops(node)  # stops the samplers
             loops = Node._all_loops(node)
+            queries = {(f"{name_of(number)}/A", ()): [count] for number, count in self.story.queries.items()}
+            node.watches.shared_names._queries = lambda: queries
             return [loop for loop in loops if loop.name in LOOPS or loop.__module__.startswith(PAGE_LOOPS)]
 
         health_loops = HealthNode._all_loops

@@ -60,7 +60,8 @@ async def ask_for_name(
 async def fetch_page(prober: Prober, check: NameCheck, shared: Monitor, endpoint: str) -> Response:
     """Sends GET at once, which alone shows an empty page. Raises CannotProbe if there is no result."""
     response, observation = await _ask(prober, check, _monitor_for(check, shared, "GET"), endpoint)
-    return response._replace(is_empty=response.status == HTTPStatus.OK and observation.is_empty and not check.stated)
+    is_empty = response.status == HTTPStatus.OK and observation.is_empty and not check.stated
+    return response._replace(is_empty=is_empty, certificate=0)
 
 
 async def _ask(prober: Prober, check: NameCheck, monitor: Monitor, endpoint: str) -> tuple[Response, Observation]:
@@ -68,7 +69,7 @@ async def _ask(prober: Prober, check: NameCheck, monitor: Monitor, endpoint: str
     response = Response.of_page(monitor, observation.reason, check.stated)
     if response.status == HTTPStatus.TOO_MANY_REQUESTS:
         raise CannotProbe(Reason("http_rate_limited"))
-    return response, observation
+    return response._replace(certificate=observation.certificate), observation
 
 
 def _monitor_for(check: NameCheck, shared: Monitor, method: str) -> Monitor:

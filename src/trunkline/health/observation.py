@@ -67,10 +67,14 @@ class Observation:
     """None without a response over HTTP/1.1."""
     is_empty: bool = field(default=False, compare=False)
     """Whether an HTTP response has the Content-Length 0."""
+    certificate: int = field(default=0, compare=False)
+    """The `identity` of the certificate of an HTTP response; 0 without one, and for a check in a worker."""
     seen_outlook: Outlook | None = field(default=None, compare=False)
     """For a failure of which the check knows more than the kind of its reason."""
     is_client_error: bool = field(default=False, compare=False)
     """Whether the check has failed only by a 4xx status."""
+    is_rate_limited: bool = field(default=False, compare=False)
+    """Whether the check has failed with the status 429."""
     is_standby: bool = False
     """For a check that is `ok`: whether the server accepts no writes, and so must get no clients."""
     login: Login | None = None

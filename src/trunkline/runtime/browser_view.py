@@ -48,7 +48,7 @@ def server_certificate(tls: ssl.SSLObject | None, name: str, own_roots: str | No
         return None
     expires, lifetime, refusal, chain_size = examined
     at = expires.timestamp()
-    return SeenCertificate(at - now, lifetime, expires.date().isoformat(), refusal, chain_size, at)
+    return SeenCertificate(at - now, lifetime, expires.date().isoformat(), refusal, chain_size, at, hash(tuple(chain)))
 
 
 @lru_cache(MAX_CACHED)

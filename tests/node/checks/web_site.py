@@ -73,7 +73,7 @@ class WebSite:
         if isinstance(symptom, Reason):
             return Observation(False, symptom)
         result = monitor.judge(reply_with(symptom))
-        return Observation(result.ok, result.reason)
+        return Observation(result.ok, result.reason, certificate=2 if symptom in REFUSALS else 1)
 
     async def step(self):
         self.now += STEP

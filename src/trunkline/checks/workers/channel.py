@@ -49,12 +49,14 @@ def packed(outcome: Outcome) -> tuple[Any, ...]:
         seen.is_client_error,
         seen.is_standby,
         seen.login,
+        seen.is_rate_limited,
         *rest,
     )
 
 
 def unpacked(values: tuple[Any, ...]) -> Outcome:
     ok, code, parameters, latency, load, cost, is_empty, outlook, is_client_error, is_standby, login, *rest = values
+    is_rate_limited, *rest = rest
     reason = Reason(code, **dict(parameters))
     cost = cost and CheckCost(*cost)
     seen = Observation(
@@ -68,6 +70,7 @@ def unpacked(values: tuple[Any, ...]) -> Outcome:
         is_client_error=is_client_error,
         is_standby=is_standby,
         login=login,
+        is_rate_limited=is_rate_limited,
     )
     return Outcome(seen, *rest)
 

@@ -95,6 +95,8 @@ class SeenCertificate(NamedTuple):
     chain_size: int = 0
     expires: float | None = None
     """In seconds since the epoch."""
+    identity: int = 0
+    """Equal for equal chains, within one process."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -86,6 +86,8 @@ class PageCount:
     """Whether the server passed its checks at the last request."""
     is_turned_away: bool = False
     """Whether the last response may have come from a firewall, which leaves the page unknown."""
+    is_of_certificate: bool = False
+    """Whether the last failure was a refused certificate."""
 
     def add(self, observation: Observation, at: float) -> None:
         """Counts the result of a request that began at this time."""

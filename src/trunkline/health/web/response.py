@@ -56,6 +56,8 @@ class Response(NamedTuple):
     """Whether a trial has got an untrusted chain for a name that is known to have no private CA."""
     leaves_host: bool = False
     """Whether a check that follows no redirects has passed with one to another host."""
+    certificate: int = 0
+    """For the page of a shared name: see `Observation.certificate`."""
     outlook: Outlook | None = None
     """For a check that has failed in a trial: see `Observation.seen_outlook`."""
 
@@ -138,6 +140,11 @@ class Response(NamedTuple):
         if self.has_certificate and not self.is_refused_by_all:
             possible |= {Symptom.WRONG_NAME, Symptom.UNTRUSTED, Symptom.EXPIRED}
         return possible - symptoms
+
+    @property
+    def refusals(self) -> set[Symptom]:
+        """Why browsers refuse the certificate for all its names."""
+        return {Symptom.EXPIRED, Symptom.UNTRUSTED}.intersection(map(Symptom.of_flaw, self.flaws))
 
     @property
     def is_refused_by_all(self) -> bool:

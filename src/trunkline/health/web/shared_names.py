@@ -23,7 +23,10 @@ QUICK_ROUND_SECONDS = 15.0
 """The same for a name that may fail over alone, at the node that decides this."""
 
 REQUEST_GAP = 1.5
-"""The fewest seconds between two requests of a node to one server."""
+"""The fewest seconds between two requests in a round of one server."""
+
+BUSY_NAMES = 10
+"""At a server with more than twice as many names, so many have a round of their own, with the same limits again."""
 
 MAX_BYTES_PER_SECOND = 8000
 """What a server sends to one node for these requests, on average."""

@@ -1,17 +1,21 @@
 """Counts the responses for the names that may fail over alone, and says which requests to repeat."""
 
+from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence, Set
 from functools import cache
+from heapq import nlargest
 from typing import NamedTuple
 
 from trunkline.documents.config import Config
 from trunkline.documents.monitors.http import GATE_STATUSES
+from trunkline.health.demand import Counts
 from trunkline.health.observation import Report
 from trunkline.health.steadiness import CALM_TIME
 from trunkline.health.tally import Tally
 from trunkline.health.web.name_faults import OF_FAILED_CHECK, NameFaults
 from trunkline.health.web.page_count import CONSECUTIVE, REPEAT_SECONDS, Page, PageCount, observation_of
 from trunkline.health.web.response import Response
+from trunkline.health.web.shared_names import BUSY_NAMES
 from trunkline.health.web.visits import Visit
 from trunkline.impact.analyses import once_per_state
 from trunkline.reasons.reason import Reason, read_reason
@@ -40,6 +44,8 @@ class PageCounts:
         self.decides = False
         self.of_visit: Mapping[Visit, PageCount] = {}
         self.visits_of_domain: Mapping[str, Sequence[Visit]] = {}
+        self.busy: Set[str] = frozenset()
+        """The keys of the access domains with the most queries."""
         self._faults = faults
         self._counted = faults.counted
         self._published = published
@@ -73,6 +79,15 @@ class PageCounts:
         self._passed_before_failure = {
             visit: at for visit, at in self._passed_before_failure.items() if visit in counts
         }
+
+    def rank(self, queries: Counts) -> None:
+        """Finds the busiest names. One of them stays so until another has twice its queries."""
+        by_name: defaultdict[str, float] = defaultdict(float)
+        for (key, _), of_lines in queries.items():
+            if key in self.visits_of_domain and any(of_lines):
+                by_name[key.rpartition("/")[0]] += sum(of_lines) * (2 if key in self.busy else 1)
+        busiest = nlargest(BUSY_NAMES, by_name, key=by_name.__getitem__)
+        self.busy = {domain.key for name in busiest for domain in self.config.domains_named(name)}
 
     def page_of(self, visit: Visit) -> Page:
         """The endpoint is the one that users get, even if the checks have another."""
@@ -120,6 +135,11 @@ class PageCounts:
     def has_just_failed(self, visit: Visit) -> bool:
         return visit in self.of_visit and self.of_visit[visit].tally.steadiness.has_failed_lately
 
+    def follows_certificate(self, visit: Visit) -> bool:
+        """Whether the name fails by a certificate on some server, or has yet to return there."""
+        counts = filter(None, map(self.of_visit.get, self._faults.peers(visit)))
+        return any(count.is_of_certificate and (count.is_down or count.tally.failures) for count in counts)
+
     def known_of(self, visit: Visit) -> PageCount | None:
         """The count of a visit. If this node cannot make it, as without IPv6, the server's other address stands in."""
         faults = self._faults
@@ -165,6 +185,8 @@ class PageCounts:
         if is_deciding and check.checked == self._passed_before_failure[visit]:
             return [Repeat(visit, asked_at + REPEAT_SECONDS, is_urgent=False)]
         count.add(observation, asked_at)
+        if not observation.ok:
+            count.is_of_certificate = bool(response.refusals)
         count.was_server_up = check.state is TaskState.OK
         self._forget(visit)
         if not (observation.ok or count.was_server_up):

@@ -10,12 +10,18 @@ from trunkline.health.web.visits import Visit
 MAX_REPEATS_IN_A_ROW = 3
 """Then the round has a turn, so that failing names cannot hide the failure of another."""
 
+LIMITED_SECONDS = 60.0
+"""For so long after a request, it may be the reason that a check meets a rate limit."""
+
+CALM_SECONDS = 3600.0
+"""After so long without that, requests have their usual pace again."""
+
 _Schedule = dict[Visit, float]
 """When visits are due."""
 
 
 class PageQueue:
-    """The visits to one server, which all count towards the same limits. Those that are due have this order:
+    """A round of visits to one server, which all count towards the same limits. Those that are due have this order:
 
     1. confirmations, for an alert
     2. repeats, for a move
@@ -26,6 +32,9 @@ class PageQueue:
     def __init__(self) -> None:
         self.free_at = -inf
         """When the server may get the next request."""
+        self.asked_at = -inf
+        self._limited_at = -inf
+        self._gap = REQUEST_GAP
         self._confirmations: _Schedule = {}
         self._repeats: _Schedule = {}
         self._follow_ups: _Schedule = {}
@@ -73,7 +82,9 @@ class PageQueue:
             overdue = next(filter(can_ask, self._overdue), None) if schedule is self._round else None
             if visit := overdue or self._take_due(schedule, now, can_ask):
                 self._note_start(visit, now, is_of_round=schedule is self._round)
-                self.free_at = now + slowdown * REQUEST_GAP
+                self.asked_at = now
+                self._gap = self._gap if now < self._limited_at + CALM_SECONDS else REQUEST_GAP
+                self.free_at = now + slowdown * self._gap
                 return visit
         return None
 
@@ -81,6 +92,13 @@ class PageQueue:
         """Lengthens the pause after a check that took several requests or many bytes."""
         seconds = max(cost.requests * REQUEST_GAP, cost.size / MAX_BYTES_PER_SECOND)
         self.free_at += slowdown * (seconds - REQUEST_GAP)
+
+    def give_way(self, now: float) -> None:
+        """Pauses until a rate limit that lasts cannot be due to these requests. Then they come half as often."""
+        if self._limited_at < self.asked_at:
+            self._gap = min(2 * self._gap, LIMITED_SECONDS)
+        self._limited_at = now
+        self.free_at = max(self.free_at, now + 2 * LIMITED_SECONDS)
 
     def _in_order(self) -> Sequence[_Schedule]:
         if self._turns_since_round >= MAX_REPEATS_IN_A_ROW:

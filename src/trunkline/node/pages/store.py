@@ -79,15 +79,23 @@ class PageStorer(Loop):
     def _can_wait(self, wanted: Records, stored: Records, config: Config) -> bool:
         """Whether many names have had each change already, and no operator waits for a release.
 
-        Names that fail everywhere are counted apart, so that they delay no move of another name.
+        Names that fail everywhere are counted apart, so that they delay no move of another name. Busy names do not
+        wait, nor do many that follow a certificate together.
         """
+        counts = self._counts
         changes: set[tuple[str, bool]] = set()
         name_counts: Counter[tuple[str, bool]] = Counter()
+        of_certificates = 0
         for key, pages in wanted.items():
             before = stored.get(key, {})
             has_moved = self._moves_users(key, before)
             name_counts.update((page.endpoint, has_moved) for page in before)
             if changed := pages.keys() ^ before.keys():
+                of_certificates += any(
+                    counts.of_visit[visit].is_of_certificate for visit in counts.visits_of_domain.get(key, ())
+                )
+                if key in counts.busy or of_certificates > MANY_NAMES:
+                    return False
                 is_move = has_moved or self._moves_users(key, pages)
                 changes.update((page.endpoint, is_move) for page in changed)
         is_released = any(_is_released(key, left, config) for key, pages in stored.items() for left in pages.values())

@@ -1,0 +1,106 @@
+"""What shows that a name works, and how soon it leaves a server: whole nodes on a virtual clock."""
+
+import pytest
+
+from tests.simulation.installation import CARRIERS
+from tests.simulation.name_stage import TWO_NODES, Failure, NameStory, everywhere, play_names
+
+pytestmark = pytest.mark.slow
+
+MOVED = "telecom", "telecom", "unicom"
+
+
+def play(*failures, seconds=100, **fields):
+    return play_names(NameStory(failures, seconds=seconds, **fields))
+
+
+def moves_of(stage, number, record_type="A"):
+    return [at for at, _ in stage.answers["ns1", number, record_type][1:]]
+
+
+@pytest.mark.parametrize(("status", "begins"), [(502, 30), (400, 30), (401, 0), (404, 0)])
+def test_any_other_status_of_a_stated_page_fails_whatever_the_home_page_says(status, begins):
+    stage = play(Failure("mobile", begins, response=status), fields={"page": "/ping"}, home_status=404)
+    assert (stage.servers_at(begins + 35), stage.moved_names) == (MOVED, {0})
+    assert [message.type for message in stage.messages] == ["warning"]
+
+
+@pytest.mark.parametrize(
+    ("page", "response"),
+    [("/ 200 404", 404), ("/ 200 410", 410), ("/", 301), ("/", 429), ("/", "challenge"), ("none", 502)],
+)
+def test_a_release_that_is_stated_moves_nobody(page, response):
+    release = (Failure(carrier, 30 + 40 * index, response=response) for index, carrier in enumerate(CARRIERS))
+    stage = play(*release, fields={"page": page}, seconds=300)
+    assert (stage.moved_names, stage.messages, stage.incidents) == (set(), [], ())
+
+
+def test_a_stated_page_that_fails_everywhere_is_critical_and_an_incident():
+    stage = play(*everywhere(0, response=403), fields={"page": "/ping"})
+    assert (stage.moved_names, [message.type for message in stage.messages]) == (set(), ["failure"])
+    assert [incident.level for incident in stage.incidents] == ["down"]
+
+
+def test_a_name_returns_when_the_response_that_it_left_for_is_stated():
+    def stated(config):
+        return config.access_domains["app0.example.com/A"].model_copy(update={"page": "/ 200 404"})
+
+    stage = play(Failure("mobile", 30, response=404), writes={80: [stated]}, seconds=120)
+    assert [stage.servers_at(time) for time in (79, 100)] == [MOVED, CARRIERS]
+    assert stage.problems == ()
+
+
+@pytest.mark.parametrize("public_names", [("app0.example.com",), ()])
+def test_servers_that_have_always_differed_cause_a_warning_and_no_move(public_names):
+    failures = (Failure(carrier, 0, response=404) for carrier in CARRIERS[:2])
+    check = {"protocol": "https", "host": "app1.example.com", "path": "/health"}
+    stage = play(*failures, public_names=public_names, check=check, seconds=300)
+    (message,) = stage.messages
+    assert (stage.moved_names, message.type) == (set(), "warning")
+    assert "The servers have always differed" in message.body
+
+
+def test_a_server_that_has_always_differed_is_left_for_a_5xx_and_gets_the_name_back():
+    failures = Failure("mobile", 0, 60, 404), Failure("mobile", 60, 120, 502), Failure("mobile", 120, response=404)
+    stage = play(*failures, seconds=200)
+    assert [stage.servers_at(time) for time in (59, 119, 199)] == [CARRIERS, MOVED, CARRIERS]
+    assert "critical" not in [problem.severity for problem in stage.problems]
+
+
+@pytest.mark.parametrize(("count", "response"), [(3, "expired"), (12, "expired"), (12, "untrusted"), (60, "expired")])
+def test_the_names_of_a_refused_certificate_leave_together_and_return_together(count, response):
+    failure = Failure("mobile", 200, 300, response, names=range(count))
+    stage = play(failure, name_count=count, types=("A", "AAAA") if count == 12 else ("A",), seconds=400)
+    left, returned = zip(*(moves_of(stage, number) for number in range(count)), strict=True)
+    assert max(left) <= 228
+    assert max(returned) - min(returned) <= 15
+    assert max(returned) <= 330
+    assert [message.type for message in stage.messages] == ["warning", "success"]
+    assert "closed without a repair" not in stage.messages[1].title
+
+
+def test_a_certificate_that_is_refused_on_all_servers_moves_nobody():
+    stage = play(*everywhere(60, response="expired", names=range(12)), name_count=12, seconds=150)
+    assert stage.moved_names == set()
+    assert [message.type for message in stage.messages] == ["failure"]
+
+
+@pytest.mark.parametrize("count", [1, 2])
+def test_names_with_a_refused_certificate_of_their_own_leave_alone(count):
+    stage = play(Failure("mobile", 60, response="untrusted", names=range(count)), name_count=12, seconds=200)
+    assert stage.moved_names == set(range(count))
+
+
+@pytest.mark.parametrize("number", [0, 9])
+def test_a_busy_name_leaves_within_a_minute_and_the_others_keep_their_round(number):
+    queries = {number: 3000 / (number + 1) for number in range(200)}
+    failure = Failure("mobile", 100, names=range(number, number + 1))
+    stage = play(failure, name_count=200, queries=queries, installation=TWO_NODES, seconds=180)
+    assert moves_of(stage, number)[0] <= 160
+    assert max(stage.requests.values()) <= 2 * 180 + 3
+    assert sum(len(stage.asked[other, "unicom"]) for other in range(10, 200)) >= 0.9 * 2 * 180 / 1.5
+
+
+def test_twenty_names_have_one_round():
+    stage = play(name_count=20, queries=dict.fromkeys(range(20), 100), seconds=120)
+    assert max(stage.requests.values()) <= 120 / 1.5 + 1
