@@ -87,7 +87,9 @@ def test_packing_keeps_all_fields_of_an_outcome() -> None:
         is_rate_limited=True,
     )
     unset = [field.name for field in fields(seen) if getattr(seen, field.name) == field.default]
-    assert unset == ["has_references", "certificate"], "the parent adds the first, and only its own requests need the second"
+    assert unset == ["has_references", "certificate"], (
+        "the parent adds the first, and only its own requests need the second"
+    )
     outcome = Outcome(seen, True, 1.0, 2.0)
     assert repr(unpacked(packed(outcome))) == repr(outcome)
 

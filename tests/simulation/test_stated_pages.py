@@ -1,9 +1,15 @@
 """What shows that a name works, and how soon it leaves a server: whole nodes on a virtual clock."""
 
+import time
+from functools import partial
+
 import pytest
 
 from tests.simulation.installation import CARRIERS
-from tests.simulation.name_stage import TWO_NODES, Failure, NameStory, everywhere, play_names
+from tests.simulation.name_stage import TWO_NODES, Failure, NameStory, everywhere, name_of, play_names
+from tests.simulation.story import stops
+from trunkline.documents.silence import Silence
+from trunkline.impact.history.availability import availability_of
 
 pytestmark = pytest.mark.slow
 
@@ -104,3 +110,61 @@ def test_a_busy_name_leaves_within_a_minute_and_the_others_keep_their_round(numb
 def test_twenty_names_have_one_round():
     stage = play(name_count=20, queries=dict.fromkeys(range(20), 100), seconds=120)
     assert max(stage.requests.values()) <= 120 / 1.5 + 1
+
+
+def silences(numbers, *, at=10, seconds=200):
+    """The writes that silence these names."""
+
+    def silence(number, config):
+        now = time.time()
+        return Silence(name=name_of(number), of_name=True, reason="work", by="ann", since=now, expires=now + seconds)
+
+    return {at: [partial(silence, number) for number in numbers]}
+
+
+def all_stop(*times):
+    return tuple(stops(f"server-{carrier}").at(*times) for carrier in CARRIERS)
+
+
+WORK = {
+    "a maintenance page": {"failures": everywhere(40, 120, 503, names=range(3))},
+    "until just before the end": {"failures": everywhere(40, 209, 503, names=range(3))},
+    "all servers stop": {"failures": (), "faults": all_stop(40, 80)},
+}
+
+
+@pytest.mark.parametrize("work", WORK.values(), ids=WORK)
+def test_work_within_a_silence_pages_nobody_and_is_planned(work):
+    stage = play_names(NameStory(**work, writes=silences(range(3)), seconds=400))
+    assert (stage.messages, stage.problems) == ([], ())
+    assert stage.incidents
+    assert all(incident.summary.startswith("planned: ") for incident in stage.incidents)
+    record = stage.node.alerting.incidents
+    now = stage.incidents[0].detected + 1000
+    name = name_of(0)
+    incidents = record.tracker.incidents.all()
+    availability = availability_of(name, (), incidents, (), (0, now), now, silences=record.planned_times()[name])
+    assert availability.planned_seconds >= 80
+    assert (availability.incidents, {line.percent.low for line in availability.lines}) == (0, {100})
+
+
+LASTING = {
+    "a page": {"failures": everywhere(40, response=503, names=range(3))},
+    "all servers": {"failures": (), "faults": all_stop(40, 1000)},
+}
+
+
+@pytest.mark.parametrize("work", LASTING.values(), ids=LASTING)
+def test_a_failure_is_listed_during_its_silence_and_alerted_after_it(work):
+    during = play_names(NameStory(**work, writes=silences(range(3)), seconds=200))
+    assert (during.messages, {problem.kind for problem in during.problems}) == ([], {"silenced"})
+    after = play_names(NameStory(**work, writes=silences(range(3)), seconds=260))
+    assert {message.type for message in after.messages} == {"failure"}
+    assert "of it planned" in after.incidents[0].summary
+
+
+@pytest.mark.parametrize("work", LASTING.values(), ids=LASTING)
+def test_a_silence_hides_no_other_name(work):
+    stage = play_names(NameStory(**work, writes=silences(range(2)), seconds=120))
+    assert [message.type for message in stage.messages] == ["failure"]
+    assert "critical" in {problem.severity for problem in stage.problems}

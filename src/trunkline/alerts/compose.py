@@ -115,7 +115,7 @@ def _alert(change: StatusChange, users: Users, impacts: Impacts, config: Config,
     causes = _causing_addresses(change, impacts.events, config)
     incident = impacts.incident_title(change, [key] if kind == "address" else causes, news)
     not_sent = decision.not_sent
-    if not_sent and change.is_planned and not config.silences.keys().isdisjoint(changed_addresses(change, config)):
+    if not_sent and change.is_planned and any(map(config.silence_of, changed_addresses(change, config))):
         not_sent = Reason("unsent_while_silenced")
     elif not_sent and is_leftover:
         not_sent = Reason("effect_unused")

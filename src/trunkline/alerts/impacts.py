@@ -134,8 +134,9 @@ class Impacts:
             for settings in users.settings
             if settings.enabled and not pools.isdisjoint(self._missed_pools(settings, is_problem))
         ]
-        ipv6_count = sum(users.settings[settings] for settings in missing if settings.type == "AAAA")
-        other_count = sum(users.settings[settings] for settings in missing) - ipv6_count
+        counts = {settings: users.settings[settings] - users.silenced.get(settings, 0) for settings in missing}
+        ipv6_count = sum(count for settings, count in counts.items() if settings.type == "AAAA")
+        other_count = sum(counts.values()) - ipv6_count
         names_without_server = max(ipv6_count, other_count)  # a pool of domain names can serve both types of a name
         if not is_problem:
             return Impact(names_without_server, None, ())

@@ -108,6 +108,14 @@ def full_keys(client: Client, kind: str, key: str) -> list[str]:
     return keys
 
 
+def keys_sharing_pools(client: Client, name: str) -> list[str]:
+    """The keys of a name's access domains, and of all others with one of their pools."""
+    keys = full_keys(client, "access_domain", name)
+    pools = {ref["pool"] for key in keys for ref in client.get("access_domain", key).body["pools"]}
+    bodies = (body for pool in pools for body in client.list("access_domain", pool=pool).body)
+    return sorted({*keys, *(key_of("access_domain", body) for body in bodies)})
+
+
 def possible_domain_keys(text: str) -> list[str]:
     """The key for NAME/TYPE, or the keys of all record types for a name alone."""
     name, types = _name_and_types(text)

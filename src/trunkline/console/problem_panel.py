@@ -46,6 +46,7 @@ from trunkline.console.take_out.drain import drain_address, drain_servers, drain
 from trunkline.console.take_out.whole_servers import own_addresses, servers_of
 from trunkline.console.teams import if_addresses_are_owned
 from trunkline.documents.drains.drain_tags import SITE_TAG
+from trunkline.documents.silence import Silence
 from trunkline.reasons.reason import Reason
 from trunkline.results.problem_kinds import MAX_LISTED_ADDRESSES
 from trunkline.results.problem_types import STANDBY_TYPES
@@ -349,7 +350,7 @@ def _actions(ctx: PageContext, problem: ListedProblem) -> Iterator[tuple[str, Ac
         yield t("Put back …"), partial(_put_back, ctx, problem)
     if not (others or problem.overridden) and _is_out_as_unsteady(problem):
         yield t("Use it now …"), partial(force_up, ctx, name, SHORT_OVERRIDE)
-    if problem.kind == "silenced":
+    if problem.kind == "silenced" and name in ctx.state.of_kind(Silence):
         yield t("End silence"), partial(_end_silence, ctx, problem)
     elif problem.kind in KINDS_TO_SILENCE:
         yield t("Silence …"), partial(_silence, ctx, problem)

@@ -15,6 +15,7 @@ from trunkline.errors import BadRequest, NotFound, StoreUnreadable
 from trunkline.impact.history.availability import WINDOW, UnknownTime, availability_of
 from trunkline.impact.history.grouping import ID_FORMAT
 from trunkline.impact.history.incident import Incident
+from trunkline.impact.history.planned import with_planned_time
 from trunkline.impact.history.summary import described
 from trunkline.impact.history.timelines import common_spans
 from trunkline.impact.problems.effects import ANY
@@ -38,12 +39,14 @@ def list_incidents(
     now = time.time()
     gaps = record.gaps
     naming = record.naming()
+    planned = record.planned_times()
 
     def matching() -> Iterator[LoggedIncident]:
         for incident in sorted(record.tracker.incidents.all(), key=lambda incident: -incident.failures[-1].detected):
             is_wanted = _overlaps(incident, since or 0.0, math.inf if until is None else until)
             if is_wanted and (name is None or any(name in period.names for period in incident.interruptions)):
-                yield from filter(None, [described(incident, gaps, now, naming)])
+                logged = described(incident, gaps, now, naming)
+                yield from [with_planned_time(logged, incident, planned, now)] if logged else ()
 
     return tuple(islice(matching(), limit))
 
@@ -88,9 +91,10 @@ async def name_availability(
     lines = {line for domain in domains for line in configured_lines(domain, config)}
     lines -= node.line_tables.current.table.unknown_states - config.lines.keys()
     incidents = record.tracker.incidents.all()
+    silences = record.planned_times().get(domains[0].name, ())
     return await asyncio.to_thread(
         lambda: availability_of(
-            domains[0].name, lines, incidents, unknown, period, now, watched_lines(config), disabled
+            domains[0].name, lines, incidents, unknown, period, now, watched_lines(config), disabled, silences
         )
     )
 

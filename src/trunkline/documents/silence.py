@@ -11,12 +11,15 @@ from trunkline.reasons.reason import Reason
 
 
 class Silence(Document):
-    """Temporarily stops the alerts about one address, whose name the silence has. Answers do not change. An alert is
+    """Temporarily stops the alerts about one address or one name. Answers do not change. For an address, an alert is
     still sent for an outage, or for a failing server that is in answers."""
 
     kind: ClassVar[str] = "silence"
 
-    name: Name = Field(description="the address's name")
+    name: Name = Field(description="the name of the address, or of the access domains")
+    of_name: bool = Field(
+        False, description="true: it is for a name, whose failures then page nobody, and count as planned time"
+    )
     reason: Annotated[str, StringConstraints(min_length=1), REASON] = Field(
         description="the reason; shown wherever a failure of the address is shown; at most 4,000 characters"
     )

@@ -146,6 +146,8 @@ class Users:
     """The keys of the enabled access domains in sorted order, at most MAX_LISTED_NAMES of them."""
     settings_by_team: Mapping[str | None, Collection[SharedSettings]]
     """The distinct settings again, by the team of the access domains; None is no team."""
+    silenced: Mapping[SharedSettings, int] = frozendict()
+    """The part of `settings` that is of silenced names."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -242,16 +244,20 @@ def in_maintenance(kind: Subject, key: str, config: Config, availability: Availa
     """Whether an address or a pool is in maintenance.
 
     An address is in maintenance if it is silenced, or if it is drained without alerts. A pool is in maintenance if it
-    is unavailable only because of such addresses.
+    is unavailable only because of such addresses, or if all its names are silenced.
     """
     if kind == "address":
         override = config.overrides.get(key)
-        return key in config.silences or (override is not None and override.state == "drain" and not override.alert)
+        return config.silence_of(key) is not None or (
+            override is not None and override.state == "drain" and not override.alert
+        )
     if not (config.overrides or config.silences):
         return False
+    if config.silenced_names and config.silence_of_all(config.domains_of_pool.get(key, ())):
+        return True
     pool = config.pools[key]
     status = availability.pools[key]
-    has_silenced_lines = status.is_split and any(ref.address in config.silences for ref in pool.addresses)
+    has_silenced_lines = status.is_split and any(config.silence_of(ref.address) for ref in pool.addresses)
     if status.available and not has_silenced_lines:
         return False
     counted = [ref.address for ref in pool.addresses if config.addresses[ref.address].enabled]
@@ -424,7 +430,9 @@ def users_of(pools: Iterable[str], config: Config) -> Users:
     keys = sorted({key for pool in pools for key in config.domains_of_pool.get(pool, ())})
     enabled = (key for key in keys if domains[key].enabled)
     settings = Counter(domains[key].settings for key in keys)
-    return Users(settings, [*islice(enabled, MAX_LISTED_NAMES)], _settings_by_team(keys, settings, config))
+    of_silenced = (domains[key] for key in keys if domains[key].name in config.silenced_names)
+    silenced = Counter(domain.settings for domain in of_silenced) if config.silenced_names else {}
+    return Users(settings, [*islice(enabled, MAX_LISTED_NAMES)], _settings_by_team(keys, settings, config), silenced)
 
 
 def _settings_by_team(

@@ -125,6 +125,7 @@ class LoggedIncident:
     `revision`        the one that changed a failed object just before
     `failed_percent`  the share of failed checks, if only some have failed
     `partial_reason`  why upper bounds and lines are estimates: only some checks failed, or they prove nothing
+    `planned_seconds` how much of the time without service was within a silence of all its names
     `clock_step`      the seconds by which the node's clock was set meanwhile; all times follow the new clock
 
     `names` has the checked and the busiest few of `name_count`, and `causes` the first few of `cause_count`. If their
@@ -160,6 +161,7 @@ class LoggedIncident:
     clock_step: float = 0.0
     server_causes: tuple[Cause, ...] = ()
     partial_reason: Reason | None = None
+    planned_seconds: float = 0.0
 
     def length_on(self, timeline: Timeline) -> Reason:
         """The time without service on one of its lines, with the bounds that hold."""
@@ -198,6 +200,7 @@ class NameAvailability:
 
     `unknown_seconds` is how long this node was not running meanwhile. Incidents of that time are missing.
     `disabled_seconds` do not count. If they are the whole period, the percentages say nothing.
+    `planned_seconds` without service were within a silence of the name. The other figures count them as available.
     """
 
     name: str
@@ -207,6 +210,7 @@ class NameAvailability:
     incidents: int
     lines: tuple[LineAvailability, ...]
     disabled_seconds: float = 0.0
+    planned_seconds: float = 0.0
 
     @property
     def was_enabled(self) -> bool:

@@ -107,6 +107,9 @@ NAME_FAILED_OVER = ProblemType("name_failed_over", kinds.FAILOVER, shared=True, 
 PAGE_UNSETTLED = ProblemType("page_unsettled", kinds.FLAPPING, shared=True, has_alert=False)
 """The alert about some names stays open, although no page is known to fail now."""
 
+PAGE_SILENCED = ProblemType("page_silenced", kinds.SILENCED, shared=True, has_alert=False)
+"""The page of a silenced name fails."""
+
 ONLY_DOWN_SERVER = ProblemType("only_down_server", kinds.FAILING_SERVER, shared=True, has_alert=False)
 """Names with `fail_over_alone` fail on all servers that are up, and keep one whose check fails."""
 

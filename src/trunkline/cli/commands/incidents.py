@@ -16,7 +16,7 @@ from trunkline.cli.options import Limit, Since, Until, read_period
 from trunkline.cli.session import Session
 from trunkline.reasons.chinese import chinese_language
 from trunkline.reasons.durations import duration
-from trunkline.reasons.reason import ENGLISH, Language
+from trunkline.reasons.reason import ENGLISH, Language, Reason
 lazy from trunkline.client.incident_report import availability_rows, length_of, percent_text, report_of
 lazy from trunkline.documents.line_names import name_of_line
 lazy from trunkline.documents.line_summary import region_in_chinese
@@ -108,6 +108,8 @@ def _render_availability(availability: NameAvailability) -> output.Output:
         unknown = str(duration(math.ceil(line.unknown_seconds)))
         rows.add_row(clients, percent_text(line.percent.low), str(length_of(line.seconds)), unknown)
     yield rows if availability.was_enabled else "the name was not enabled in this period"
+    if planned_seconds := math.ceil(availability.planned_seconds):
+        yield str(Reason("planned_time", length=duration(planned_seconds)))
     if unknown_seconds := math.ceil(availability.unknown_seconds):
         yield f"unknown for up to {duration(unknown_seconds)}, in which this node was not running or kept no record"
     if any(line.unknown_seconds > availability.unknown_seconds for line in availability.lines):

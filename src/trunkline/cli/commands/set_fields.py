@@ -12,7 +12,7 @@ import typer
 from trunkline.cli.change_output import print_change, print_plan
 from trunkline.cli.consent import Consent
 from trunkline.cli.harm import confirm_harm
-from trunkline.cli.kinds import full_keys, key_of, kinds_only, name_after_kind, read_kind
+from trunkline.cli.kinds import keys_sharing_pools, kinds_only, name_after_kind, read_kind
 from trunkline.cli.options import AllNodes, DryRun, Reason
 from trunkline.cli.servers import single_key
 from trunkline.cli.session import Session
@@ -72,7 +72,7 @@ def set_fields(
             raise typer.BadParameter(
                 "--with-shared sets only a TTL or fail_over_alone: trunkline set domain NAME ttl=30 --with-shared"
             )
-        edit = {"keys": _sharing_pools(client, name), **patch}
+        edit = {"keys": keys_sharing_pools(client, name), **patch}
         make_plan = partial(client.plan_edit, edit)
         write = partial(client.edit_many, edit)
     elif kind == "monitor" and (matching := _matching_monitors(client, name)):
@@ -113,14 +113,6 @@ def _require_common_fields(patch: Mapping[str, Json], monitors: Sequence[Json]) 
     for field, value in patch.items():
         if value is None and not any(field in monitor for monitor in monitors):
             raise typer.BadParameter(f"these monitors have no field {field}: check the spelling")
-
-
-def _sharing_pools(client: Client, name: str) -> list[str]:
-    """The keys of a name's access domains, and of all others with one of their pools."""
-    keys = full_keys(client, "access_domain", name)
-    pools = {ref["pool"] for key in keys for ref in client.get("access_domain", key).body["pools"]}
-    bodies = (body for pool in pools for body in client.list("access_domain", pool=pool).body)
-    return sorted({*keys, *(key_of("access_domain", body) for body in bodies)})
 
 
 def read_assignments(assignments: Sequence[str]) -> dict[str, Any]:

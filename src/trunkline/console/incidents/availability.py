@@ -93,5 +93,7 @@ def _notes(t: Translator, availability: NameAvailability, *, is_month: bool) -> 
     if unknown_seconds := math.ceil(availability.unknown_seconds):
         length = t.reason(duration(unknown_seconds))
         notes.append(t(UNKNOWN, length=length))
-    paragraphs = (" ".join(notes), t(METHOD))
+    paragraphs = [" ".join(notes), t(METHOD)]
+    if planned_seconds := math.ceil(availability.planned_seconds):
+        paragraphs.insert(1, t.reason(Reason("planned_time", length=duration(planned_seconds))))
     return join_markup(*(html_tag("p", {"class": "quiet"}, text) for text in paragraphs))

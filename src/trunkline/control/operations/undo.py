@@ -78,7 +78,8 @@ def _derive(write: Write, former_owners: NameOwners, former: Config | None, pres
 def _require_addresses(put: Iterable[Document], restored: Restored, present: Config) -> None:
     """Validation would advise ending an order that does not exist any more."""
     for order in (document for document in put if document.kind in OPERATIONS):
-        if order.name not in present.addresses and (Address.kind, order.name) not in restored:
+        is_of_name = isinstance(order, Silence) and order.of_name
+        if not is_of_name and order.name not in present.addresses and (Address.kind, order.name) not in restored:
             raise DocumentError([Problem(f"{Address.kind} {order.name}", "", Reason("deleted_later"))])
 
 

@@ -39,7 +39,8 @@ def undrain(request: Undrain, caller: Principal | None = None) -> ConfigChange:
 
     def derive(present: Config) -> Draft:
         for name in names:
-            require_document(present, (Address.kind, name))
+            if not (request.silences and (name in present.silenced_names or present.domains_named(name))):
+                require_document(present, (Address.kind, name))
         if request.silences:
             draft = Draft(deleted=[(Silence.kind, name) for name in names if name in present.silences])
         elif ends_overrides:

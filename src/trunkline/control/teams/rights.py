@@ -17,6 +17,7 @@ from trunkline.documents.node_documents import ActiveMember, LastGood, Ranking
 from trunkline.documents.pool import Address
 from trunkline.documents.reading.secrecy import HIDDEN
 from trunkline.documents.secrets import without_secrets
+from trunkline.documents.silence import Silence
 from trunkline.documents.team import NameOwners
 from trunkline.documents.values.dns_name import to_text
 from trunkline.documents.zones.keys import ZoneKeys
@@ -134,6 +135,8 @@ class _Judge:
         elif kind in KINDS_WITH_TEAM:
             yield from self._owner_objections(key, owner_key=key)
             yield from self._channel_objections(key)
+        elif kind == Silence.kind and (name in self._before.silenced_names or name in self._after.silenced_names):
+            yield from self._owner_objections(key, owner_key=key)
         elif kind in OPERATIONS:
             yield from self._owner_objections(key, owner_key=(Address.kind, name))
         elif kind in _KINDS_OF_LIST_STATE:

@@ -136,7 +136,7 @@ def _lost_shares(before: Config, after: Config, pools: Iterable[str]) -> Iterato
 def _replaced_orders(before: Config, after: Config, keys: Iterable[Key]) -> Iterator[Reason]:
     """An address has only one silence, plan of maintenance and forced `up`. So an order for other addresses of its
     server replaces them."""
-    written = [key for key in keys if key[0] in OPERATIONS and key in after.documents]
+    written = [key for key in keys if key[0] in OPERATIONS and key in after.documents and key[1] in after.addresses]
     for kind in sorted({key[0] for key in written if key in before.documents}):
         for server, names in after.servers.grouped(name for other, name in written if other == kind).items():
             for reason, covered in _by_reason(server, kind, before).items():

@@ -11,7 +11,9 @@ from trunkline.reasons.reason import Reason
 class Undrain(Part):
     """Ends the overrides of these addresses, or their silences, or cancels their planned maintenance."""
 
-    addresses: Annotated[tuple[Name, ...], Field(min_length=1)] = Field(description="the names of the addresses")
+    addresses: Annotated[tuple[Name, ...], Field(min_length=1)] = Field(
+        description="the names of the addresses; with silences, also of access domains"
+    )
     planned: StrictBool = Field(False, description="true: overrides stay, and the next maintenance is cancelled")
     series: StrictBool = Field(
         False,

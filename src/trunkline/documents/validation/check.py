@@ -153,6 +153,8 @@ def _problems_of(
             return [_missing_address("name", document.name, config, alternative)]
         case Maintenance() if document.time_zone and not document.zone:
             return [FieldProblem("time_zone", Reason("unknown_time_zone", name=document.time_zone))]
+        case Silence(of_name=True):
+            return [FieldProblem("name", Reason("silence_is_ambiguous"))] if document.name in config.addresses else ()
         case Silence() if document.name not in config.addresses:
             alternative = Reason("or_end_silence", name=document.name)
             return [_missing_address("name", document.name, config, alternative)]

@@ -17,6 +17,7 @@ from trunkline.documents.page import NO_PAGE
 from trunkline.documents.pool import Address, Pool
 from trunkline.documents.reference import Share
 from trunkline.documents.settings import DEFAULT_SETTINGS, Settings
+from trunkline.documents.silence import Silence
 from trunkline.documents.validation.databases import is_punished
 from trunkline.documents.validation.private_addresses import private_address_warnings
 from trunkline.documents.values.dns_name import parse_name
@@ -93,6 +94,8 @@ def _warnings_of_document(
             return _warnings_of_access_domain(document, config, once_per_settings, host_warnings)
         case Zone():
             return zone_warnings(document, config)
+        case Silence(of_name=True) if not config.domains_named(document.name):
+            return [FieldProblem("name", Reason("not_found", kind="access domain", name=document.name))]
         case Settings():
             return _warnings_of_settings(document, config)
     return ()

@@ -1,6 +1,7 @@
 """Describes the harm of a change for users: which names are affected and how, and which settings are lost."""
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Container, Iterator, Mapping, Sequence
+from dataclasses import replace
 from hashlib import sha256
 from heapq import nsmallest
 
@@ -57,14 +58,19 @@ def find_harm(transitions: Sequence[Transition], lost: Safeguards, trial: Findin
     """The harm of a change that causes these transitions, and loses these safeguards; None if there is none."""
     trial = trial or Findings()
     losses = _worst([_losses_in(transition) for transition in transitions])
-    if not (losses.by_key or trial.losses or lost):
+    tried = trial.losses
+    if transitions and not any(map(is_edit, transitions)):  # drains belong to the work that a silence announces
+        silenced = transitions[-1].after.state.config.silenced_names
+        losses = replace(losses, by_key=_without_names(losses.by_key, silenced))
+        tried = _without_names(tried, silenced)
+    if not (losses.by_key or tried or lost):
         return None
     groups = list(_groups_of_names(losses, transitions[0].before)) if losses.by_key else []
-    if trial.losses:
-        groups += _groups_of_names(Losses(_without_names(trial.losses, losses.by_key)), transitions[0].before, trial)
+    if tried:
+        groups += _groups_of_names(Losses(_without_names(tried, names_of(losses.by_key))), transitions[0].before, trial)
     count = sum(group.count for group in groups)
     confirmation = groups[0].examples[0].rpartition("/")[0] if count == 1 else str(count or LOST_SETTINGS)
-    names = tuple(nsmallest(MAX_NAMES, names_of([*losses.by_key, *trial.losses])))
+    names = tuple(nsmallest(MAX_NAMES, names_of([*losses.by_key, *tried])))
     return Harm(count, confirmation, (*groups, *_groups_of_safeguards(lost)), _digest(losses, lost, trial), names)
 
 
@@ -83,11 +89,10 @@ def _groups_of_names(losses: Losses, before: Present, trial: Findings | None = N
             lists_types = service is Service.NO_ANSWER and losses.keep_other_types
             cause = trial.cause_of(service) if trial else {}
             yield _group(effect, worst, before.state, before.counted, cause, lists_types=lists_types)
-            remaining = _without_names(remaining, worst)
+            remaining = _without_names(remaining, names_of(worst))
 
 
-def _without_names(losses: Mapping[str, Loss], listed: Mapping[str, Loss]) -> dict[str, Loss]:
-    names = names_of(listed)
+def _without_names(losses: Mapping[str, Loss], names: Container[str]) -> dict[str, Loss]:
     return {key: loss for key, loss in losses.items() if key.rpartition("/")[0] not in names}
 
 

@@ -9,6 +9,7 @@ from trunkline.documents.regions import (
 from trunkline.health.by_line import category_of
 from trunkline.impact.history.failures import Interruption
 from trunkline.impact.history.incident import Incident
+from trunkline.impact.history.planned import planned_seconds, unplanned
 from trunkline.impact.history.timelines import (
     Span,
     common_spans,
@@ -52,17 +53,23 @@ def availability_of(
     now: float,
     watched: Iterable[str] = (),
     disabled: Iterable[Span] = (),
+    silences: Sequence[Span] = (),
 ) -> NameAvailability:
     """The availability in a period: for the `lines` of the name, the `watched` ones, and all others whose users had no
-    service or may have had none. The times in which the name was `disabled` do not count."""
+    service or may have had none. The times in which the name was `disabled` do not count, and those
+    within `silences` are planned."""
     since, until = period
     interruptions: list[Interruption] = []
+    with_planned: list[Interruption] = []
     incident_count = 0
     for incident in incidents:
         of_name = (part for part in incident.interruptions if name in part.names and part.began.low <= until)
         recent = [part for part in of_name if not part.ended or part.ended.high > since]
+        with_planned += recent
+        recent = unplanned(recent, silences)
         interruptions += recent
         incident_count += bool(recent)
+    planned = planned_seconds(with_planned, interruptions, period, now)
     unknown = [time for time in unknown if time.since < until and since < (time.until or now)]
     configured = frozenset(lines)
     recorded = {*(part.audience.line for part in interruptions), *(time.line for time in unknown)}
@@ -71,7 +78,9 @@ def availability_of(
     window = _Window(since, until, now, within(disabled, since, until))
     stopped = total_length(_unknown_on({ANY}, unknown, window))
     rows = [_of_line(line, configured, interruptions, unknown, window) for line in (*named, DEFAULT if named else ANY)]
-    return NameAvailability(name, since, until, stopped, incident_count, tuple(rows), total_length(window.disabled))
+    return NameAvailability(
+        name, since, until, stopped, incident_count, tuple(rows), total_length(window.disabled), planned
+    )
 
 
 def _of_line(

@@ -95,6 +95,8 @@ class LostPages:
     """False until a starting node has resumed its faults."""
     unused: Sequence[AvoidedPage] = ()
     """For the names in `pages`: the stored failures on servers that none of their users get, such as standbys."""
+    silenced: Set[str] = frozenset()
+    """The names that have a silence, or whose failure has not been seen since its end."""
 
     @cached_property
     def all(self) -> Sequence[FailingPage]:
@@ -126,6 +128,15 @@ class LostPages:
         for page in self.pages:
             pages.setdefault(page.key, []).append(page)
         return pages
+
+    def is_silenced(self, page: FailingPage) -> bool:
+        return page.key.rpartition("/")[0] in self.silenced
+
+    def without_silenced(self) -> LostPages:
+        def others[P: FailingPage](pages: Sequence[P]) -> list[P]:
+            return [page for page in pages if not self.is_silenced(page)]
+
+        return replace(self, pages=others(self.pages), left=others(self.left), unconfirmed=others(self.unconfirmed))
 
     def within(self, state: EngineState) -> LostPages:
         """The record in a state which may be newer or older. The pages that this state ends are unconfirmed."""

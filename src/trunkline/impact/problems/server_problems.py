@@ -101,7 +101,7 @@ def server_problems(
         listed += of_incident
     with_problem = {problem.name for problem in problems if problem.kind == "address"}
     recovered = sorted(flapping.keys() - with_problem)
-    for names in _grouped(recovered, lambda name: (config.servers.of(name), name in config.silences)):
+    for names in _grouped(recovered, lambda name: (config.servers.of(name), bool(config.silence_of(name)))):
         listed.append(described(guard, partial(rows.of_flapping, names), kinds.FLAPPING, names[0]))
     return listed
 
@@ -131,8 +131,9 @@ def headline(
     keys = [key for outage in outages for key in outage.keys if key not in unproven]
     keys += [key for key in without_page if key in config.access_domains]
     partial_keys = [key for outage in outages for key in outage.partial_keys if key not in unproven]
-    down = names_of(keys)
-    partly_down = names_of(partial_keys) - down
+    down = names_of(keys) - config.silenced_names.keys()
+    partly_down = names_of(partial_keys) - down - config.silenced_names.keys()
+    unproven = {key for key in unproven if key.rpartition("/")[0] not in config.silenced_names}
     names = down | partly_down
     if not names:
         return len(names_of(unproven)), _doubt(unproven, outages, config) if unproven else None
@@ -225,6 +226,8 @@ class _Rows:
         if advice := self._advice_to_undrain(outage, problems):
             summary = several([summary, advice])
         subject = problems[0].name if problems else examples[0]
+        if silence := self._config.silence_of_all(sorted(all_keys)):
+            return self._row(kinds.SILENCED, subject, silence.added_to(summary), problems, extent, names_sites=False)
         row = self._row(kinds.OUTAGE, subject, summary, problems, extent, names_sites=proven == all_keys)
         return replace(row, is_unproven=not proven)
 
@@ -253,7 +256,7 @@ class _Rows:
         name = names[0]
         summary = several(self._flaps(names))
         kind = kinds.FLAPPING
-        if silence := self._config.silences.get(name):
+        if silence := self._config.silence_of(name):
             kind = kinds.SILENCED
             summary = silence.added_to(summary)
         is_overridden = all(address in self._config.overrides for address in names)
@@ -289,8 +292,7 @@ class _Rows:
             return problem.kind, problem.name
         if problem.name in self._flapping:
             return kind, self._config.servers.of(problem.name)
-        if kind is kinds.SILENCED:
-            silence = self._config.silences[problem.name]
+        if kind is kinds.SILENCED and (silence := self._config.silence_of(problem.name)):
             return kind, self._state_key(problem), silence.reason, silence.expires
         if kind is kinds.DRAIN:
             return kind, self._state_key(problem)
@@ -316,8 +318,8 @@ class _Rows:
         else:
             summary = Reason("without_effect", cause=state)
         summary = several([summary, *self._flaps(_addresses(problems))])
-        if kind is kinds.SILENCED:
-            summary = self._config.silences[widest.name].added_to(summary)
+        if kind is kinds.SILENCED and (silence := self._config.silence_of(widest.name)):
+            summary = silence.added_to(summary)
         subject = min(problem.name for problem in problems)
         return self._row(kind, subject, summary, problems, extent)
 
@@ -359,6 +361,8 @@ class _Rows:
         """The kind of a problem that causes no outage."""
         if problem.state in ("drain", "forced_down"):
             return kinds.DRAIN
+        if problem.kind == "address" and problem.name in self._config.silenced_by_names and problem.state != "held":
+            return kinds.SILENCED
         if _is_answered(problem):
             return kinds.FAILING_SERVER
         is_silenced = problem.kind == "address" and problem.name in self._config.silences

@@ -2,7 +2,6 @@
 
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import replace
-from itertools import islice
 
 from trunkline.documents.config import Config
 from trunkline.health.by_line import lines_of_location, main_lines
@@ -35,11 +34,14 @@ class Gaps:
     def follow(self, lasting: Mapping[str, float], now: float) -> list[LogEntry]:
         """Takes the subjects that have a gap now, each with its beginning. Returns the entries to log."""
         changed = [replace(self._lasting.pop(subject), until=now) for subject in self._lasting.keys() - lasting.keys()]
-        for subject in lasting.keys() - self._lasting.keys():
+        new = lasting.keys() - self._lasting.keys()
+        newest_first: dict[str, list[ReportGap]] = {subject: [] for subject in new}
+        for gap in reversed(self.all()) if new else ():
+            newest_first.get(gap.location, []).append(gap)
+        for subject in new:
             self._lasting[subject] = ReportGap(subject, min(lasting[subject], now), None)
             changed.append(self._lasting[subject])
-            newest_first = (gap for gap in reversed(self.all()) if gap.location == subject)
-            self.forget(islice(newest_first, MAX_GAPS - 1, None))
+            self.forget(newest_first[subject][MAX_GAPS - 1 :])
         return self.keep(changed, now)
 
     def restore(self, logged: Iterable[LogEntry], stopped: float, started: float) -> list[LogEntry]:

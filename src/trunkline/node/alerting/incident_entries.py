@@ -7,6 +7,7 @@ The kinds of entries:
     gap        a period without reports from a location
     unknown    a period without evidence about the users on a line
     half_dead  a period in which users got an address that failed many of its checks
+    planned    a period in which a name was silenced
     clock      what the `ExpiryClock` showed; written hourly, so that a backup shows until when it is complete
     day        written daily, so that the oldest entry shows since when the log is complete
 """
@@ -29,6 +30,7 @@ NAMES = "names"
 GAP = "gap"
 UNKNOWN = "unknown"
 HALF_DEAD = "half_dead"
+PLANNED = "planned"
 CLOCK = "clock"
 DAY = "day"
 
@@ -74,7 +76,7 @@ def names_entry(at: float, names: frozenset[str]) -> LogEntry:
 
 
 def gap_entry(kind: str, at: float, gap: ReportGap) -> LogEntry:
-    """The entry of the kind `gap`, `unknown` or `half_dead`."""
+    """The entry of the kind `gap`, `unknown`, `half_dead` or `planned`."""
     return LogEntry(INCIDENT, at, kind, f"{gap.since!r} {gap.location}", asdict(gap))
 
 
@@ -103,7 +105,7 @@ def names_of(entry: LogEntry) -> frozenset[str]:
 
 
 def gap_of(entry: LogEntry) -> ReportGap:
-    """The gap in an entry of the kind `gap`, `unknown` or `half_dead`."""
+    """The gap in an entry of the kind `gap`, `unknown`, `half_dead` or `planned`."""
     return ReportGap(entry.body["location"], entry.body["since"], entry.body["until"])
 
 

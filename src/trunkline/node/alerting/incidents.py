@@ -14,7 +14,9 @@ from trunkline.impact.history.availability import UnknownTime
 from trunkline.impact.history.exposure import answered_among
 from trunkline.impact.history.failures import Onset, onset_of
 from trunkline.impact.history.incident import Incident
+from trunkline.impact.history.planned import Silences, with_planned_time
 from trunkline.impact.history.summary import described
+from trunkline.impact.history.timelines import Span
 from trunkline.impact.history.tracker import IncidentTracker
 from trunkline.impact.problems.effects import ANY
 from trunkline.impact.problems.lost_pages import NO_LOST_PAGES, LostPages
@@ -87,6 +89,8 @@ class IncidentRecord:
         """By line. `any` has the times that the clock has skipped."""
         self._half_dead = Gaps(entries.HALF_DEAD)
         """By address."""
+        self._planned = Gaps(entries.PLANNED)
+        """By name."""
         self._skipped = Bounds(0.0, 0.0)
         """From where to where the last steps of the clock have led together."""
         self._stop = ReportGap("", min(self._last_ran or self._started, self._started), self._started)
@@ -124,7 +128,15 @@ class IncidentRecord:
 
     def describe(self, incident: Incident) -> LoggedIncident | None:
         """The incident as the API returns it; None if it has hurt nobody. Call it in a thread."""
-        return described(incident, self.gaps, time.time(), self.naming())
+        logged = described(incident, self.gaps, time.time(), self.naming())
+        return logged and with_planned_time(logged, incident, self.planned_times(), time.time())
+
+    def planned_times(self) -> Silences:
+        """When names were silenced."""
+        times: dict[str, list[Span]] = {}
+        for gap in self._planned.all():
+            times.setdefault(gap.location, []).append((gap.since, gap.until or math.inf))
+        return times
 
     @property
     def gaps(self) -> Sequence[ReportGap]:
@@ -230,6 +242,11 @@ class IncidentRecord:
                 self._disturbed = max(self._disturbed, now)
         return self._half_dead.follow(since, now)
 
+    def note_planned(self, now: float) -> list[LogEntry]:
+        """Follows the silences of names. One that has ended lasts until a failing page has been asked for again."""
+        since = {name: silence.since or now for name, silence in self._config.silenced_names.items()}
+        return self._planned.follow(dict.fromkeys(self._lost_pages().silenced, now) | since, now)
+
     def cover_absence(self, calm_since: float, seen_at: float) -> list[LogEntry]:
         """Shortens this node's last absence by the time in which another node has seen all users served."""
         absence = self._absence
@@ -276,7 +293,7 @@ class IncidentRecord:
 
     @property
     def _all_gaps(self) -> Sequence[Gaps]:
-        return self._silences, self._unknown, self._half_dead
+        return self._silences, self._unknown, self._half_dead, self._planned
 
     def _note_skipped(self, before: float, now: float) -> list[LogEntry]:
         """Nothing is known about the time that the clock has skipped, unless it is set back again."""

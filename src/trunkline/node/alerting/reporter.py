@@ -163,6 +163,7 @@ class Reporter:
         often_failing = (problem for problem in self._problems.present if problem.type is CHECKS_OFTEN_FAIL)
         half_dead = [name for problem in often_failing for name in problem.objects.get(Address.kind, ())]
         self.log.add_incidents(self._incidents.note_half_dead(half_dead, now))
+        self.log.add_incidents(self._incidents.note_planned(now))
         if self._incidents.is_due(now):
             self.record_incidents()
 

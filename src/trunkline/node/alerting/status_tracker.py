@@ -3,7 +3,7 @@
 Also writes a log message for each change of an address, a pool or an answer.
 """
 
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence, Set
 from dataclasses import replace
 from functools import cache
 from typing import NamedTuple, cast
@@ -57,7 +57,11 @@ class StatusTracker:
 
     def take(self, update: EngineUpdate) -> tuple[Statuses, list[StatusChange]]:
         """Returns the statuses that this update changed, and the changes that can cause alerts."""
-        changed = changed_since(self._availability, self._held, update)
+        changed = changed_since(
+            self._availability, self._held, update, _with_other_silence(self._config, update.config)
+        )
+        for subject in _pools_of_outages_after_silence(self._config, update):
+            self.newest[subject] = replace(self.newest.get(subject, changed[subject]), planned=True)
         addresses = [name for kind, name in update.reevaluated if kind == Address.kind]
         self._dead.take(update.config, update.current.addresses, addresses, update.at)
         edits = Edits(self._config, update.config, update.current.addresses, self._dead)
@@ -155,15 +159,36 @@ def _marked(change: StatusChange, edits: Edits) -> StatusChange:
     return replace(change, is_moved=True) if kind == "address" and name in edits.dead.moved else change
 
 
-def changed_since(before: Availability, held: Collection[str], update: EngineUpdate) -> Statuses:
-    """The addresses and pools whose status differs from `before`, or that the brake has begun or ceased to hold.
+def _with_other_silence(before: Config, after: Config) -> Set[SubjectKey]:
+    """The addresses and pools for which the silence of a name may have begun or ended."""
+    names = before.silenced_names.keys() ^ after.silenced_names.keys()
+    pools = after.pools_of(domain for name in names for domain in after.domains_named(name))
+    addresses = before.silenced_by_names.keys() ^ after.silenced_by_names.keys()
+    return {("pool", pool.name) for pool in pools} | {("address", name) for name in addresses}
+
+
+def _pools_of_outages_after_silence(before: Config, update: EngineUpdate) -> Iterator[SubjectKey]:
+    """A pool that other names share has caused only a warning during the silence."""
+    config = update.config
+    for name in before.silenced_names.keys() - config.silenced_names.keys():
+        for pools in (domain.settings.pool_names for domain in config.domains_named(name) if domain.enabled):
+            if not any(update.current.pools[pool].has_service for pool in pools):
+                yield from (("pool", pool) for pool in pools)
+
+
+def changed_since(
+    before: Availability, held: Collection[str], update: EngineUpdate, others: Set[SubjectKey] = frozenset()
+) -> Statuses:
+    """The addresses and pools whose status differs from `before`, or that the brake has begun or ceased to hold, and
+    the `others`.
 
     `held` are the addresses that the brake held before.
     """
     config = update.config
     current = update.current
     reevaluated = names_by_kind(update.reevaluated)
-    hold_changed = set(held) ^ set(update.held)
+    other_addresses = set(held) ^ set(update.held) | {name for kind, name in others if kind == "address"}
+    other_pools = {name for kind, name in others if kind == "pool"}
     records: dict[tuple[int, bool, bool, bool, bool], StatusRecord] = {}
 
     @cache
@@ -189,17 +214,17 @@ def changed_since(before: Availability, held: Collection[str], update: EngineUpd
         return records[key]
 
     changed: Statuses = {}
-    for name in sorted(hold_changed.union(reevaluated.get(Address.kind, ()))):
+    for name in sorted(other_addresses.union(reevaluated.get(Address.kind, ()))):
         status = current.addresses.get(name)
-        if status and (_differs(before.addresses.get(name), status) or name in hold_changed):
+        if status and (_differs(before.addresses.get(name), status) or name in other_addresses):
             planned = in_maintenance("address", name, config, current)
             is_enabled = config.addresses[name].enabled
             pools = config.pools_of_address.get(name, ()) if status.responding else ()
             may_steer = any(map(steers_by_responses, pools))
             changed["address", name] = record_of(status, is_enabled, name in update.held, planned, may_steer)
-    for name in sorted(reevaluated.get(Pool.kind, ())):
+    for name in sorted(other_pools.union(reevaluated.get(Pool.kind, ()))):
         status = current.pools.get(name)
-        if status and _differs(before.pools.get(name), status):
+        if status and (_differs(before.pools.get(name), status) or name in other_pools):
             planned = in_maintenance("pool", name, config, current)
             changed["pool", name] = record_of(status, config.pools[name].enabled, is_held=False, planned=planned)
     return changed

@@ -168,6 +168,8 @@ class PageAlerts(Loop):
         self._followed = lost
         config = self._record.config
         for name, pages in sorted(lost.by_name.items()):
+            if name in lost.silenced:
+                continue
             story = self._story_of.get(name) or self._story_for(name, pages)
             for page in (page for page in pages if page.identity not in story.lasting):
                 server = config.servers.of(page.address).name
@@ -176,7 +178,7 @@ class PageAlerts(Loop):
                 story.add(page, server)
         for story in self._stories:
             pages = _pages_of(story, lost)
-            untold = [page for page in pages if not self._is_part_of_outage(page)]
+            untold = [page for page in pages if self._needs_alert(page)]
             if any(page.is_critical > story.is_critical or not story.open for page in untold):
                 story.tell_by(now.monotonic + PROBLEM_DELAY)
             if story.is_critical and story.has_further_names(page for page in untold if page.is_critical):
@@ -186,12 +188,17 @@ class PageAlerts(Loop):
                 critical = {page.key for page in pages if page.is_critical}
                 story.everywhere = critical & (story.everywhere | lost.everywhere)
 
-    def _is_part_of_outage(self, page: FailingPage) -> bool:
-        """Whether the page has failed together with its server's checks, whose alert tells of that."""
+    def _needs_alert(self, page: FailingPage) -> bool:
+        """False during a silence, and if the page has failed with its server's checks, whose alert tells of that."""
         failure = self._incidents.tracker.incidents.last_failure((Address.kind, page.address))
-        if not (failure and isinstance(page, LostPage) and page.is_behind_failed_check):
+        if (
+            failure
+            and isinstance(page, LostPage)
+            and page.is_behind_failed_check
+            and page.served_at <= failure.detected
+        ):
             return False
-        return page.served_at <= failure.detected
+        return not self._report.lost.is_silenced(page)
 
     def _story_for(self, name: str, pages: Sequence[FailingPage]) -> _Story:
         config = self._record.config
@@ -287,7 +294,7 @@ class PageAlerts(Loop):
         is_critical = any(page.is_critical for page in pages)
         unconfirmed = set(lost.unconfirmed)
         worst = [page for page in pages if page.is_critical == is_critical and page not in unconfirmed]
-        if not was_critical and all(map(self._is_part_of_outage, worst)):
+        if not was_critical and not any(map(self._needs_alert, worst)):
             return
         message = self._messages(story, lost, now).failure(worst or pages, is_better=was_critical)
         severity = Severity.CRITICAL if is_critical else Severity.WARNING

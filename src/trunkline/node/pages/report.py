@@ -1,8 +1,9 @@
 """Keeps the record of failing pages up to date, and shows it as problems."""
 
 import asyncio
-from collections.abc import Callable, Iterable, Mapping, Set
+from collections.abc import Callable, Iterable, Mapping, Sequence, Set
 from dataclasses import replace
+from math import inf
 from weakref import ref
 
 from trunkline.documents.access_domain import AccessDomain
@@ -12,11 +13,12 @@ from trunkline.health.web.fault_ends import FaultEnds
 from trunkline.health.web.name_faults import FAULT_TYPES, OF_FAILED_CHECK
 from trunkline.impact.problems.avoided_pages import stored_failures_of
 from trunkline.impact.problems.lost_pages import FailingPage, LostPages, find_lost_pages
+from trunkline.impact.typed_names import typed_names
 from trunkline.node.alerting.reporter import PROBLEM_DELAY
 from trunkline.node.loops.loop import Loop, Now, Outcome, Trigger
 from trunkline.node.pages.name_faults_file import SavedFault
 from trunkline.node.pages.record import PageRecord
-from trunkline.node.pages.wording import critical_finding, failover_findings, finding_of
+from trunkline.node.pages.wording import critical_finding, failover_findings, finding_of, silenced_findings
 from trunkline.node.problems import Finding, NodeProblem
 from trunkline.reasons.reason import Reason
 from trunkline.results.problem_types import SERVER_CERTIFICATE_EXPIRES, ProblemType
@@ -49,6 +51,7 @@ class PageReport(Loop):
         self._last_warnings: dict[str, Finding] = {}
         """By code. They are kept while their problem is critical, and after its end."""
         self._since: dict[str, float] = {}
+        self._silence_ends: dict[str, float] = {}
 
     async def step(self, now: Now) -> Outcome:
         """Finds where pages fail and what users get, and saves what has changed."""
@@ -59,7 +62,13 @@ class PageReport(Loop):
             self._faults.note_stored(stored)
             self._faults.settle(now.monotonic)
             self._ends.settle(now.monotonic)
-            self._update(state, find_lost_pages(self._faults, state, self.lost, now.monotonic, now.wall))
+            lost = find_lost_pages(self._faults, state, self.lost, now.monotonic, now.wall)
+            ends = {name: min(at, now.monotonic) for name, at in self._silence_ends.items()}
+            self._silence_ends = {
+                name: at for name, at in ends.items() if self._may_be_over(lost.by_name.get(name, ()), at)
+            }
+            self._silence_ends |= dict.fromkeys(state.config.silenced_names, inf)
+            self._update(state, replace(lost, silenced=frozenset(self._silence_ends)))
         if not self.lost.is_known:  # the saved faults have not been resumed yet
             return Outcome()
         findings = [self._resumed(problem_type, finding) for problem_type, finding in self._findings.items()]
@@ -71,6 +80,13 @@ class PageReport(Loop):
         self.stepped.set()
         return Outcome(findings=[*findings, *self._failovers])
 
+    def _may_be_over(self, pages: Sequence[FailingPage], since: float) -> bool:
+        """Whether only requests from before this time show that these pages fail."""
+        faults = self._faults
+        visits = (visit for page in pages for visit in faults.visits_of_name.get(page.name, ()) if visit.domain)
+        has_failed = any(faults.known_at[visit] > since and not faults.is_serving(visit) for visit in visits)
+        return bool(pages) and not (has_failed or any(page.is_of_check and page in self.lost.pages for page in pages))
+
     def as_ended(self, problem: NodeProblem) -> NodeProblem:
         """Any problem of the node, as the alert about its end should tell it. For a fault of a page, only the warning
         has had an alert of its own."""
@@ -78,7 +94,11 @@ class PageReport(Loop):
             problem = replace(problem, type=warning.type, reason=warning.reason)
         if problem.type is SERVER_CERTIFICATE_EXPIRES and self._faults.has_expired:
             return replace(problem, reason=Reason("closed_by_expiry", cause=problem.reason.without_remedy()))
-        if self._ends.was_repaired.get(problem.code, True):
+        is_silenced = any(
+            problem_type.code == problem.code and fault.alert
+            for (_, problem_type), fault in self._faults.faults.items()
+        )
+        if self._ends.was_repaired.get(problem.code, True) and not (self.lost.silenced and is_silenced):
             return problem
         return replace(problem, reason=Reason("closed_unrepaired", cause=problem.reason.without_remedy()))
 
@@ -100,16 +120,21 @@ class PageReport(Loop):
             return
         self._worded_from = inputs
         self._findings = {}
+        alerted = lost.without_silenced()
+        names = faults.visits_of_name.keys() | {visit.name for visit, _ in faults.ending}
+        names -= {typed for name in lost.silenced for typed in (name, *typed_names(name, state.config))}
         for problem_type in FAULT_TYPES:
-            warning = finding_of(problem_type, faults, state.config)
-            if critical := critical_finding(problem_type, warning, lost, faults, state.config):
+            warning = finding_of(
+                problem_type, faults, state.config, None if problem_type is SERVER_CERTIFICATE_EXPIRES else names
+            )
+            if critical := critical_finding(problem_type, warning, alerted, faults, state.config):
                 self._findings[problem_type] = critical
                 if warning:
                     self._last_warnings.setdefault(problem_type.code, warning)
             elif warning and warning.subjects != {OF_FAILED_CHECK}:
                 self._findings[problem_type] = warning
                 self._last_warnings[problem_type.code] = warning
-        self._failovers = list(failover_findings(lost, state))
+        self._failovers = [*failover_findings(alerted, state), *silenced_findings(lost, state.config)]
 
     def _resumed(self, problem_type: ProblemType, finding: Finding) -> Finding:
         """A problem that an earlier process has reported causes no second alert, unless it has spread."""

@@ -25,6 +25,7 @@ from trunkline.results.problem_types import (
     FAILED_SITE_PASSES,
     NAME_FAILED_OVER,
     ONLY_DOWN_SERVER,
+    PAGE_SILENCED,
     SERVER_CERTIFICATE_EXPIRES,
     SERVER_CERTIFICATE_REFUSED,
     SHARED_NAME_FAILS,
@@ -48,7 +49,8 @@ def finding_of(
     reported = _reported(problem_type, faults, names)
     if problem_type is UNEXPECTED_STATUS:
         return _finding_of_statuses(reported, faults, config)
-    ending = {visit: fault for (visit, type_), fault in faults.ending.items() if type_ is problem_type and not names}
+    ending = {visit: fault for (visit, type_), fault in faults.ending.items() if type_ is problem_type}
+    ending = {visit: fault for visit, fault in ending.items() if names is None or visit.name in names}
     listed = {**ending, **reported}
     if not listed:
         return None
@@ -97,6 +99,14 @@ def failover_findings(lost: LostPages, state: EngineState) -> Iterator[Finding]:
     unconfirmed = (page for page in lost.unconfirmed if isinstance(page, AvoidedPage) and page.is_critical)
     if unseen := [page for page in unconfirmed if page.key not in lost.by_domain]:
         yield _about(ONLY_DOWN_SERVER, Reason("page_not_yet_seen", names=_names_of(unseen)), unseen)
+
+
+def silenced_findings(lost: LostPages, config: Config) -> Iterator[Finding]:
+    """The pages that fail during a silence of their name."""
+    present: list[FailingPage] = [*lost.pages, *lost.left]
+    pages = [page for page in present if config.silence_of_all([page.key])]
+    if pages and (silence := config.silence_of_all([pages[0].key])):
+        yield Finding(PAGE_SILENCED, silence.added_to(causes_in_words(pages, config)))
 
 
 def findings_of_pages(pages: Sequence[FailingPage], faults: NameFaults, state: EngineState) -> list[Finding]:

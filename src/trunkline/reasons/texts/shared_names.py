@@ -135,9 +135,9 @@ TEXTS = {
     ),
     "closed_unrepaired": Text(
         "No response has shown that the web site works. Users no longer get the server, it is down or no longer asked "
-        "for the name, or the fault was accepted or replaced with another. The problem was: {cause}",
+        "for the name, or the fault was accepted, silenced or replaced with another. The problem was: {cause}",
         "没有响应表明站点已恢复正常。用户已不再解析到该服务器、该服务器已故障、节点不再向其请求此域名，"
-        "或该故障已被接受或变为另一种故障。原问题：{cause}",
+        "或该故障已被接受、静默或变为另一种故障。原问题：{cause}",
     ),
     "site_status": Text("the status is {status}", "状态码为 {status}"),
     "no_passed_check": Text("the monitor does not pass at this location", "监控在本探测点未通过"),
@@ -253,5 +253,16 @@ TEXTS = {
         "no server is asked for this page | give the addresses an http or https monitor, whose protocol and port it "
         "uses, and do not flatten them",
         "节点不会向任何服务器请求该页面 | 请为地址添加 http 或 https 监控（请求使用其协议和端口），且不要展平",
+    ),
+    "fault_page_silenced": Text("the page of a silenced name fails", "已静默域名的页面访问失败"),
+    "silence_is_ambiguous": Text(
+        "an address has the same name as the silenced access domain | rename the address",
+        "有地址与被静默的接入域名同名 | 请重命名该地址",
+    ),
+    "incident_planned": Text("planned: {summary}", "计划内：{summary}"),
+    "incident_partly_planned": Text("{summary}; {length} of it planned", "{summary}；其中 {length} 属于计划内"),
+    "planned_time": Text(
+        "a further {length} without service was planned with a silence, and does not count",
+        "另有 {length} 的服务中断已通过静默列为计划内，不计入",
     ),
 }
