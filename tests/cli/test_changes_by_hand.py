@@ -85,6 +85,80 @@ def test_only_the_value_from_before_is_refused(do, commands, file, is_refused):
 
 
 @pytest.mark.parametrize(
+    "command",
+    [
+        f"set domain {WWW} ttl=30",
+        "set pool P addresses=[canary]",
+        "set pool P 'addresses=[a, {address: canary, weight: 5}]'",
+        "set monitor spare 'protocol=udp'",
+        "delete monitor spare",
+        "server add b 192.0.2.3 --beside a",
+        "rename address canary bird",
+        "set settings global dns.nsid=true",
+    ],
+)
+def test_a_merge_can_keep_a_change_by_hand_and_go_on(do, gtm, command):
+    do(command)
+    by_hand = gtm.documents().body
+    merged = site(text="two")
+    first_offer, second_offer = do("apply - --prune", merged, 14).splitlines()[-2:]
+    assert ("--keep-hand-changes" in first_offer, "--accept-harm" in second_offer) == (True, True)
+    assert "stays: " in do("plan - --prune --keep-hand-changes --refuse-harm", merged)
+    assert "stays: " in do("apply - --prune --keep-hand-changes", merged)
+    assert gtm.documents().body == json.loads(json.dumps(by_hand).replace('"one"', '"two"'))
+    assert UNDONE in do("apply - --prune", merged, 14)
+
+
+def test_other_fields_of_a_kept_object_follow_the_file(do, gtm):
+    do("set pool P addresses=[canary]")
+    do("apply - --keep-hand-changes", site(members=["a", {"address": "canary", "weight": 3}]))
+    assert [(member["address"], member["weight"]) for member in gtm.get("pool", "P").body["addresses"]] == [
+        ("canary", 3)
+    ]
+
+
+def test_a_digest_confirms_only_its_own_loss(do, gtm):
+    do(f"set domain {WWW} ttl=30")
+    digest = do("apply -", site(), 14).split()[-1]
+    do("disable canary")
+    both = do(f"apply - --accept-harm {digest}", site(), 14).split()[-1]
+    do(f"plan - --accept-harm {digest}", site(), 14)
+    do(f"apply - --accept-harm {digest}", site(enabled=False))
+    assert (len(both), both != digest, gtm.get("access_domain", f"{WWW}/A").body["ttl"]) == (12, True, 60)
+
+
+def test_a_public_name_confirms_a_loss(do, gtm):
+    gtm.put(given.domain("sale.example.com", ["P"], public_names=["sale.example.net"]))
+    do("apply - --prune --accept-loss other.example.net", site(), 14)
+    do("apply - --prune --accept-loss sale.example.net", site())
+
+
+@pytest.mark.parametrize("tag", ["", "--tag disks"])
+def test_a_colleague_can_prolong_a_drain(do, gtm, tag):
+    ann, bob = (gtm.create_token(name, role="operator").secret for name in ("ann", "bob"))
+    do(f"drain canary --reason disks --for 10m {tag} --token {ann}")
+    do(f"drain canary --reason disks --for 1h {tag} --token {bob}")
+    override = gtm.get("override", "canary").body
+    assert (override["by"], override["expires"] - override["since"] > 3000) == ("bob", True)
+    digest = do(f"undrain canary --token {ann}", exit_code=14).split()[-1]
+    do(f"undrain canary --token {ann} --accept-harm {digest}")
+
+
+def test_a_silenced_name_may_lose_all_servers_to_drains_but_not_to_a_file(do, gtm):
+    drain = "drain a canary --reason migration"
+    do(drain, exit_code=14)
+    assert f"no alerts about {WWW} until" in do(f"silence {WWW} --with-shared --reason migration --for 1h")
+    do("apply - --prune", {section: site()[section] for section in ("zones", "addresses", "pools")}, 14)
+    do(drain)
+    assert {problem.kind for problem in gtm.problems().problems} == {"silenced"}
+    assert WWW in do("show silences")
+    do("apply - --prune", site(text="two"))
+    do(f"unsilence {WWW}")
+    assert "outage" in {problem.kind for problem in gtm.problems().problems}
+    do(f"undo {gtm.documents().revision}")
+
+
+@pytest.mark.parametrize(
     "change", ["disable canary", "set pool P addresses=[a]", "set pool P 'addresses=[a, {address: canary, weight: 5}]'"]
 )
 def test_a_change_is_protected_after_a_rename_and_after_its_undo(do, gtm, change):
@@ -97,18 +171,18 @@ def test_a_change_is_protected_after_a_rename_and_after_its_undo(do, gtm, change
 
 
 @pytest.mark.parametrize(
-    ("by_hand", "in_file", "is_refused"),
+    ("by_hand", "in_file", "is_refused", "kept"),
     [
-        ("a b c", "a z", True),
-        ("a b c", "a z c", False),
-        ("a b c", "", True),
-        ("a", "z b", True),
-        ("a", "z", False),
-        ("a c", "a b", True),
-        ("a c", "a z", False),
+        ("a b c", "a z", True, "a c z"),
+        ("a b c", "a z c", False, "a c z"),
+        ("a b c", "", True, "a b c"),
+        ("a", "z b", True, "z"),
+        ("a", "z", False, "z"),
+        ("a c", "a b", True, "a c"),
+        ("a c", "a z", False, "a z"),
     ],
 )
-def test_records_that_join_or_leave_a_set_count_one_by_one(do, node, by_hand, in_file, is_refused):
+def test_records_that_join_or_leave_a_set_count_one_by_one(do, node, by_hand, in_file, is_refused, kept):
     def with_texts(texts):
         records = [{"name": "@", "type": "TXT", "data": texts.split()}] if texts else []
         zone = site()["zones"][0]
@@ -119,6 +193,14 @@ def test_records_that_join_or_leave_a_set_count_one_by_one(do, node, by_hand, in
         console.act_by_hand()
         console.apply(with_texts(by_hand))
     assert (UNDONE in do("apply -", with_texts(in_file), 14 if is_refused else 0)) == is_refused
+    do("apply - --keep-hand-changes", with_texts(in_file))
+    with node.client() as reader:
+        (texts,) = (
+            one["data"]
+            for one in reader.get("zone", "example.com").body["records"]
+            if one["name"] == "@" and one["type"] == "TXT"
+        )
+    assert sorted(texts) == kept.split()
 
 
 def test_a_file_may_replace_what_a_file_has_written_or_taken_over(do):

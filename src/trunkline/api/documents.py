@@ -33,6 +33,7 @@ from trunkline.control.roles import OPERATORS, VIEWERS, Principal, readable_keys
 from trunkline.control.teams.rights import require_member
 from trunkline.control.teams.scope import Scope
 from trunkline.control.writes.exported_members import with_active_member
+from trunkline.control.writes.hand_changes import keeping_hand_changes
 from trunkline.control.writes.plan import plan
 from trunkline.control.writes.prepare import prepare
 from trunkline.documents.config import Config
@@ -73,6 +74,10 @@ Prune = Annotated[
         description="delete all objects that are not sent, except overrides, maintenance, silences and tokens; "
         "for a member of teams, only those of its teams that have an object in the body"
     ),
+]
+
+KeepHandChanges = Annotated[
+    bool, Query(description="keep the changes by hand that the body would undo, with a warning, and apply the rest")
 ]
 
 Teams = Annotated[
@@ -150,7 +155,11 @@ def _encode_documents(config: Config, caller: Principal, scope: Scope | None, *,
     body=_BODY,
 )
 async def apply_documents(
-    request: Writing, prune: Prune = False, teams: Teams = (), expected: Expected = None
+    request: Writing,
+    prune: Prune = False,
+    teams: Teams = (),
+    expected: Expected = None,
+    keep_hand_changes: KeepHandChanges = False,
 ) -> Response:
     """Objects that are not sent stay as they are, unless `prune` is set. Exported overrides, silences and one-time
     maintenance beside other objects are left out with a warning, unless their address is created too; to write them,
@@ -159,6 +168,7 @@ async def apply_documents(
     header `Prefer: plan`, the result has a field `plan`, which is made after the write."""
     with operation(), gc_paused():
         change = await _read_apply(request.http, request.node, request.caller, teams, prune=prune)
+        change = keeping_hand_changes(change) if keep_hand_changes else change
         change = replace(change, wants_plan=request.http.headers.get("prefer") == "plan")
         result = await request.submit(change, Precondition(store_revision=expected))
         return await respond_in_parts(result, etag=result.revision)
@@ -166,13 +176,19 @@ async def apply_documents(
 
 @router.add("POST /plan", VIEWERS, "Plan an apply: the changed objects and answers", response_model=Plan, body=_BODY)
 async def plan_documents(
-    request: Request, node: ThisNode, caller: Caller, prune: Prune = False, teams: Teams = ()
+    request: Request,
+    node: ThisNode,
+    caller: Caller,
+    prune: Prune = False,
+    teams: Teams = (),
+    keep_hand_changes: KeepHandChanges = False,
 ) -> Response:
     """Nothing is written. The ETag is the revision that the plan was compared with. A team may assume the planned
     maintenance of others: it sends a drain with the reason of that maintenance. With the header `Prefer: no-trial`, no
     server is asked."""
     with operation():
         change = await _read_apply(request, node, caller, teams, prune=prune)
+        change = keeping_hand_changes(change) if keep_hand_changes else change
         result = await plan(node, change, caller, is_tried=wants_trial(request))
         return await respond_in_parts(result, etag=result.revision)
 

@@ -20,6 +20,15 @@ AcceptLoss = Annotated[
         "--accept-loss", metavar="NAME,…", help="These names may stop working; other harm is still not accepted."
     ),
 ]
+AcceptHarm = Annotated[
+    str,
+    typer.Option(
+        "--accept-harm",
+        metavar="DIGEST",
+        help="Accept only the harm whose digest a refusal has named.",
+        show_default=False,
+    ),
+]
 RefuseHarm = Annotated[
     bool, typer.Option("--refuse-harm", help="Ask nothing; exit code 14 for any harm that --accept-loss does not name.")
 ]
@@ -31,6 +40,7 @@ class Consent:
 
     yes: Yes = False
     accept_loss: AcceptLoss = None
+    accept_harm: AcceptHarm = ""
     refuse_harm: RefuseHarm = False
 
     @property
@@ -59,8 +69,8 @@ class Consent:
             raise typer.BadParameter(str(error), param_hint="--accept-loss") from None
 
     def lacks(self, harm: Harm | None) -> TypeGuard[Harm]:
-        """Whether there is harm beyond the names that may be lost."""
-        return harm is not None and not harm.is_only_to(self.names)
+        """Whether there is harm beyond what is accepted by name or by digest."""
+        return harm is not None and not (harm.is_only_to(self.names) or harm.has_digest(self.accept_harm))
 
 
 def is_interactive() -> bool:

@@ -21,9 +21,11 @@ from trunkline.reasons.reason import Reason, reason_of
 from trunkline.reasons.shell import shell_word
 lazy from trunkline.client.harm import accepting_harm, refusing_harm, without_trial
 lazy from trunkline.results.documents import ApplyResult, Plan
-lazy from trunkline.results.harm import Harm, confirms
+lazy from trunkline.results.harm import SHORT_DIGEST, Harm, confirms
 
 MAX_EXAMPLES = 3
+
+KEEP = "to keep the changes by hand and apply the rest, add --keep-hand-changes"
 
 
 @contextmanager
@@ -44,18 +46,20 @@ def confirm_harm(
     if consent.asks:
         with suppress(NotFound, NotReady):
             confirmed = _ask_until_agreed(first or make_plan(), make_plan, consent)
-    elif consent.refuses and (first or consent.refuse_harm):
+    elif consent.refuses and (first or consent.refuse_harm) and not consent.accept_harm:  # `first` may lack the trial
         harm = (first or make_plan()).harm
         if consent.lacks(harm):
             print_harm(harm)
-            refuse(harm, consent, "refused: nothing was changed")
+            refuse(harm, "refused: nothing was changed")
     with guarded(consent, confirmed):
         yield confirmed
 
 
 def guard_of(consent: Consent, confirmed: Harm | None = None) -> AbstractContextManager[None]:
     """A write in this block raises HarmRefused if it does other harm than the user has confirmed."""
-    return accepting_harm() if consent.accepts_all else refusing_harm(confirmed, accept_loss=consent.names)
+    if consent.accepts_all:
+        return accepting_harm()
+    return refusing_harm(confirmed, accept_loss=consent.names, accept_harm=consent.accept_harm)
 
 
 @contextmanager
@@ -70,7 +74,8 @@ def guarded(consent: Consent, confirmed: Harm | None = None) -> Iterator[None]:
         reason = reason_of(error)
         print_error(reason.parts[0])
         advice = dict(reason.parameters).get("remedy")
-        _end_unconfirmed(dict(advice.parameters).get("names", ()) if isinstance(advice, Reason) else (), consent)
+        values = dict(advice.parameters) if isinstance(advice, Reason) else {}
+        _end_unconfirmed(values.get("names", ()), values.get("digest", ""), can_keep="keep" in values)
 
 
 def previewing(consent: Consent, *, dry_run: bool = False) -> AbstractContextManager[None]:
@@ -79,19 +84,20 @@ def previewing(consent: Consent, *, dry_run: bool = False) -> AbstractContextMan
     return nullcontext() if dry_run or consent.refuse_harm or consent.asks else without_trial()
 
 
-def refuse(harm: Harm, consent: Consent, message: str) -> NoReturn:
+def refuse(harm: Harm, message: str) -> NoReturn:
     """Ends the command because of harm that is not confirmed, and says how to confirm it."""
     print_error(message)
-    _end_unconfirmed(harm.names_to_accept, consent)
+    _end_unconfirmed(harm.names_to_accept, harm.digest[:SHORT_DIGEST], can_keep=harm.undoes_hand_change)
 
 
-def _end_unconfirmed(names: Sequence[str], consent: Consent) -> NoReturn:
+def _end_unconfirmed(names: Sequence[str], digest: str, *, can_keep: bool) -> NoReturn:
+    """An older node names no digest."""
+    if can_keep:
+        print_error(KEEP)
     if names:
         print_error(f"if you mean it, add --accept-loss {shell_word(','.join(names))}")
-    elif consent.refuse_harm:
-        print_error("if you mean it, apply it with --yes, and without --refuse-harm")
     else:
-        print_error("if you mean it, add --yes")
+        print_error(f"if you mean it, add --accept-harm {digest}" if digest else "if you mean it, add --yes")
     raise typer.Exit(NOT_CONFIRMED)
 
 
@@ -111,6 +117,8 @@ def _ask_until_agreed(plan: Plan, make_plan: Callable[[], Plan], consent: Consen
 def _ask(harm: Harm) -> None:
     """Prints the harm, and ends the command unless the user types its confirmation."""
     print_harm(harm)
+    if harm.undoes_hand_change:
+        print_error(KEEP)
     subject = {0: "this word", 1: "the name"}.get(harm.count, "the number of names")
     print_error(f"To continue, type {subject} ({harm.confirmation}): ", end="")
     try:

@@ -203,13 +203,16 @@ class DocumentClient(HttpConnection):
         prune: bool = False,
         expected: int | None = None,
         teams: Sequence[str] = (),
+        keep_hand_changes: bool = False,
     ) -> results.documents.ApplyResult:
         """Atomically creates or replaces these documents.
 
         `prune` deletes all other documents. `expected` is the revision of the store. With `teams`, the documents are
         only the part of these teams, so the record sets and documents of others stay; "" is what no team owns.
+        `keep_hand_changes` keeps what commands or the console have changed, where the documents would undo it.
         """
         query = {"why": why, "prune": prune, "expected": expected, "team": list(teams)}
+        query["keep_hand_changes"] = keep_hand_changes or None
         content = _json_content(documents, is_part=bool(teams))
         return self.write(results.documents.ApplyResult, "POST", "/v1/apply", query, **content)
 
@@ -219,9 +222,11 @@ class DocumentClient(HttpConnection):
         content["headers"] = {**content.get("headers", {}), "Prefer": "plan"}
         return self.write(results.documents.PlannedResult, "POST", "/v1/apply", {"why": why}, **content)
 
-    def plan(self, documents: Documents, *, prune: bool = False, teams: Sequence[str] = ()) -> results.documents.Plan:
+    def plan(
+        self, documents: Documents, *, prune: bool = False, teams: Sequence[str] = (), keep_hand_changes: bool = False
+    ) -> results.documents.Plan:
         """What `apply` would change, without a write."""
-        query = {"prune": prune, "team": list(teams)}
+        query = {"prune": prune, "team": list(teams), "keep_hand_changes": keep_hand_changes or None}
         content = _json_content(documents, is_part=bool(teams))
         return self.read(results.documents.Plan, "POST", "/v1/plan", query, **content)
 

@@ -4,7 +4,7 @@ An operation, such as a rollback or a key roll, only derives new objects from th
 permissions, conflicts with other nodes and repeated requests are the same for all operations.
 """
 
-from collections.abc import Callable, Collection, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Literal
 
@@ -48,6 +48,8 @@ class Draft:
     """Whether it is from files that stand for all records of their zones, and not for the part of a team."""
     is_renaming: bool = False
     """Whether the deleted objects remain under other names."""
+    kept: Mapping[Key, Collection[str]] = frozendict()
+    """The fields that keep a value which was set by hand, although the file has the former one."""
 
     @property
     def written(self) -> Sequence[Document]:
@@ -101,7 +103,7 @@ class Consent:
 
     def covers(self, harm: Harm) -> bool:
         """Whether the change may do this harm."""
-        is_previewed = self.digests == harm.confirmation or harm.digest in self.digests.split(",")
+        is_previewed = self.digests == harm.confirmation or harm.has_digest(self.digests)
         return is_previewed or harm.is_only_to(self.names)
 
 

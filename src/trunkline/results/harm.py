@@ -1,7 +1,7 @@
 """The harm of a change, as the API returns it: names that stop working, and important settings that are lost."""
 
-from collections.abc import Collection
-from dataclasses import dataclass
+from collections.abc import Collection, Mapping
+from dataclasses import dataclass, field
 from typing import Literal
 
 from trunkline.reasons.reason import Reason
@@ -30,6 +30,9 @@ LOST_SETTINGS = "settings"
 MAX_NAMES = 500
 """The most names that a harm lists, and so the most whose loss can be accepted by name."""
 
+SHORT_DIGEST = 12
+"""The characters of a digest that suffice to confirm a harm."""
+
 MAX_ADVISED_NAMES = 20
 """The most names that a refusal advises to accept one by one."""
 
@@ -56,6 +59,7 @@ class HarmedNames:
     `partly`    how many of the names are affected only for the clients on some of the `lines`
     `rate`      the affected queries per second at all nodes that send figures. Only the queries for access domains
                 are counted; null if no name is an access domain
+    `is_by_hand` whether it is a change by hand, which `keep_hand_changes` would keep
     """
 
     effect: Effect
@@ -66,6 +70,7 @@ class HarmedNames:
     rate: float | None
     because: str
     reason: Reason
+    is_by_hand: bool = False
 
 
 @dataclass(frozen=True)
@@ -79,7 +84,7 @@ class Harm:
     `digest` identifies the harm with all its names, record types, lines and effects. Of the harm that a trial has
     found, it has only the effects and endpoints, because a trial may not reach all names.
 
-    `names` has the first 500 names, as `accept_loss` takes them.
+    `names` has the first 500 names, as `accept_loss` takes them. It also takes their `public_names`.
     """
 
     count: int
@@ -87,11 +92,23 @@ class Harm:
     groups: tuple[HarmedNames, ...]
     digest: str = ""
     names: tuple[str, ...] = ()
+    public_names: Mapping[str, tuple[str, ...]] = field(default_factory=dict, hash=False)
 
     def is_only_to(self, names: Collection[str]) -> bool:
         """Whether it loses no setting, and harms only names among these."""
         loses_settings = any(not group.count for group in self.groups)
-        return not loses_settings and len(self.names) == self.count and set(self.names) <= set(names)
+        accepted = set(names)
+        others = (name for name in self.names if accepted.isdisjoint((name, *self.public_names.get(name, ()))))
+        return not loses_settings and len(self.names) == self.count and not any(others)
+
+    def has_digest(self, digests: str) -> bool:
+        """Whether one of these, with commas between them, is its digest or the beginning of that."""
+        return any(len(digest) >= SHORT_DIGEST and self.digest.startswith(digest) for digest in digests.split(","))
+
+    @property
+    def undoes_hand_change(self) -> bool:
+        """Whether a file would restore what a command or the console has changed."""
+        return any(group.is_by_hand for group in self.groups)
 
     @property
     def names_to_accept(self) -> tuple[str, ...]:

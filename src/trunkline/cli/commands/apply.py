@@ -10,7 +10,7 @@ from typing import Annotated, Any
 import typer
 
 from trunkline.cli.change_output import ListAll, print_change, render_applied, render_plan
-from trunkline.cli.consent import AcceptLoss, Consent, RefuseHarm
+from trunkline.cli.consent import AcceptHarm, AcceptLoss, Consent, RefuseHarm
 from trunkline.cli.errors import HAS_CHANGES
 from trunkline.cli.harm import confirm_harm, print_harm, refuse
 from trunkline.cli.kinds import names_of
@@ -54,6 +54,12 @@ WithOverrides = Annotated[
         help="Also restore the overrides, silences, maintenance and later active members of an export.",
     ),
 ]
+KeepHandChanges = Annotated[
+    bool,
+    typer.Option(
+        "--keep-hand-changes", help="Keep what commands or the console have changed, if the files would undo it."
+    ),
+]
 DetailedExitCode = Annotated[
     bool, typer.Option("--detailed-exitcode", help="Exit with code 10 if there are changes, and 0 if not.")
 ]
@@ -71,6 +77,7 @@ def apply(
     wait: AllNodes = False,
     teams: Teams = None,
     with_overrides: WithOverrides = False,
+    keep_hand_changes: KeepHandChanges = False,
 ) -> None:
     """Create or replace the objects (zones, pools, addresses …) in these files: all, or none if there is an error.
 
@@ -81,9 +88,16 @@ def apply(
 
     def send(sections: Sections) -> ApplyResult:
         nonlocal confirmed
-        make_plan = partial(_plan, session, sections, prune=prune, teams=teams)
+        make_plan = partial(_plan, session, sections, prune=prune, teams=teams, keep_hand_changes=keep_hand_changes)
         with confirm_harm(make_plan, consent) as confirmed, waiting_for_node(_count(sections)):
-            return session.client.apply(sections, why=reason, prune=prune, expected=if_revision, teams=teams or ())
+            return session.client.apply(
+                sections,
+                why=reason,
+                prune=prune,
+                expected=if_revision,
+                teams=teams or (),
+                keep_hand_changes=keep_hand_changes,
+            )
 
     result, parsed = _send_files(
         session, paths, origin, send, prune=prune, is_part=bool(teams), with_overrides=with_overrides
@@ -102,7 +116,9 @@ def plan(
     list_all: ListAll = False,
     teams: Teams = None,
     with_overrides: WithOverrides = False,
+    keep_hand_changes: KeepHandChanges = False,
     accept_loss: AcceptLoss = None,
+    accept_harm: AcceptHarm = "",
     refuse_harm: RefuseHarm = False,
 ) -> None:
     """Show what `apply` would change: objects, and the answer on each line.
@@ -110,23 +126,25 @@ def plan(
     For example: trunkline plan gtm.yaml --prune
     """
     session.refuse_without_token()
-    send = partial(_plan, session, prune=prune, teams=teams)
+    send = partial(_plan, session, prune=prune, teams=teams, keep_hand_changes=keep_hand_changes)
     result, parsed = _send_files(
         session, paths, origin, send, prune=prune, is_part=bool(teams), with_overrides=with_overrides
     )
     locate = partial(with_source_lines, parsed=parsed)
     print_harm(result.harm)
     session.print(result, render_plan(result, locate, list_all=list_all))
-    consent = Consent(accept_loss=accept_loss, refuse_harm=refuse_harm)
-    if (refuse_harm or accept_loss is not None) and consent.lacks(result.harm):
-        refuse(result.harm, consent, "this harm is not accepted, so `trunkline apply` would refuse it")
+    consent = Consent(accept_loss=accept_loss, accept_harm=accept_harm, refuse_harm=refuse_harm)
+    if (refuse_harm or accept_harm or accept_loss is not None) and consent.lacks(result.harm):
+        refuse(result.harm, "this harm is not accepted, so `trunkline apply` would refuse it")
     if detailed and (result.documents or result.answers):
         raise typer.Exit(HAS_CHANGES)
 
 
-def _plan(session: Session, sections: Sections, *, prune: bool, teams: Sequence[str] | None) -> Plan:
+def _plan(
+    session: Session, sections: Sections, *, prune: bool, teams: Sequence[str] | None, keep_hand_changes: bool
+) -> Plan:
     with waiting_for_node(_count(sections)):
-        return session.client.plan(sections, prune=prune, teams=teams or ())
+        return session.client.plan(sections, prune=prune, teams=teams or (), keep_hand_changes=keep_hand_changes)
 
 
 def _count(sections: Sections) -> int:

@@ -25,7 +25,7 @@ from trunkline.impact.changes.harm import find_harm
 from trunkline.impact.present import Present
 from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason, several
-from trunkline.results.harm import Harm
+from trunkline.results.harm import SHORT_DIGEST, Harm
 from trunkline.runtime.memory import Latest
 
 MAX_TRIAL_ROUNDS = 3
@@ -127,5 +127,9 @@ def _is_harmless(kind: str, old: Document | None, new: Document | None) -> bool:
 
 def _refusal(harm: Harm, consent: Consent) -> Reason:
     cause = several([group.reason for group in harm.groups])
-    advice = Reason("preview_again") if consent.digests else Reason("confirm_harm", names=harm.names_to_accept or None)
+    digest = harm.digest[:SHORT_DIGEST]
+    advice = Reason("preview_again", digest=digest)
+    if not consent.digests:
+        keep = "keep_hand_changes" if harm.undoes_hand_change else None
+        advice = Reason("confirm_harm", keep=keep, names=harm.names_to_accept or None, digest=digest)
     return Reason("harm_refused", cause=cause, remedy=advice)

@@ -8,21 +8,24 @@ import hashlib
 import json
 import re
 import time
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from dataclasses import replace
 from functools import cache
 from heapq import nsmallest
 from operator import attrgetter
 from uuid import uuid4
 
-from trunkline.control.change import Draft
+from trunkline.control.change import ConfigChange, Draft
 from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
 from trunkline.documents.editing.differences import field_changes, record_set_name, value_text
+from trunkline.documents.editing.kept_values import with_values_of
 from trunkline.documents.field_change import FieldChange
 from trunkline.documents.node_documents import HandChange
 from trunkline.documents.settings import Settings
 from trunkline.documents.staged import is_staged
 from trunkline.documents.zones.zone import Zone
+from trunkline.errors import Problem
 from trunkline.impact.changes.safeguards import Safeguard, Safeguards
 from trunkline.reasons.reason import Reason
 
@@ -82,19 +85,51 @@ def oldest_beyond_limit(config: Config) -> list[Key]:
 
 def undone_by_file(before: Config, after: Config, keys: Iterable[Key]) -> Safeguards:
     """The changes by hand whose former values a file restores."""
+    return {
+        Safeguard("no_order", f"{note.name} {undone}", is_by_hand=True): _describe("hand_change_undone", note, undone)
+        for note, undone in _undone(before, after, keys)
+    }
+
+
+def _undone(before: Config, after: Config, keys: Iterable[Key]) -> Iterator[tuple[HandChange, dict[Key, list[str]]]]:
+    """Each such change, the newest first, with the fields of each object."""
     changed = {" ".join(key): key for key in keys} if before.hand_changes else {}
 
     @cache
     def new_values(name: str) -> Values:
         return _changed_values(changed[name], before, after, _new_list)
 
-    lost = {}
     for note in sorted(before.hand_changes.values(), key=attrgetter("at"), reverse=True):
         names = sorted(note.former.keys() & changed.keys())
         restored = {name: sorted(dict(note.former[name].items() & new_values(name).items())) for name in names}
         if undone := {changed[name]: fields for name, fields in restored.items() if fields}:
-            lost[Safeguard("no_order", f"{note.name} {undone}")] = _describe(note, undone)
-    return lost
+            yield note, undone
+
+
+def keeping_hand_changes(change: ConfigChange) -> ConfigChange:
+    """The change of a file, without what would undo changes by hand. A warning names each of those."""
+
+    def derive(present: Config) -> Draft:
+        draft = change.derive(present)
+        put = {(document.kind, document.key): document for document in draft.put}
+        after = present.changed(draft.put, draft.deleted, present.revision)
+        keys = [key for key in (*put, *draft.deleted) if present.documents.get(key) != after.documents.get(key)]
+        undone = list(_undone(present, after, keys))
+        kept: dict[Key, set[str]] = {}
+        for key, fields in (*fields_by_key.items() for _, fields_by_key in undone):
+            kept.setdefault(key, set()).update(fields)
+        deleted = set(draft.deleted)
+        for key, names in kept.items():
+            stored, new = _version(key, present), _version(key, after)
+            put.pop(key, None)
+            deleted.discard(key)
+            if stored and new:
+                put[key] = with_values_of(stored, new, names)
+        warnings = (Problem("", "", _describe("hand_change_kept", *entry)) for entry in undone)
+        remaining = [key for key in draft.deleted if key in deleted]
+        return replace(draft, put=[*put.values()], deleted=remaining, warnings=(*draft.warnings, *warnings), kept=kept)
+
+    return replace(change, derive=derive, overwrites=False)
 
 
 def adopted_by_file(before: Config, draft: Draft, *, is_everything: bool) -> tuple[list[HandChange], list[Key]]:
@@ -106,7 +141,12 @@ def adopted_by_file(before: Config, draft: Draft, *, is_everything: bool) -> tup
     sent_zones = (document for document in draft.as_sent if isinstance(document, Zone))
     parts = {} if draft.has_whole_zones else {f"{zone.kind} {zone.name}": _sets_of(zone) for zone in sent_zones}
 
+    kept = {" ".join(key): fields for key, fields in draft.kept.items()}
+
     def remaining(name: str, values: Mapping[str, str]) -> Mapping[str, str]:
+        return {**unmentioned(name, values), **{field: values[field] for field in values.keys() & kept.get(name, ())}}
+
+    def unmentioned(name: str, values: Mapping[str, str]) -> Mapping[str, str]:
         if name in parts:  # the other records are those of other teams
             return {field: value for field, value in values.items() if _set_of(field) not in parts[name]}
         return {} if is_everything or name in names else values
@@ -179,10 +219,10 @@ def _digest(value: object) -> str:
     return hashlib.sha256(json.dumps(value, sort_keys=True).encode()).hexdigest()[:16]
 
 
-def _describe(note: HandChange, undone: Mapping[Key, list[str]]) -> Reason:
+def _describe(code: str, note: HandChange, undone: Mapping[Key, list[str]]) -> Reason:
     (kind, name), fields = next(iter(undone.items()))
     return Reason(
-        "hand_change_undone",
+        code,
         document=Reason("document", kind=kind, name=name),
         fields=tuple(filter(None, fields[:MAX_NAMED_FIELDS])) or None,
         more=len(undone) - 1 or None,

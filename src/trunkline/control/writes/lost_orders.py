@@ -44,7 +44,8 @@ def lost_orders(before: Config, after: Config, keys: Iterable[Key], author: str,
 def _lost_drains(name: str, before: Config, after: Config, author: str, now: float) -> Iterator[_Loss]:
     lasting = drains_of(after.overrides.get(name), now)
     for id, drain in drains_of(before.overrides[name], now).items():
-        if drain.by != author and id._replace(repetition=0) not in lasting:
+        is_prolonged = any(id.tag and other.tag == id.tag and new.ends > drain.ends for other, new in lasting.items())
+        if drain.by != author and id._replace(repetition=0) not in lasting and not is_prolonged:
             yield _Loss("ends_other_drain", drain.by, drain.reason)
 
 

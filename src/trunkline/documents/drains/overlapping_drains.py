@@ -1,5 +1,5 @@
 """A drain of a server and one of its part do not replace or end each other. The addresses that a drain covers tell it
-from the others.
+from the others. Nor do the drains of two people replace each other.
 
 An override has one drain for each tag. So if an address has several drains without a tag, all but the latest are stored
 with the tags earlier-1, earlier-2 and so on.
@@ -74,7 +74,7 @@ def with_room_for(written: Collection[Override], config: Config, now: float) -> 
             orders[config.servers.of(new.name), DrainId(None, new.reason, new.expires, new.by)].add(new.name)
     for (server, new_id), names in orders.items():
         coverage = coverage_of(server, config, now)
-        replaced = [id for id, covered in coverage.items() if covered == names and not id.tag]
+        replaced = [id for id, covered in coverage.items() if covered == names and not id.tag and id.by == new_id.by]
         if not replaced and _is_repetition(names, coverage.get(new_id, set()), config):
             replaced = [new_id]
         for name in names & stored.keys():

@@ -196,8 +196,8 @@ def _member_changes(field: str, old: Sequence[Part], new: Sequence[Part]) -> Ite
     Inserting or removing a member renumbers the members after it. Such changes of serials are not reported, provided
     that each serial equals its member's position, and that the members in both lists have kept their order.
     """
-    before = _by_name(old)
-    after = _by_name(new)
+    before = by_name(old)
+    after = by_name(new)
     same_order = [name for name in before if name in after] == [name for name in after if name in before]
     ignores_serials = same_order and serials_equal_positions(old) and serials_equal_positions(new)
     for name in {**before, **after}:
@@ -213,15 +213,15 @@ def _member_changes(field: str, old: Sequence[Part], new: Sequence[Part]) -> Ite
             yield from _part_changes(f"{field}.{name}.", old_member, new_member)
 
 
-def _by_name(members: Iterable[Part]) -> dict[str, Part]:
+def by_name(members: Iterable[Part]) -> dict[str, Part]:
     """Members by name. A repeated name gets its position appended, as in "web 2"."""
-    by_name: dict[str, Part] = {}
+    named: dict[str, Part] = {}
     for position, member in enumerate(members, start=1):
         name = member_name(member) or str(position)
-        if name in by_name:
+        if name in named:
             name = f"{name} {position}"
-        by_name[name] = member
-    return by_name
+        named[name] = member
+    return named
 
 
 def member_name(member: Part) -> str | None:

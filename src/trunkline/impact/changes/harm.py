@@ -5,6 +5,7 @@ from dataclasses import replace
 from hashlib import sha256
 from heapq import nsmallest
 
+from trunkline.documents.config import Config
 from trunkline.impact.changes.forecast import Transition
 from trunkline.impact.changes.losses import Loss, Losses, find_losses, lines_to_name
 from trunkline.impact.changes.moved_names import is_edit, moved_keys
@@ -71,7 +72,15 @@ def find_harm(transitions: Sequence[Transition], lost: Safeguards, trial: Findin
     count = sum(group.count for group in groups)
     confirmation = groups[0].examples[0].rpartition("/")[0] if count == 1 else str(count or LOST_SETTINGS)
     names = tuple(nsmallest(MAX_NAMES, names_of([*losses.by_key, *tried])))
-    return Harm(count, confirmation, (*groups, *_groups_of_safeguards(lost)), _digest(losses, lost, trial), names)
+    config = transitions[0].before.state.config if names else Config()
+    public_names = {
+        domain.name: domain.public_names
+        for name in names
+        for domain in config.domains_named(name)
+        if domain.public_names
+    }
+    groups += _groups_of_safeguards(lost)
+    return Harm(count, confirmation, tuple(groups), _digest(losses, lost, trial), names, public_names)
 
 
 def _losses_in(transition: Transition) -> Losses:
@@ -97,19 +106,20 @@ def _without_names(losses: Mapping[str, Loss], names: Container[str]) -> dict[st
 
 
 def _groups_of_safeguards(lost: Safeguards) -> Iterator[HarmedNames]:
-    by_effect: dict[Effect, list[Reason]] = {}
+    by_effect: dict[tuple[Effect, bool], list[Reason]] = {}
     for safeguard, reason in lost.items():
-        by_effect.setdefault(safeguard.effect, []).append(reason)
-    for effect, reasons in by_effect.items():
+        by_effect.setdefault((safeguard.effect, safeguard.is_by_hand), []).append(reason)
+    for (effect, is_by_hand), reasons in by_effect.items():
         if more := len(reasons[MAX_SAFEGUARDS:]):
             reasons[MAX_SAFEGUARDS:] = [Reason("more_lost_settings", count=more)]
-        yield from (HarmedNames(effect, 0, (), 0, (), None, str(reason), reason) for reason in reasons)
+        yield from (HarmedNames(effect, 0, (), 0, (), None, str(reason), reason, is_by_hand) for reason in reasons)
 
 
 def _digest(losses: Losses, lost: Safeguards, trial: Findings) -> str:
     """Differs if any name, type, line or effect does. The number of queries is left out, as it changes all the time."""
     texts = {loss: f"{loss.service.name} {sorted(loss.lines)}" for loss in set(losses.by_key.values())}
-    lines = [*(f"{key} {texts[loss]}" for key, loss in losses.by_key.items()), *map(" ".join, lost)]
+    lines = [f"{key} {texts[loss]}" for key, loss in losses.by_key.items()]
+    lines += (f"{safeguard.effect} {safeguard.subject}" for safeguard in lost)
     for service in {loss.service for loss in trial.losses.values()}:
         lines.append(f"trial {service.name} {trial.endpoints_behind(service)}")
     return sha256("\n".join(sorted(lines)).encode()).hexdigest()[:32]

@@ -25,6 +25,7 @@ class Safeguard(NamedTuple):
 
     effect: Effect
     subject: str = ""
+    is_by_hand: bool = False
 
 
 Safeguards = Mapping[Safeguard, Reason]

@@ -163,13 +163,22 @@ TEXTS = {
         "未做任何修改，因为此变更有害且未经确认：{cause}",
     ),
     "confirm_harm": Text(
-        "if you mean it, add [accept_loss={names:&accept_loss=} or ]refuse_harm=false to the query; "
-        "the Python client has refusing_harm(accept_loss=…) and accepting_harm()",
-        "如确需执行，请在查询参数中加上 [accept_loss={names:&accept_loss=} 或 ]refuse_harm=false；"
-        "Python 客户端可使用 refusing_harm(accept_loss=…) 和 accepting_harm()",
+        "[to keep the changes by hand, add {keep}=true to the query; ]if you mean it, add "
+        "[accept_loss={names:&accept_loss=} or ]confirmed_harm={digest} to the query; the Python client has "
+        "refusing_harm(accept_loss=…, accept_harm=…)",
+        "[如需保留手动变更，请在查询参数中加上 {keep}=true；]如确需执行，请在查询参数中加上 "
+        "[accept_loss={names:&accept_loss=} 或 ]confirmed_harm={digest}；Python 客户端可使用 "
+        "refusing_harm(accept_loss=…, accept_harm=…)",
     ),
     "preview_again": Text(
-        "preview the change again: the configuration or the health of servers may have changed",
-        "请重新预览此变更：配置或服务器的健康状态可能已经改变",
+        "preview the change again: the configuration or the health of servers may have changed«[. The harm now has "
+        "the digest {digest}]»",
+        "请重新预览此变更：配置或服务器的健康状态可能已经改变«[。当前危害的摘要为 {digest}]»",
+    ),
+    "hand_change_kept": Text(
+        "the file differs, but what {by} changed by hand at {at}[ ({why})] stays: {document}[, {fields:, }]"
+        "[, and {more:other object|other objects}] | copy it into the file",
+        "文件与此不同，但 {by} 于 {at} 所做的手动变更[（{why}）]已保留：{document}[ 的 {fields:、}]"
+        "[，以及另外 {more:,} 个对象] | 请把它写入文件",
     ),
 }
