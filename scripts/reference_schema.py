@@ -16,7 +16,7 @@ TEXT = {"type": "string"}
 LISTS_FROM_TEXT = ("_from_one", "_accept_single_text", "_from_text", "_from_pasted")
 """The validators that take a text in place of a list."""
 
-WITHOUT_OWN_FORM = ("_from_bare_name", "_normalize_entry", "_parse_asn", "_with_keys_of_this_zone", "_read_floods")
+WITHOUT_OWN_FORM = ("_from_bare_name", "normalize_entry", "_parse_asn", "_with_keys_of_this_zone", "_read_floods")
 """The other validators that see a value before its type is checked. Their forms are in the schema already, or are
 accepted only for old files."""
 
@@ -29,6 +29,8 @@ class _FileSchema(GenerateJsonSchema):
             return {"anyOf": [full_form, {**TEXT}]}
         if validator == "_line_code":  # a line can also be written by its name
             return {**TEXT}
+        if validator == "_normalize_page":  # YAML reads a status as a number, and `no` as false
+            return {"anyOf": [full_form, {"type": "integer"}, {"const": False}]}
         if validator not in WITHOUT_OWN_FORM:
             raise ValueError(f"say in {__file__} which forms the validator {validator} accepts")
         return full_form

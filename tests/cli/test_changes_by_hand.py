@@ -135,11 +135,11 @@ def test_a_public_name_confirms_a_loss(do, gtm):
 
 @pytest.mark.parametrize("tag", ["", "--tag disks"])
 def test_a_colleague_can_prolong_a_drain(do, gtm, tag):
-    ann, bob = (gtm.create_token(name, role="operator").secret for name in ("ann", "bob"))
+    ann, bob = (gtm.create_token(f"{name}{len(tag)}", role="operator").secret for name in ("ann", "bob"))
     do(f"drain canary --reason disks --for 10m {tag} --token {ann}")
     do(f"drain canary --reason disks --for 1h {tag} --token {bob}")
     override = gtm.get("override", "canary").body
-    assert (override["by"], override["expires"] - override["since"] > 3000) == ("bob", True)
+    assert (override["by"], override["expires"] - override["since"] > 3000) == (f"bob{len(tag)}", True)
     digest = do(f"undrain canary --token {ann}", exit_code=14).split()[-1]
     do(f"undrain canary --token {ann} --accept-harm {digest}")
 

@@ -1,14 +1,27 @@
 """What shows that a name works, and how soon it leaves a server: whole nodes on a virtual clock."""
 
 import time
+from collections import defaultdict
 from functools import partial
 
 import pytest
 
 from tests.simulation.installation import CARRIERS
-from tests.simulation.name_stage import TWO_NODES, Failure, NameStory, everywhere, name_of, play_names
+from tests.simulation.name_stage import (
+    TWO_NODES,
+    Failure,
+    NameStage,
+    NameStory,
+    everywhere,
+    going_live,
+    name_of,
+    play_names,
+)
 from tests.simulation.story import stops
+from trunkline.documents.monitors.requests import HttpReply
 from trunkline.documents.silence import Silence
+from trunkline.errors import CannotProbe
+from trunkline.health.observation import Observation
 from trunkline.impact.history.availability import availability_of
 
 pytestmark = pytest.mark.slow
@@ -168,3 +181,37 @@ def test_a_silence_hides_no_other_name(work):
     stage = play_names(NameStory(**work, writes=silences(range(2)), seconds=120))
     assert [message.type for message in stage.messages] == ["failure"]
     assert "critical" in {problem.severity for problem in stage.problems}
+
+
+class RateLimited(NameStage):
+    """Each server allows six requests in 15 s, twice what the checks need. One check gets a 502."""
+
+    def __init__(self, *arguments):
+        super().__init__(*arguments)
+        self.times = defaultdict(list)
+        self.has_failed = False
+
+    async def _check(self, monitor, endpoint, port, ip=""):
+        now = self._timeline.now
+        seen = await super()._check(monitor, endpoint, port, ip)
+        self.times[endpoint] = [*(at for at in self.times[endpoint] if at > now - 15), now]
+        status = 429 if len(self.times[endpoint]) > 6 else 200
+        if now > 30 and monitor.path == "/health" and not self.has_failed:
+            self.has_failed = True
+            status = 502
+        result = monitor.judge(HttpReply(status, 0.05, {}))
+        if result.says_nothing:
+            raise CannotProbe(result.reason)
+        return seen if status == 200 else Observation(result.ok, result.reason, is_rate_limited=status == 429)
+
+
+@pytest.mark.parametrize("count", [2, 3, 12])
+def test_our_own_requests_make_no_check_fail_at_a_rate_limit(count):
+    check = {"protocol": "https", "host": name_of(0), "path": "/health", "status_threshold": 400}
+    stage = play_names(NameStory((), check=check, name_count=count, seconds=900), stage_class=RateLimited)
+    assert (stage.moved_names, stage.messages) == (set(), [])
+
+
+def test_a_429_that_lasts_is_still_a_failure():
+    stage = play_names(going_live(Failure("mobile", 30, response=429, names=range(3)), seconds=130))
+    assert stage.servers_at(129) == MOVED

@@ -43,7 +43,7 @@ def read_page(text: str) -> StatedPage:
     return StatedPage(path, tuple(normalize_entry(status) for word in words for status in items_of(word)))
 
 
-def _normalize(value: Any) -> str:
+def _normalize_page(value: Any) -> str:
     """YAML reads `404` as a number, and `no` as false."""
     text = NO_PAGE if value is False else value
     if not isinstance(text, str | int):
@@ -55,4 +55,4 @@ def _normalize(value: Any) -> str:
     return " ".join([path, *map(str, statuses)])
 
 
-PageText = Annotated[str, StringConstraints(max_length=1000), BeforeValidator(_normalize)]
+PageText = Annotated[str, StringConstraints(max_length=1000), BeforeValidator(_normalize_page)]
