@@ -8,7 +8,7 @@ from contextlib import contextmanager
 
 import pytest
 
-from tests.support.forking import run
+from tests.support.forked import run
 from tests.support.marks import LONG_RUN
 from tests.support.ports import free_port
 from tests.support.processes import environment, running_node
