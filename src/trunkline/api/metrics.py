@@ -206,7 +206,7 @@ class _CurrentMetrics(Collector):
         compiled = self.published.compiled
         yield gauge("ready", "1 if the node answers queries.", node.ready)
         yield gauge("stale", "1 if its answers may be outdated.", node.stale)
-        present = node.problems.present
+        present = [problem for problem in node.problems.present if problem.type.kind.severity != "planned"]
         problems = {problem.code: 1.0 for problem in present}
         yield gauge("problem", "1 for each part of the node that does not work now.", problems, "code")
         properties = {_problem_labels(problem): 1.0 for problem in present}

@@ -54,7 +54,8 @@ class Shown:
 
     row: ListedProblem
     metrics: str
-    alert: Alert
+    alert: Alert | None
+    """None for planned work."""
 
 
 class Inbox(asyncio.Queue[Alert]):
@@ -66,6 +67,9 @@ async def shown_by(node: Node) -> Shown:
     (problem,) = node.problems.present
     (row,) = node.problem_lister.list(node.problem_sources).problems
     metrics = Metrics(node, Members(node), AccessLog()).text().decode()
+    if row.severity == "planned":
+        assert not problem.type.has_alert
+        return Shown(row, metrics, None)
     inbox = Inbox()
     reporter = Reporter(inbox, lambda: WITH_CONTACT, node.problems, node="ns1")
     reporter.node_problem(replace(problem, type=replace(problem.type, alert_delay=0.0, has_alert=True)), True)
@@ -171,12 +175,16 @@ async def test_every_type_has_the_severity_of_the_manual_everywhere(shown: Mappi
         counted = re.findall(r'trunkline_problems{kind="(\w+)",severity="(\w+)"} 1', views.metrics)
         described = re.findall(r'trunkline_problem_info{code=".+",kind="(\w+)",severity="(\w+)"', views.metrics)
         assert (views.row.kind, views.row.severity) == expected, problem_type
-        assert (kind, views.alert.severity) == expected, problem_type
-        assert counted == described == [expected], problem_type
+        assert (kind, views.alert.severity if views.alert else "planned") == expected, problem_type
+        assert counted == [expected], problem_type
+        assert described == ([expected] if views.alert else []), problem_type
 
 
 def rule_test(problem_type: ProblemType, views: Shown) -> dict[str, object]:
-    """A case for promtool, in which one alert must fire. Two nodes have the problem if it is shared."""
+    """A case for promtool, in which one alert must fire, or none for planned work.
+
+    Two nodes have the problem if it is shared.
+    """
     samples = re.findall(r"^(trunkline_\w+)(?:{(.*)})? (.+)$", views.metrics, re.MULTILINE)
     series = [
         {"series": f'{name}{{job="trunkline",instance="{node}",{labels}}}', "values": f"{value}x10"}
@@ -188,7 +196,7 @@ def rule_test(problem_type: ProblemType, views: Shown) -> dict[str, object]:
     check = {
         "eval_time": "10m",
         "expr": 'count by (severity) (ALERTS{alertstate="firing"})',
-        "exp_samples": [one_alert],
+        "exp_samples": [one_alert] if views.alert else [],
     }
     return {"name": problem_type.code, "interval": "1m", "input_series": series, "promql_expr_test": [check]}
 
