@@ -259,7 +259,17 @@ class NameFaults:
                 self._just_broken.add(visit.endpoint)
         elif fault.confirmed_at is None and self.known_at[visit] >= fault.since + CONFIRM_SECONDS:
             fault.confirmed_at = now
+        if fault is seen and seen.symptom is Symptom.EXPIRED:
+            self._expire_alike(visit, seen)
         return fault is seen or is_worse
+
+    def _expire_alike(self, visit: Visit, expired: NameFault) -> None:
+        """One certificate often serves many names. Those that had the notice of this expiry need not be asked first."""
+        notice = _identity(visit, replace(expired, symptom=Symptom.EXPIRES))
+        for (other, _), fault in list(self.faults.items()):
+            if other.domain and _identity(other, fault) == notice:
+                since = replace(expired, has_worked=True, unused_at=fault.unused_at, confirmed_at=None)
+                self.faults.setdefault((other, SERVER_CERTIFICATE_EXPIRED), since)
 
     def note_obstacle(self, visit: Visit, cause: Reason) -> None:
         self.obstacles[visit] = cause
