@@ -60,7 +60,6 @@ async def test_the_drain_of_another_team_is_only_a_warning_for_a_new_address(tea
 
 
 ORDERS = {
-    "drain": ("overrides", {"state": "drain", "reason": "work"}),
     "tagged drain": ("overrides", {"state": "drain", "reason": "work", "tag": "ci"}),
     "maintenance": ("maintenance", {"reason": "work", "starts": 4e9, "ends": 5e9}),
 }

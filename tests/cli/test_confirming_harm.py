@@ -88,7 +88,8 @@ def test_a_pipeline_retires_one_name_and_keeps_its_guard(run, gtm):
 def test_an_accepted_name_confirms_no_lost_setting(run, gtm):
     gtm.apply(WITH_OLD | CONTACTS | alerting("ops"))
     done = run("apply", "-", "--prune", "--accept-loss", OLD, typed=json.dumps(SITE | CONTACTS | alerting()))
-    assert (done.exit_code, done.stderr.splitlines()[-1]) == (14, "if you mean it, add --yes")
+    assert done.exit_code == 14
+    assert "--accept-harm " in done.stderr.splitlines()[-1]
 
 
 def test_the_api_and_the_client_accept_the_loss_of_a_name(node, gtm, http):

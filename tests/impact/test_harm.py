@@ -210,7 +210,7 @@ def test_a_line_loses_its_last_location_by_a_deletion_but_not_by_its_new_name(mo
     present = given.present(before)
     monkeypatch.setattr(present.health, "reporting_locations", lambda now: {"desk"})
     deleted = before.changed((), [(Location.kind, "desk")], 2)
-    assert list(lost_safeguards(before, deleted, present)) == [("no_location", "office")]
+    assert [lost[:2] for lost in lost_safeguards(before, deleted, present)] == [("no_location", "office")]
     key = office.kind, office.name
     _, documents = renamed(before, key, "branch")
     assert not lost_safeguards(before, before.changed(documents.values(), [key], 2), present)

@@ -117,7 +117,7 @@ def test_a_busy_name_leaves_within_a_minute_and_the_others_keep_their_round(numb
     stage = play(failure, name_count=200, queries=queries, installation=TWO_NODES, seconds=180)
     assert moves_of(stage, number)[0] <= 160
     assert max(stage.requests.values()) <= 2 * 180 + 3
-    assert sum(len(stage.asked[other, "unicom"]) for other in range(10, 200)) >= 0.9 * 2 * 180 / 1.5
+    assert sum(len(stage.asked[other, "unicom"]) for other in range(15, 200)) >= 0.9 * 2 * 180 / 1.5
 
 
 def test_twenty_names_have_one_round():

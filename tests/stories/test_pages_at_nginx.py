@@ -64,7 +64,7 @@ class Company:
 
     def sent_alerts(self):
         with self.node.client() as client:
-            return [alert.title for alert in client.alerts() if not alert.not_sent]
+            return [alert.title for alert in client.log("alerts") if not alert.not_sent]
 
     def state_release(self):
         for label, status in RELEASE.items():

@@ -11,7 +11,7 @@ from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.monitors.requests import CheckCost
 from trunkline.health.observation import Task
 from trunkline.health.web.shared_names import (
-    BUSY_NAMES,
+    MANY_NAMES,
     MAX_BYTES_PER_SECOND,
     QUICK_ROUND_SECONDS,
     REQUEST_GAP,
@@ -88,7 +88,7 @@ class ServerPrice:
         others = self.nodes - 1
         wanted = self.quick_names / QUICK_ROUND_SECONDS + (len(self.names) - self.quick_names) / ROUND_SECONDS
         of_sender = min(wanted, len(self.names) / self.round_seconds) if self.names else 0.0
-        if len({check.name for check in self.names}) > 2 * BUSY_NAMES and self.quick_names:
+        if len({check.name for check in self.names}) > MANY_NAMES and self.quick_names:
             of_sender *= 2  # at most, for the round of the busiest names
         rounds_of_others = others / max(ROUND_SECONDS, others * self.round_seconds)
         return of_sender + len(self.names) * rounds_of_others

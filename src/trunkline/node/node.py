@@ -142,6 +142,7 @@ class Node:
             on_report=self._report_received,
             on_resolved=self._publish_soon,
             answer=self._answer_in_calm,
+            is_own_limit=self._is_own_limit,
         )
         self.traffic = Traffic(
             common, self.storage, self.monitoring, published=self._engine_state, on_agreed=self._publish_soon
@@ -348,6 +349,9 @@ class Node:
     def _report_received(self) -> None:
         self.answers.publishing.report_received()
         self.answers.doubting.report_received()
+
+    def _is_own_limit(self, address: str, now: float) -> bool:
+        return self.watches.shared_names.gives_way(address, now)
 
     def _answer_in_calm(self, query: bytes, client: str) -> bytes | None:
         """The engine's response as if no server were in doubt."""

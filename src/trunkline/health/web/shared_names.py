@@ -25,8 +25,11 @@ QUICK_ROUND_SECONDS = 15.0
 REQUEST_GAP = 1.5
 """The fewest seconds between two requests in a round of one server."""
 
-BUSY_NAMES = 10
-"""At a server with more than twice as many names, so many have a round of their own, with the same limits again."""
+MANY_NAMES = 20
+"""At a server with more names, the busiest have a round of their own, with the same limits again."""
+
+BUSY_NAMES = 15
+"""How many those are. The ten busiest are among them, although counts of queries vary from minute to minute."""
 
 MAX_BYTES_PER_SECOND = 8000
 """What a server sends to one node for these requests, on average."""

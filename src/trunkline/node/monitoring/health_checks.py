@@ -8,7 +8,7 @@ from math import inf
 from typing import NamedTuple
 
 from trunkline.checks.prober import Prober
-from trunkline.checks.scheduler import MAX_CONCURRENT_CHECKS, CheckScheduler, Tallies
+from trunkline.checks.scheduler import MAX_CONCURRENT_CHECKS, CheckScheduler, OwnLimit, Tallies
 from trunkline.documents.config import Config, count_changes
 from trunkline.health.address_status import checked_endpoints, endpoint_of, tasks_of
 from trunkline.health.assignment import Assignment, addresses_with_changed_checks, assignments_of, expected_of
@@ -99,6 +99,7 @@ class HealthChecks:
         max_concurrent_checks: int = MAX_CONCURRENT_CHECKS,
         on_clock_jump: Callable[[float], None] = lambda step: None,
         observers: Observers | None = None,
+        is_own_limit: OwnLimit = lambda address, now: False,
     ) -> None:
         self._observers = observers or Observers()
         self.health = HealthState(location)
@@ -109,7 +110,9 @@ class HealthChecks:
         """Those of them that wait for further locations, and until when."""
         self._settled: dict[Task, Verdict] = {}
         """The verdicts that were published since this node is behind."""
-        self.scheduler = CheckScheduler(prober, location, self._take_own, at_once=max_concurrent_checks)
+        self.scheduler = CheckScheduler(
+            prober, location, self._take_own, at_once=max_concurrent_checks, is_own_limit=is_own_limit
+        )
         self.listeners: list[Callable[[Collection[News], str, float], None]] = []
         """The functions that receive the reports and lookup results that this node passes on; see `pass_on`."""
         self._on_report = on_report

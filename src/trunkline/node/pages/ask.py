@@ -21,7 +21,7 @@ from trunkline.health.outlook import is_response
 from trunkline.health.web.certificates import Certificates
 from trunkline.health.web.name_faults import CONFIRM_SECONDS
 from trunkline.health.web.response import Grade, Response, as_reason
-from trunkline.health.web.shared_names import BUSY_NAMES, ROUND_SECONDS, NameCheck
+from trunkline.health.web.shared_names import MANY_NAMES, ROUND_SECONDS, NameCheck
 from trunkline.health.web.symptoms import Symptom
 from trunkline.health.web.visits import Visit
 from trunkline.impact.problems.avoided_pages import avoided_pages_of
@@ -87,7 +87,7 @@ class PageRequests(Loop):
     async def step(self, now: Now) -> Outcome:
         """Takes the responses that have arrived, and sends the requests that are due. It waits for no server."""
         await self._record.follow(now)
-        if len(self.counts.visits_of_domain) > BUSY_NAMES and now.monotonic >= self._ranked_at + RANK_SECONDS:
+        if len(self.counts.visits_of_domain) > MANY_NAMES and now.monotonic >= self._ranked_at + RANK_SECONDS:
             self._ranked_at = now.monotonic
             self.counts.rank(await asyncio.to_thread(self._queries))
         is_sender = not self._faults.server_of or self._cluster().is_responsible()
@@ -150,7 +150,7 @@ class PageRequests(Loop):
         visits: defaultdict[Round, list[Visit]] = defaultdict(list)
         for visit, server in server_of.items():
             is_busy = visit.domain in self.counts.busy and visit in self.counts.of_visit
-            visits[server, is_busy and name_counts[server] > 2 * BUSY_NAMES].append(visit)
+            visits[server, is_busy and name_counts[server] > MANY_NAMES].append(visit)
         self._queues = {key: self._queues.get(key) or PageQueue() for key in visits}
         self._queue_of = {visit: self._queues[key] for key, of_round in visits.items() for visit in of_round}
         for key, queue in self._queues.items():

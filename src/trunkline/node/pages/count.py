@@ -81,11 +81,11 @@ class PageCounts:
         }
 
     def rank(self, queries: Counts) -> None:
-        """Finds the busiest names. One of them stays so until another has twice its queries."""
+        """Finds the busiest names. One of them stays so until another has half as many queries again."""
         by_name: defaultdict[str, float] = defaultdict(float)
         for (key, _), of_lines in queries.items():
             if key in self.visits_of_domain and any(of_lines):
-                by_name[key.rpartition("/")[0]] += sum(of_lines) * (2 if key in self.busy else 1)
+                by_name[key.rpartition("/")[0]] += sum(of_lines) * (1.5 if key in self.busy else 1)
         busiest = nlargest(BUSY_NAMES, by_name, key=by_name.__getitem__)
         self.busy = {domain.key for name in busiest for domain in self.config.domains_named(name)}
 

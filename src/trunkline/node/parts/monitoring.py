@@ -4,6 +4,7 @@ from collections.abc import Callable
 
 from trunkline.checks.host_query import Resolve
 from trunkline.checks.prober import Prober
+from trunkline.checks.scheduler import OwnLimit
 from trunkline.node.monitoring.health_checks import HealthChecks
 from trunkline.node.monitoring.host_lookups import HostLookups
 from trunkline.node.monitoring.own_hosts import OwnAnswer
@@ -23,9 +24,10 @@ class Monitoring:
         on_report: Callable[[], None],
         on_resolved: Callable[[], None],
         answer: OwnAnswer,
+        is_own_limit: OwnLimit,
     ) -> None:
         self.checks = HealthChecks(
-            prober, common.place, on_report, checks_at_once, self._clock_jumped, common.observers
+            prober, common.place, on_report, checks_at_once, self._clock_jumped, common.observers, is_own_limit
         )
         """Runs the health checks of this location, and takes the reports of the others."""
         self.health = self.checks.health

@@ -164,11 +164,11 @@ TEXTS = {
     ),
     "confirm_harm": Text(
         "[to keep the changes by hand, add {keep}=true to the query; ]if you mean it, add "
-        "[accept_loss={names:&accept_loss=} or ]confirmed_harm={digest} to the query; the Python client has "
-        "refusing_harm(accept_loss=…, accept_harm=…)",
+        "[accept_loss={names:&accept_loss=} or ]confirmed_harm={digest} to the query; refuse_harm=false confirms all "
+        "harm; the Python client has refusing_harm(accept_loss=…, accept_harm=…)",
         "[如需保留手动变更，请在查询参数中加上 {keep}=true；]如确需执行，请在查询参数中加上 "
-        "[accept_loss={names:&accept_loss=} 或 ]confirmed_harm={digest}；Python 客户端可使用 "
-        "refusing_harm(accept_loss=…, accept_harm=…)",
+        "[accept_loss={names:&accept_loss=} 或 ]confirmed_harm={digest}；refuse_harm=false 确认所有危害；"
+        "Python 客户端可使用 refusing_harm(accept_loss=…, accept_harm=…)",
     ),
     "preview_again": Text(
         "preview the change again: the configuration or the health of servers may have changed«[. The harm now has "
