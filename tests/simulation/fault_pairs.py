@@ -71,7 +71,29 @@ VARIANTS = {
     "ipv6": {"types": ("A", "AAAA")},
     "agents": {"installation": replace(AS_INSTALLED, agents=AGENTS)},
     "all-addresses": {"fields": {"all_down": "all_addresses"}},
+    "avoid-unsteady": {"check": {"avoid_unsteady": True}},
     "no-public-names": {"fields": {"public_names": ()}},
+}
+
+ALL_DRAINED = "drain@telecom:30-140 drain@mobile:40-130 drain@unicom:50-120"
+RESTARTS = " ".join(
+    f"502@{carrier}:{at}-{at + 12}" for at, carrier in zip(range(30, 150, 20), 2 * CARRIERS, strict=True)
+)
+CASES = {
+    "a short outage": "shop-502@all:30-102",
+    "an outage after a move": "shop-502@telecom:30-200 shop-502@mobile:97-200 shop-502@unicom:110-200",
+    "a page after flapping": "silence@mobile:30-55 silence@mobile:110-135 shop-502@mobile:380-480",
+    "an end beside another failure": "shop-502@all:30-140 silence@unicom:70-300",
+    "a death with more users of one name": "shop-502@mobile:30-250 silence@telecom:120-250",
+    "a move before a death": "shop-502@mobile:30-250 shop-502@telecom:30-250 silence@unicom:120-250",
+    "a death after restarts": f"{RESTARTS} silence@telecom:330-392 avoid-unsteady agents",
+    "a late death": "502@telecom:30-42 502@telecom:70-82 502@telecom:110-122 silence@telecom:350-400 agents",
+    "a release after a failure": "drain@telecom:20-190 shop-502@mobile:30-100 shop-404@telecom:180-300",
+    "timeouts after an outage": "silence@mobile:30-47 third@mobile:130-250",
+    "all drained": ALL_DRAINED,
+    "a page on drained servers": f"{ALL_DRAINED} shop-502@all:70-160",
+    "all drained, with IPv6": f"{ALL_DRAINED} ipv6",
+    "a death while all are drained": f"{ALL_DRAINED} silence@mobile:70-160",
 }
 
 FURTHER_STORIES = [
@@ -120,6 +142,7 @@ FURTHER_STORIES = [
     "drain@telecom:30-245 shop-502@mobile:70-165 no-public-names",
     "expired@all:30-165 no-public-names",
     "shop-third@mobile:30-330 no-public-names",
+    *CASES.values(),
 ]
 """Other public names, partial repairs, relapses, acceptances, expired certificates, scattered failures, a gateway that
 hides a failure, a server that returns without the page, recoveries that wait, restarts during an alert, drains during

@@ -133,10 +133,11 @@ class NameStory:
         return max(present, key=lambda one: (one.only_for_nodes, not one.is_accepted, one.share), default=None)
 
 
-def going_live(*failures, fields=(), host=None, **details):
+def going_live(*failures, fields=(), host=None, check=(), **details):
     """A story with the settings of a scenario whose `--check` is the home page of the first name."""
     fields = {"all_down": "responding", **dict(fields)}
-    return NameStory(failures, fields=fields, check=advised_check(f"https://{host or name_of(0)}/"), **details)
+    check = advised_check(f"https://{host or name_of(0)}/") | dict(check)
+    return NameStory(failures, fields=fields, check=check, **details)
 
 
 def play_names(story, log=None, stage_class=None):
@@ -168,6 +169,8 @@ class NameStage(Stage):
         super().__init__(Story(story.installation, story.faults, story.seconds, story.seed), folder, log)
         self.story = story
         self.answers = defaultdict(list)
+        self.given_together = defaultdict(set)
+        """By name: the servers that have been one of several in an answer."""
         self.requests = defaultdict(int)
         self.asked = defaultdict(list)
         self._stores = {name: PrimaryStore() for name in self._stores}
@@ -211,6 +214,9 @@ class NameStage(Stage):
     def _server_for(self, engine, number, record_type, carrier):
         response = engine.answer(_query(number, record_type), self._addresses.of[f"users-{carrier}-beijing"], tcp=True)
         family, size = (socket.AF_INET, 4) if record_type == "A" else (socket.AF_INET6, 16)
+        if int.from_bytes(response[6:8]) > 1:  # the number of records
+            (records,) = dns.message.from_wire(response).answer
+            self.given_together[number].update(self._carrier_of[record.address] for record in records)
         return self._carrier_of.get(socket.inet_ntop(family, response[-size:]))
 
     def _note_displays(self):

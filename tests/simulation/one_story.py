@@ -127,7 +127,9 @@ def _other_failures(truth, number, own, run):
 
 
 def _hurt_by(truth, users, failures):
-    return {second for second in truth.visibly_hurt[users] if truth.met[users][second] in failures}
+    return {
+        second for second in truth.visibly_hurt[users] - truth.unknowable[users] if truth.met[users][second] in failures
+    }
 
 
 def _flaws(truth, incident, number, failures):
@@ -182,7 +184,7 @@ def _flaws_of_recovery(truth, message):
         if not (length.is_bound or any(_fits(truth, length, seconds) for seconds in true_lengths)):
             yield f"states {length.seconds} s, and nothing has lasted that long"
     ids = {alert["incident"] for alert in message.alerts}
-    look = next((look for look in truth.stage.looks if look.at > message.at and look.listed), truth.stage.looks[-1])
+    look = truth.look_after(message.at)
     recorded = [seconds for one in look.incidents if one.id in ids for seconds in _durations(truth, one, message.at)]
     if recorded and not any(_fits(truth, length, seconds) for length, seconds in product(lengths, recorded)):
         yield f"does not give the duration of its incident, {recorded[0]:.0f} s"

@@ -1,4 +1,5 @@
-"""Compares what a node says at each moment with the pages that users get. `one_story.py` has the further promises.
+"""Compares what a node says at each moment with the pages that users get. Further promises are in `one_story.py` and
+`one_record.py`.
 
 P1  Users without a page for 60 s have a critical problem and a critical alert that name their name.
 P2  Nothing says for certain that a name is or was down while all its users have pages.
@@ -13,7 +14,7 @@ from itertools import islice, product
 from math import inf
 from typing import NamedTuple
 
-from tests.simulation import one_story
+from tests.simulation import one_record, one_story
 from tests.simulation.installation import CARRIERS
 from tests.simulation.name_stage import SITES, name_of
 from tests.simulation.statements import (
@@ -40,7 +41,8 @@ def broken_promises(stage):
     truth = Truth(stage)
     judges = _pages_somebody, _claims_no_false_outage, _has_no_false_success, _names_silent_servers
     judges += _has_true_ranges, _moves_users, _ends, *one_story.JUDGES
-    return [Broken(f"P{number}", what) for number, judge in enumerate(judges, 1) for what in islice(judge(truth), 1)]
+    by_promise = {f"P{number}": judge for number, judge in enumerate(judges, 1)} | one_record.JUDGES
+    return [Broken(promise, what) for promise, judge in by_promise.items() for what in islice(judge(truth), 1)]
 
 
 def _pages_somebody(truth):
@@ -120,10 +122,11 @@ def _has_true_ranges(truth):
     """Whole seconds are compared with exact times, so each beginning and end may differ by half a second. A page that
     fails only sometimes counts once a request has met that."""
     stage = truth.stage
-    certain = {users: lost | truth.visibly_hurt[users] for users, lost in truth.lost.items()}
+    certain = {
+        users: (lost | truth.visibly_hurt[users]) - truth.unknowable[users] for users, lost in truth.lost.items()
+    }
     for (number, carrier), hurt in truth.hurt.items():
-        lines = {line.line: line for line in stage.availabilities[number].lines}
-        line = lines.get(carrier) or lines.get("default") or lines["any"]
+        line = truth.availability_of(number, carrier)
         rounding = len(list(runs(hurt)))
         most = line.seconds.high + line.unknown_seconds
         if line.seconds.low > len(hurt) + rounding or most < len(certain[number, carrier]) - rounding:
@@ -138,7 +141,9 @@ def _has_true_ranges(truth):
             is_of_all = not any(period.is_partial for period in timeline.periods)
             if is_of_all and timeline.seconds.low > len(hurt) + len(list(runs(hurt))):
                 yield f"'{incident.summary}': at least {timeline.seconds.low:.0f} s on {carrier}, but {len(hurt)} s"
-        lost = set().union(*(truth.lost[number, carrier] for number in truth.numbers))
+        lost = set().union(
+            *(truth.lost[number, carrier] - truth.unknowable[number, carrier] for number in truth.numbers)
+        )
         most = sum(timeline.seconds.high for _, timeline in timelines)
         if len(lost) > most + truth.stopped_seconds + len(list(runs(lost))):
             yield f"users on {carrier} had no page for {len(lost)} s, but all reports have at most {most:.0f} s"

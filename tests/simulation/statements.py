@@ -5,6 +5,7 @@ import shlex
 from math import inf
 from typing import NamedTuple
 
+from tests.simulation.installation import CARRIERS
 from tests.simulation.name_stage import number_of
 from tests.simulation.processes import FIRST_DAY
 from trunkline.client.incident_report import report_of
@@ -23,6 +24,9 @@ PRESENT_CLAIMS = {
 PAST_CLAIMS = {"was_down", "back_after", "had_no_service", "had_no_service_for", "with_server_again"}
 PAST_CLAIMS |= {"page_being_confirmed"}
 """The codes of the sentences that say for certain that users of some names have, or had, no page."""
+
+LASTING_FAILURES = PRESENT_CLAIMS | {"still_wrong", "address_fails", "server_is_down", "fault_name_failed_over"}
+"""The codes of the sentences that tell of a failure which lasts."""
 
 DOUBTS = {"check_fails_everywhere", "users_may_be_affected", "effect_unknown", "checks_pass_again"}
 """The codes of the sentences that leave open whether users of some names have, or had, a page."""
@@ -93,6 +97,14 @@ def subject_of(sentence):
     if "name" in parameters:
         return {number_of(parameters["name"])}, 1 + parameters.get("more", 0)
     return set(), parameters.get("count", 1)
+
+
+def whole_lines_of(sentence):
+    """The carriers of which a sentence names all users."""
+    users = dict(sentence.parameters)["users"]
+    if users.code == "all_users":
+        return set(CARRIERS)
+    return set(CARRIERS).intersection(dict(users.parameters)["lines"] if users.code == "users_on" else ())
 
 
 def names_of_alerts(alerts):

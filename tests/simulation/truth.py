@@ -11,6 +11,9 @@ from tests.simulation.story import World
 NOTICE_SECONDS = 30
 """A node needs up to this long to learn that a page has failed or works again: a round, and three requests."""
 
+DETECTION_SECONDS = 15
+"""The checks need up to this long to find a server down."""
+
 SCATTERED_SECONDS = 120
 """A node needs up to this long to learn that a page fails a third of its requests, and to move its users."""
 
@@ -150,6 +153,45 @@ class Truth:
             for (number, carrier), met in self.met.items()
         }
 
+    @cached_property
+    def unknowable(self):
+        """The seconds of a failure that was hidden again before a node could confirm it: by a firewall, a drain, or
+        another failure of the same server."""
+        return {
+            (number, carrier): {at for at, failure in met.items() if self._is_hidden_soon(at, number, failure)}
+            for (number, carrier), met in self.met.items()
+        }
+
+    def _is_hidden_soon(self, second, number, failure):
+        server = failure.carrier
+        needed = DETECTION_SECONDS if CHECKED in failure.names else NOTICE_SECONDS
+
+        def is_in_view(at):
+            seen = {self.failure(at, page, server, False) for page in (number, CHECKED)} - {None, failure}
+            return not (seen or self.is_drained(at, server) or self.is_mistyped(at))
+
+        until = next((at for at in range(second, int(failure.ends)) if not is_in_view(at)), inf)
+        since = next(
+            (at + 1 for at in range(second, int(failure.begins) - 1, -1) if not is_in_view(at)), failure.begins
+        )
+        return second < until < since + needed
+
+    @cached_property
+    def knowable(self):
+        """The seconds without a page that a node can find."""
+        return {users: lost & self.visibly_hurt[users] - self.unknowable[users] for users, lost in self.lost.items()}
+
+    @cached_property
+    def provable(self):
+        """Those of them in which no check fails for a wrong path, which makes all failed checks doubtful."""
+        return {users: {at for at in seconds if not self.is_mistyped(at)} for users, seconds in self.knowable.items()}
+
+    def has_lost_server(self, number, carrier, until):
+        """Whether these users have had a server that failed them or its checks, or no page, before this time."""
+        seconds = (second for second in self.seconds if second < until)
+        servers = ((second, self.server(second, number, carrier)) for second in seconds)
+        return any(self.failure(at, number, server) or not self.passes_check(at, server) for at, server in servers)
+
     def noticeable(self, users, second):
         """The failure that these users meet, unless it is a scattered one that requests cannot have shown yet."""
         failure = self.met[users].get(second)
@@ -169,7 +211,10 @@ class Truth:
 
     def hurt_names(self, since, until):
         """The names of which some users have lacked a page between these times."""
-        return {number for (number, _), hurt in self.hurt.items() if any(since <= at < until for at in hurt)}
+        names = {number for (number, _), hurt in self.hurt.items() if any(since <= at < until for at in hurt)}
+        for failure in (one for one in self.failures if one.begins < until and since < one.ends):
+            names.update(number for number in failure.names if failure.carrier in self.stage.given_together[number])
+        return names
 
     def would_hear(self, channel, failure):
         """Whether the events of a channel cover a failure. One of the checked page is an event of pools."""
@@ -182,6 +227,16 @@ class Truth:
         return have_pages and all(self.passes_check(second, server) for _, server in answered)
 
     # The whole story
+
+    def failures_of(self, span):
+        return [failure for failure in self.failures if (failure.begins, failure.ends) == span]
+
+    def look_after(self, time):
+        return next((look for look in self.stage.looks if look.at > time and look.listed), self.stage.looks[-1])
+
+    def availability_of(self, number, carrier):
+        lines = {line.line: line for line in self.stage.availabilities[number].lines}
+        return lines.get(carrier) or lines.get("default") or lines["any"]
 
     @cached_property
     def last_change(self):

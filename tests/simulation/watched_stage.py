@@ -30,6 +30,8 @@ class Look(NamedTuple):
     at: float
     listed: object
     incidents: tuple
+    node: object = None
+    """The process that shows it."""
 
 
 class Delivered(NamedTuple):
@@ -85,7 +87,7 @@ class WatchedStage(NameStage):
         if time == self.story.seconds - LOOK_SECONDS:
             process.create_task(self._note_availabilities(node))
         incidents = list_incidents(node.alerting.incidents, name=None, since=None, until=None, limit=100)
-        return Look(time, node.problem_lister.list(node.problem_sources), incidents)
+        return Look(time, node.problem_lister.list(node.problem_sources), incidents, process)
 
     async def _note_availabilities(self, node):
         for number in range(self.story.name_count):
