@@ -296,7 +296,7 @@ def test_secrets_are_printed_only_on_request_and_survive_an_export(run: Run) -> 
     applied = run("apply", "secrets.yaml")
     assert (applied.exit_code, "hunter2" in applied.output) == (0, False), applied.output
     shown = "monitor web", "monitors", "contact_group ops", "contact_groups", "zone keyed.example", "zones"
-    for command in ("export", "log history", "log history monitor web", *(f"show {what}" for what in shown)):
+    for command in ("export", "log", "log history", "log history monitor web", *(f"show {what}" for what in shown)):
         for options in ((), ("--json",)):
             result = run(*command.split(), *options)
             assert (result.exit_code, "hunter2" in result.output) == (0, False), (command, options)

@@ -7,7 +7,8 @@ from rich.text import Text
 
 from trunkline.cli import output
 from trunkline.cli.change_output import changed_objects
-from trunkline.cli.kinds import keys_behind
+from trunkline.cli.kinds import hide_secrets, keys_behind
+from trunkline.cli.node_client import NodeClient
 from trunkline.cli.options import Contains, Limit, Since, Until, read_period
 from trunkline.cli.session import Session
 from trunkline.client import Client
@@ -75,7 +76,17 @@ def _read(session: Session, limit: int, **filters: Any) -> Iterator[Event]:
     for status in client.log("standings", limit=limit, **filters):
         yield Event("health", status.at, status, _health(status))
     for write in client.history(limit=limit, changes=MAX_NAMED, **filters):
-        yield Event("history", write.at, write, _write(write))
+        yield Event("history", write.at, write_without_secrets(client, write), _write(write))
+
+
+def write_without_secrets(client: NodeClient, write: HistoryEntry) -> HistoryEntry:
+    """An entry of the history, as it may be printed in JSON."""
+    changes = []
+    for change in write.changes:
+        before = hide_secrets(change.kind, change.before)
+        after = hide_secrets(change.kind, change.after)
+        changes.append(client.replace(change, before=before, after=after))
+    return client.replace(write, changes=tuple(changes))
 
 
 def logged_answers(client: Client, filters: Mapping[str, str | float | None]) -> Iterator[LoggedSwitch]:
