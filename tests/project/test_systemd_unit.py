@@ -4,7 +4,6 @@ import configparser
 import re
 import shlex
 import shutil
-import subprocess
 import sys
 from pathlib import Path
 from string import Template
@@ -12,6 +11,7 @@ from string import Template
 import pytest
 import typer
 
+from tests.support.systemd import complaints_about
 from trunkline.__main__ import command_line
 from trunkline.serve.options import AUTO, read_dns
 
@@ -78,8 +78,7 @@ def test_systemd_accepts_it(tmp_path: Path, unit: Path, drop_in: str) -> None:
     if drop_in:
         (folder := tmp_path / f"{UNIT.name}.d").mkdir()
         shutil.copy(UNIT.with_name(drop_in), folder)
-    done = subprocess.run(["systemd-analyze", "verify", "--man=no", str(copy)], capture_output=True, text=True)
-    assert (done.returncode, done.stdout + done.stderr) == (0, "")
+    assert complaints_about(copy) == []
 
 
 def test_the_service_starts_the_daily_backup() -> None:

@@ -26,6 +26,7 @@ from tests.stories.programs import running_program
 from tests.stories.streams import Stream
 from tests.support.dnstap import EXAMPLES, entries, frames, needs_readers, read_with_bind, receiving
 from tests.support.processes import Node, running_node
+from tests.support.systemd import complaints_about
 from tests.support.waiting import TIMEOUT, eventually
 from trunkline.results.logs import LoggedAlert
 
@@ -153,9 +154,7 @@ def test_what_python_answers_is_logged_once_as_it_is_sent(folder: Path) -> None:
 
 @pytest.mark.skipif(not shutil.which("systemd-tmpfiles"), reason="there is no systemd here")
 def test_systemd_accepts_the_collector_and_deletes_only_its_old_files(tmp_path: Path) -> None:
-    verify = ["systemd-analyze", "verify", "--man=no", EXAMPLES / "dnstap-collector.service"]
-    verified = subprocess.run(verify, capture_output=True, text=True)
-    assert (verified.returncode, verified.stdout + verified.stderr) == (0, "")
+    assert complaints_about(EXAMPLES / "dnstap-collector.service") == []
     logs = tmp_path / "logs"
     logs.mkdir()
     for days in (185, 191):
