@@ -234,7 +234,9 @@ TEXTS = {
     ),
     "as in an override": "与强制状态的同名字段相同",
     # silences
-    "Temporarily stops the alerts about one address, whose name the silence has. Answers do not change. An alert is still sent for an outage, or for a failing server that is in answers.": "暂时静默同名地址的告警，解析结果不受影响。发生服务中断，或异常的服务器仍在解析结果中时，仍会发送告警。",
+    "Temporarily stops the alerts about one address or one name. Answers do not change. For an address, an alert is still sent for an outage, or for a failing server that is in answers.": "暂时静默一个地址或一个域名的告警，解析结果不受影响。对于地址，发生服务中断，或异常的服务器仍在解析结果中时，仍会发送告警。",
+    "the name of the address, or of the access domains": "地址的名称，或接入域名",
+    "true: it is for a name, whose failures then page nobody, and count as planned time": "true：针对一个域名，其故障不触发紧急告警，并计为计划内时间",
     "the reason; shown wherever a failure of the address is shown; at most 4,000 characters": "原因；凡是显示该地址故障之处都会显示；最多 4,000 个字符",
     "seconds since the epoch, when it ends; at most 90 days ahead": "结束时间，Unix 时间戳（秒）；最晚为 90 天之后",
     # places

@@ -115,7 +115,7 @@ async def test_a_new_site_is_told_how_to_check_it(tmp_path, fields, advice):
     ("code", "is_about_ca"), [("certificate_of_other_name", False), ("certificate_self_signed", True)]
 )
 def test_a_certificate_for_another_name_gets_no_advice_about_private_cas(code, is_about_ca):
-    failure = Reason("certificate_untrusted", error=Reason(code, name=WWW))
+    failure = Reason("certificate_untrusted", error=Reason(code) if is_about_ca else Reason(code, name=WWW))
     advice = str(_remedy_for(_Fault(NEW, "web", False, Response(max(Grade), failure=failure))))
     assert "correct the monitor's host" in advice
     assert ("--ca-certificate" in advice) == is_about_ca

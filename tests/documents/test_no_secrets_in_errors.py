@@ -68,9 +68,11 @@ def errors_of(text: str) -> str:
 @given(value=WRONG)
 @example(value={"name": f"{MARK}/\u200b"})
 def test_no_secret_in_errors_about_values(place: str, value: Any) -> None:
-    errors = errors_of(json.dumps(PLACES[place](value), ensure_ascii=False))
+    text = json.dumps(PLACES[place](value), ensure_ascii=False)
+    errors = errors_of(text)
     assert MARK not in errors
-    assert str(NUMBER) not in errors
+    is_name_of_group = place == "all groups" and f'"name": {NUMBER}' in text  # all users may read it
+    assert str(NUMBER) not in errors or is_name_of_group
 
 
 @pytest.mark.parametrize(

@@ -12,7 +12,7 @@ pytestmark = pytest.mark.slow
 
 @pytest.fixture(scope="module")
 def story(tmp_path_factory):
-    story = Story(seed=1)
+    story = Story(seed=6)  # it has each kind of harm that the judge must notice
     story.play(tmp_path_factory.mktemp("node"), changes=50)
     return story
 

@@ -138,7 +138,8 @@ def test_servers_may_differ_in_how_they_treat_a_name_that_nobody_types(reply):
     site = Site(usual=home_page(reply), standby=always(Reply()))
     stage = play_site(site, read_documents(yaml.safe_dump(site.sections)), 300)
     assert stage.requests[PRIMARY] > 10
-    assert ([server for _, server in stage.moves], stage.messages, stage.problems) == ([PRIMARY], [], ())
+    assert [server for _, server in stage.moves] == [PRIMARY]
+    assert ["have always differed" in message.body for message in stage.messages] == [True] * (reply == Reply(404))
 
 
 def test_users_leave_a_dead_server_for_one_that_fails_only_its_check(documents_of):

@@ -19,9 +19,10 @@ class Order(NamedTuple):
 
     def is_harmed_by(self, person: str, successor: Order | None) -> bool:
         """Whether it is harm if this person ends it. People may end their own orders, but a plan that replaces one of
-        a site or a series is usually meant as a further one."""
+        a site or a series is usually meant as a further one. A longer drain harms nobody."""
         if person != self.by:
-            return True
+            is_drain_for_drain = successor and not (successor.starts or self.starts)
+            return not (is_drain_for_drain and successor.ends >= self.ends)
         if not (successor and successor.starts and self.starts):
             return False
         is_of_site = self.scope == "site"

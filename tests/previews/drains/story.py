@@ -204,7 +204,8 @@ class Story:
         tag = self._random.choice([None, self._person])
         option = self._random.choice(["", "--for 1h", "--wait --browser-cache 0s"])
         order = self._new_order(tag, 0, time.time() + 3600 if "--for" in option else math.inf)
-        told = self._order(f"drain {order.target} --reason {order.reason} {option} {f'--tag {tag}' if tag else ''}")
+        tagged = f"--tag {tag}" if tag else ""
+        told = self._order(f"drain {order.target} --reason {order.reason} {option} {tagged}", order)
         assert told, self.log
         machines = self._machines(order)
         replaced = _lines_with("this replaces", told) + _lines_with("this ends", told)
