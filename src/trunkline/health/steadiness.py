@@ -78,7 +78,7 @@ class Steadiness:
     strikes: float = 0.0
     grade: Grade = Grade.STEADY
     first_failed: float = 0.0
-    """The time of the first of the strikes; 0 if there are none."""
+    """The time of the first failure after a calm time; 0 if there are no strikes."""
     calm_since: float = 0.0
     """The time of the last failure, apart from single lost checks; 0 if it is forgotten."""
     cause: Reason | None = None
@@ -186,7 +186,9 @@ class Steadiness:
         elif strikes > SHAKY_STRIKES and grade is Grade.STEADY:
             grade = Grade.SHAKY
         calm_since = at if self.failed + 1 >= OUTAGE_ROW else self.calm_since
-        return Steadiness(self._with_result(failed=True), strikes, grade, self.first_failed or at, calm_since, cause)
+        is_same_trouble = self.first_failed and (self.trouble or self.fails_often)
+        first_failed = self.first_failed if is_same_trouble else at
+        return Steadiness(self._with_result(failed=True), strikes, grade, first_failed, calm_since, cause)
 
     def interrupted(self, failures: int) -> Steadiness:
         """After a check that says nothing. The `failures` just before it may have been those of the location itself."""

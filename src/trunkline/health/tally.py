@@ -19,7 +19,10 @@ NOT_CHECKED = Reason("not_checked")
 
 AWAITS_ACTIVE_MEMBER = Reason("awaits_active_member")
 
-RECOVERING = ("recovering", "recovering_until", AWAITS_ACTIVE_MEMBER.code)
+DELAYED_RETURN = ("recovering", "recovering_until")
+"""The reason codes of a task that waits for `recovery_count` or `fail_back_delay`."""
+
+RECOVERING = (*DELAYED_RETURN, AWAITS_ACTIVE_MEMBER.code)
 """The reason codes of a task that is still down, although its last check has passed."""
 
 

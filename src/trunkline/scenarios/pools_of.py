@@ -59,7 +59,7 @@ def _conflicts(scenario: ServerScenario, models: Sequence[AccessDomain], config:
     for domain in models:
         name = domain.name
         if domain.policy != scenario.policy:
-            reason = Reason("servers_of_other_policy", name=name, policy=domain.policy, wanted=scenario.policy)
+            reason = Reason("pools_of_other_policy", name=name, policy=domain.policy, wanted=scenario.policy)
             yield scenario.problem("pools_of", reason)
         fields = scenario.differences_from(domain, "sequence_mode")
         for pool in config.pools_of([domain]):

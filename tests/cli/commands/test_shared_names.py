@@ -81,7 +81,7 @@ REFUSED = {
     "scenario custom www.gtm.example.cn --pools-of www.example.com": "gtm.example.cn",
     "scenario custom a.example.com https://b.example.com/ --pools-of www.example.com": "b.example.com",
     "scenario custom 203.0.113.9 --pools-of www.example.com": "address",
-    "scenario active-standby a.example.com --pools-of www.example.com": "choose the scenario of that name",
+    "scenario active-standby a.example.com --pools-of www.example.com": "the scenario `custom` shares any pools",
     "scenario multi-isp a.example.com --pools-of www.example.com --path /a": "have another path",
     "scenario multi-isp a.example.com --pools-of www.example.com --within 10s": "do not move within 10 s",
     "scenario multi-isp a.example.com --pools-of www.example.com --mobile 203.0.113.9": "leave out mobile",

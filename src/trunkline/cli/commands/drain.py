@@ -294,7 +294,8 @@ def _way_back(selection: Selection, result: ApplyResult, tag: str | None, drains
     if selection.has_long_arguments and result.undoable and result.documents:
         return "to undo it: " + hint(f"trunkline undo {result.revision}")
     option = f" --tag {shell_word(tag)}" if tag and not (tag == SITE_TAG and selection.sites) else ""
-    if not tag and any(given_tag(drain.tag) for override in drains.values() for drain in _all_of(override)):
+    present = [drain for override in drains.values() for drain in _all_of(override)]
+    if not tag and (any(given_tag(drain.tag) for drain in present) or len({drain.by for drain in present}) > 1):
         option = " --untagged"
     return selection.hint("to end the drain", f"trunkline undrain{option}")
 

@@ -53,7 +53,9 @@ def undrain(
     tag: Annotated[
         str | None, typer.Option("--tag", metavar="NAME", parser=read_tag, help="End only the drain with this tag.")
     ] = None,
-    untagged: Annotated[bool, typer.Option("--untagged", help="End only the drain without a tag.")] = False,
+    untagged: Annotated[
+        bool, typer.Option("--untagged", help="End only the drain without a tag; of several, yours.")
+    ] = False,
     when_up: Annotated[
         bool, typer.Option("--when-up", help="First wait until new checks find the addresses up; else exit code 11.")
     ] = False,

@@ -64,8 +64,10 @@ def _put_back(request: Undrain, caller: Principal | None, config: Config) -> dic
     refusal = None
     for server, names in config.servers.grouped(request.addresses).items():
         coverage = coverage_of(server, config, now)
-        for name, meant in _drains_meant(request, set(names), coverage, config):
+        for name, matching in _drains_meant(request, set(names), coverage, config):
             drains = drains_of(config.overrides[name], now)
+            own = [id for id in matching if request.untagged and caller and id.by == caller.name]
+            meant = own or matching
             foreign = [id for id in meant if caller and _is_of_others(drains[id], coverage[id], caller, config)]
             if foreign and foreign == meant:
                 refusal = Reason("drain_of_others", name=server.name, by=drains[meant[0]].by, why=meant[0].reason)

@@ -120,7 +120,8 @@ def keeping_hand_changes(change: ConfigChange) -> ConfigChange:
             kept.setdefault(key, set()).update(fields)
         deleted = set(draft.deleted)
         for key, names in kept.items():
-            stored, new = _version(key, present), _version(key, after)
+            stored = _version(key, present)
+            new = _version(key, after)
             put.pop(key, None)
             deleted.discard(key)
             if stored and new:

@@ -47,6 +47,8 @@ PAGES_AT_ONCE = 8
 RATE_LIMIT_PAUSE = 1.1
 """Seconds before a request is repeated after a 503, which is also what the rate limit of nginx responds."""
 
+NO_RESPONSE_YET = Reason("trial_no_response_yet")
+
 
 class Trial:
     """The trial of one change. It keeps its results, so a write that is derived again sends nothing again."""
@@ -91,7 +93,17 @@ class Trial:
         finally:
             for sending in self._sent.values():
                 sending.cancel()
+        if not self._is_patient:
+            self._trust_watch_of_slow_pages()
         return await asyncio.to_thread(self._findings_of, comparisons)
+
+    def _trust_watch_of_slow_pages(self) -> None:
+        """A healthy page may take longer than a drain waits. Then the node's own last request for it counts."""
+        for request in self._sent:
+            if request.page and self._results[request] is NO_RESPONSE_YET:
+                seen = self._node.watches.shared_names.last_result(request.page)
+                if seen and not seen.faults:
+                    self._results[request] = seen
 
     def judge(self, transitions: Sequence[Transition], *, may_ask: bool) -> Findings | None:
         """Finds harm by the responses that it has, and asks nothing. Call it in a thread.
@@ -197,7 +209,7 @@ class Trial:
             self._results[request] = request.obstacle
         elif is_comparison or (self._requests_left and self._has_time()):
             self._requests_left -= not is_comparison
-            self._results[request] = Reason("trial_no_response_yet")
+            self._results[request] = NO_RESPONSE_YET
             self._sent[request] = asyncio.create_task(self._send(request))
         return self._sent.get(request)
 

@@ -21,7 +21,7 @@ class Undrain(Part):
         "running occurrence ends",
     )
     tag: Name | None = Field(None, description="only the drains with this tag end; default: all overrides")
-    untagged: StrictBool = Field(False, description="true: only the drains without a tag end")
+    untagged: StrictBool = Field(False, description="true: only the drains without a tag end; of several, the caller's")
     silences: StrictBool = Field(False, description="true: overrides stay, and silences end")
 
     @model_validator(mode="after")

@@ -52,12 +52,13 @@ FAULT_TYPES = (SHARED_NAME_FAILS, *CERTIFICATE_TYPES, UNEXPECTED_STATUS)
 
 @dataclass
 class NameFault:
-    """A fault that was absent or unknown at `absent_at`, and first seen at `since`."""
+    """A fault that was absent or unknown at `absent_at`, first seen at `since`, and last at `seen_at`."""
 
     symptom: Symptom
     cause: Cause
     absent_at: float = -inf
     since: float = -inf
+    seen_at: float = -inf
     confirmed_at: float | None = None
     alert: str = ""
     """Identifies the alert that covers it; empty until it is reported."""
@@ -247,6 +248,7 @@ class NameFaults:
         fault.has_worked &= seen.symptom is fault.symptom or seen.symptom is not Symptom.CLIENT_ERROR
         fault.symptom = seen.symptom
         fault.cause = seen.cause
+        fault.seen_at = now
         fault.has_worked |= not self.baselines.was_always_so(visit, seen.symptom)
         fault.began_without_page |= fault is seen and fault.takes_page
         is_worse = fault.takes_page and not took_page

@@ -6,7 +6,7 @@ Times are monotonic.
 """
 
 from collections.abc import Mapping, Set
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from math import inf
 from typing import NamedTuple
 
@@ -80,6 +80,8 @@ class PageCount:
     calm: float = 0.0
     returned_at: float = -inf
     worked_at: float = -inf
+    unused_at: float = -inf
+    """The last time before the present failures at which no user could get the server."""
     changed_at: float = -inf
     """The first of the present failures, or the first good response after them."""
     was_server_up: bool = True
@@ -88,6 +90,8 @@ class PageCount:
     """Whether the last response may have come from a firewall, which leaves the page unknown."""
     is_of_certificate: bool = False
     """Whether the last failure was a refused certificate."""
+    lacks_page: bool = False
+    """Whether the last response was a 4xx, as always on this server, although others have given the page."""
 
     def add(self, observation: Observation, at: float) -> None:
         """Counts the result of a request that began at this time."""
@@ -107,6 +111,11 @@ class PageCount:
         elif self.is_down and not was_down:
             is_relapse = at < self.returned_at + MAX_CALM_SECONDS
             self.calm = min(max(2 * self.calm, CALM_TIME), MAX_CALM_SECONDS) if is_relapse else 0.0
+
+    def excuse(self) -> None:
+        """Keeps the last failures from counting as scattered ones, because they have another cause. With many names,
+        an outage fails only one or two requests of each."""
+        self.tally = replace(self.tally, steadiness=self.tally.steadiness.without_last_row())
 
     def interrupt(self) -> None:
         """Restarts the count, after a request that says nothing or could not be made."""
@@ -150,6 +159,8 @@ class PageCount:
 
     def has_served_during(self, failing: PageCount) -> bool:
         """Whether this page worked both before and after the other's last failure but one."""
+        if self.lacks_page:
+            return False
         tally = self.tally
         is_steady = not self.is_down or tally.checked >= tally.good_since + CALM_TIME
         if not failing.fails:  # this one may fail as often, and have had more luck

@@ -126,7 +126,7 @@ def permitted_names(domain: AccessDomain, config: Config) -> list[str]:
 def web_tasks(pool_names: tuple[str, ...], config: Config) -> Iterator[WebTask]:
     """One web check of each address in these pools, over HTTPS if it has one."""
     pools = (config.pools[name] for name in pool_names)
-    for name in {member.address for pool in pools if pool.enabled for member in pool.addresses}:
+    for name in sorted({member.address for pool in pools if pool.enabled for member in pool.addresses}):
         address = config.addresses[name]
         if address.enabled and not address.flatten and (monitors := dict(_web_monitors(address, config))):
             task, _ = max(monitors.items(), key=_likeness_to_users)

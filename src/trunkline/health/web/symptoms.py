@@ -144,6 +144,10 @@ class Baselines:
         site = visit.site_at_endpoint if _is_by_server(visit, symptom) else _site_of(visit, symptom)
         return not (visit.stated and symptom is Symptom.FAILS) and symptom not in self.seen_without.get(site, ())
 
+    def has_had_page(self, visit: Visit) -> bool:
+        """Whether any server of the site has given a better response than a 4xx."""
+        return Symptom.CLIENT_ERROR in self.seen_without.get(visit.site, ())
+
     def is_fault(self, visit: Visit, symptom: Symptom) -> bool:
         """No browser accepts a wrong name. But the host that stands for a wildcard is invented, and may not exist."""
         if self.may_be_unknown_name(visit, symptom):

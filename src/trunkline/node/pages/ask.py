@@ -12,6 +12,7 @@ from math import inf
 
 from trunkline.checks.name_request import NameReply, ask_for_name
 from trunkline.checks.prober import Prober
+from trunkline.checks.scheduler import LIMITED_SECONDS
 from trunkline.errors import CannotProbe
 from trunkline.health.assignment import runs_at
 from trunkline.health.demand import Counts
@@ -28,7 +29,7 @@ from trunkline.impact.problems.avoided_pages import avoided_pages_of
 from trunkline.node.cluster import Cluster
 from trunkline.node.loops.loop import WATCH_CPU_SHARE, Loop, Now, Outcome
 from trunkline.node.pages.count import Repeat
-from trunkline.node.pages.queue import LIMITED_SECONDS, PageQueue
+from trunkline.node.pages.queue import PageQueue
 from trunkline.node.pages.record import PageRecord
 from trunkline.node.pages.wording import address_warning
 from trunkline.reasons.reason import Reason, reason_of

@@ -4,6 +4,7 @@ from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence, Set
 from functools import cache
 from heapq import nlargest
+from math import inf
 from typing import NamedTuple
 
 from trunkline.documents.config import Config
@@ -14,7 +15,7 @@ from trunkline.health.steadiness import CALM_TIME
 from trunkline.health.tally import Tally
 from trunkline.health.web.name_faults import OF_FAILED_CHECK, NameFaults
 from trunkline.health.web.page_count import CONSECUTIVE, REPEAT_SECONDS, Page, PageCount, observation_of
-from trunkline.health.web.response import Response
+from trunkline.health.web.response import Grade, Response
 from trunkline.health.web.shared_names import BUSY_NAMES
 from trunkline.health.web.visits import Visit
 from trunkline.impact.analyses import once_per_state
@@ -111,8 +112,10 @@ class PageCounts:
         status = state.current.addresses.get(visit.task.address)
         if status is None:
             return False
-        if status.anywhere.available or not status.responding:
-            return status.anywhere.available
+        if self._faults.is_in_service(visit.task.address):
+            return True
+        if not status.responding:
+            return False
         domain = state.config.access_domains.get(visit.domain)
         if domain is None or visit not in self.of_visit:
             return False
@@ -177,6 +180,7 @@ class PageCounts:
             return ()
         if not count.tally.failures:
             self._passed_before_failure[visit] = check.checked
+            count.unused_at = self._faults.unused_at.get(visit, -inf)
         is_deciding = not observation.ok and count.tally.failures == CONSECUTIVE - 1
         if observation.ok or (count.tally.failures and asked_at >= count.changed_at + LEAVING_SECONDS):
             self._counted.may_leave.discard(visit)
@@ -187,7 +191,10 @@ class PageCounts:
         count.add(observation, asked_at)
         if not observation.ok:
             count.is_of_certificate = bool(response.refusals)
+        count.lacks_page = response.grade is Grade.CLIENT_ERROR and self._faults.baselines.has_had_page(visit)
         count.was_server_up = check.state is TaskState.OK
+        if response.refusals or not count.was_server_up or self.config.silence_of_all([visit.domain]):
+            count.excuse()
         self._forget(visit)
         if not (observation.ok or count.was_server_up):
             self._counted.behind_failed_check[visit] = count.fails

@@ -3,18 +3,13 @@
 from collections.abc import Callable, Container, Sequence
 from math import inf
 
+from trunkline.checks.scheduler import CALM_SECONDS, LIMITED_SECONDS
 from trunkline.documents.monitors.requests import CheckCost
 from trunkline.health.web.shared_names import MAX_BYTES_PER_SECOND, QUICK_ROUND_SECONDS, REQUEST_GAP, ROUND_SECONDS
 from trunkline.health.web.visits import Visit
 
 MAX_REPEATS_IN_A_ROW = 3
 """Then the round has a turn, so that failing names cannot hide the failure of another."""
-
-LIMITED_SECONDS = 60.0
-"""For so long after a request, it may be the reason that a check meets a rate limit."""
-
-CALM_SECONDS = 3600.0
-"""After so long without that, requests have their usual pace again."""
 
 _Schedule = dict[Visit, float]
 """When visits are due."""

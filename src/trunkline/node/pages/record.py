@@ -12,6 +12,8 @@ from trunkline.health.web.page_count import Counted
 from trunkline.health.web.response import Response
 from trunkline.health.web.shared_names import acceptance_times, guessed_names
 from trunkline.health.web.visits import find_visits
+from trunkline.impact.analyses import once_per_state, outages_of
+from trunkline.impact.problems.outages import passes_while_drained
 from trunkline.node.loops.loop import Now
 from trunkline.node.pages.count import PageCounts
 from trunkline.node.pages.name_faults_file import SavedFault, SavedFaults, read_name_faults, write_name_faults
@@ -97,6 +99,14 @@ class PageRecord:
             await asyncio.to_thread(write_name_faults, self._file, saved)
 
     def _is_in_service(self, address: str) -> bool:
-        """False for an address that is down, drained or disabled."""
-        status = self.published().current.addresses.get(address)
-        return status is not None and status.anywhere.available
+        """False for an address that is down or disabled, or drained while others serve its names."""
+        state = self.published()
+        status = state.current.addresses.get(address)
+        return status is not None and (status.anywhere.available or address in _drained_in_answers(state))
+
+
+@once_per_state
+def _drained_in_answers(state: EngineState) -> Set[str]:
+    outages = outages_of(state) if state.config.overrides else ()
+    drained = (name for outage in outages for _, name in outage.causes if outage.keys)
+    return {name for name in drained if passes_while_drained(name, state.current.addresses, state.config)}

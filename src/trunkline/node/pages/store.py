@@ -176,7 +176,7 @@ def _new_entry(page: Page, count: PageCount, last_alert: float | None, now: Now)
     is_covered = last_alert is not None and offset + count.worked_at <= last_alert
     cause = (count.tally.steadiness.cause or count.tally.reason).as_json()
     failed_at = count.changed_at
-    worked_at = count.worked_at if has_worked else failed_at
+    worked_at = min(max(count.worked_at, count.unused_at), failed_at) if has_worked else failed_at
     if scattered := count.scattered:
         cause |= {"failed_percent": scattered.percent}
         failed_at = scattered.first_failed
