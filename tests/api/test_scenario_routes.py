@@ -86,8 +86,16 @@ def test_a_second_setup_says_only_that_the_name_exists(gtm: Client) -> None:
 
 def test_a_and_aaaa_of_one_name_can_coexist(gtm: Client) -> None:
     gtm.set_up("active_standby", WWW)
-    scenario = gtm.set_up("active_standby", WWW | {"type": "AAAA", "primary": ["::1"], "standby": ["::1"]})
+    scenario = gtm.set_up("active_standby", WWW | {"type": "AAAA", "primary": ["::1"], "standby": ["2001:db8::2"]})
     assert ("pool", "www AAAA Primary-DC") in written(scenario)
+
+
+def test_set_ups_that_cannot_work_are_refused(gtm):
+    with pytest.raises(DocumentError, match="its own replacement"):
+        gtm.set_up("active_standby", WWW | {"standby": WWW["primary"]})
+    gtm.set_up("active_standby", WWW)
+    with pytest.raises(DocumentError, match="is a name server of the zone"):
+        gtm.set_up("custom", {"name": "ns1.example.com", "pools_of": WWW["name"]})
 
 
 def test_an_existing_zone_is_used_unchanged(gtm: Client) -> None:

@@ -56,6 +56,8 @@ class NearestSite(ServerScenario):
         for site, times in Counter(find_site(given.site) for given in sites).items():
             if times > 1:
                 raise ValueError(Reason("site_given_twice", name=site.description))
+        if len(sites) > 1 and len({frozenset(given.addresses) for given in sites}) == 1:
+            raise ValueError(Reason("server_replaces_itself", endpoint=sites[0].addresses[0]))
         return sites
 
     def pools(self) -> Iterable[PoolPlan]:

@@ -65,6 +65,12 @@ class ActiveStandby(ServerScenario):
         return self
 
     @model_validator(mode="after")
+    def _has_other_server(self) -> Self:
+        if self.standby and set(self.standby) <= set(self.primary):
+            raise ValueError(Reason("server_replaces_itself", endpoint=self.standby[0]))
+        return self
+
+    @model_validator(mode="after")
     def _keeps_users_together(self) -> Self:
         are_pairs = all(2 * sum(":" in ip for ip in site) == len(site) for site in (self.primary, self.standby))
         if self._mode != "preemptive" and len(self.types) > 1 and not are_pairs:

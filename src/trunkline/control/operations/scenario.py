@@ -151,6 +151,11 @@ def _problems(config: Config, scenario: Scenario, documents: Sequence[Document])
     for name in scenario.names:
         if not (scenario.zone in with_parents(name) or config.zone_of(name)):
             yield scenario.problem("zone", Reason("no_zone", name=name, remedy=_zone_remedy(name, scenario)))
+    zones = [*config.zones.values(), *(document for document in documents if isinstance(document, Zone))]
+    zone_by_name_server = {name: zone.name for zone in zones for name in listed_nameservers(zone)}
+    for name in scenario.names:
+        if zone := zone_by_name_server.get(name):
+            yield scenario.problem("name", Reason("name_of_name_server", name=name, zone=zone))
     own_pool_names = scenario.pool_names if isinstance(scenario, ServerScenario) else ()
     taken = [new for new in documents if key_of(new) in config.documents and not isinstance(new, Zone)]
     taken_domains: list[Document] = [document for document in taken if isinstance(document, AccessDomain)]

@@ -91,6 +91,14 @@ TEXTS = {
         "{name} is also a public name of {other} | remove it from one of them",
         "{name} 同时是 {other} 的业务域名 | 请从其中一个接入域名中删除",
     ),
+    "server_replaces_itself": Text(
+        "{endpoint} is given as its own replacement, so users could never move | give the address of another server",
+        "{endpoint} 被指定为它自己的替代服务器，用户将无处可切换 | 请填写另一台服务器的地址",
+    ),
+    "name_of_name_server": Text(
+        "{name} is a name server of the zone {zone}, which would be lost with its address | choose another name",
+        "{name} 是区域 {zone} 的域名服务器，替换其地址会导致整个区域无法解析 | 请使用其他域名",
+    ),
     "servers_given_twice": Text(
         "the servers and pools are taken from another name | leave out {name}, or that name",
         "服务器和地址池已取自另一个域名 | 请去掉 {name}，或去掉该域名",
@@ -98,6 +106,10 @@ TEXTS = {
     "name_without_servers": Text(
         "{name} is no access domain with servers | give the name of one",
         "{name} 不是带有服务器的接入域名 | 请填写已有的接入域名",
+    ),
+    "pools_of_other_policy": Text(
+        "{name} has the policy {policy}, but this scenario has {wanted} | the scenario `custom` shares any pools",
+        "{name} 的策略是 {policy}，而此场景的策略是 {wanted} | 场景 `custom` 可以共用任何地址池",
     ),
     "servers_of_other_policy": Text(
         "{name} has the policy {policy}, but this scenario has {wanted} | choose the scenario of that name",
