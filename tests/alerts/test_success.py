@@ -15,12 +15,8 @@ from trunkline.reasons.reason import Reason, text
 
 pytestmark = pytest.mark.anyio
 
-SERVER = Remaining(
-    text("b is down: its users get c"), text("b is down"), Event.ADDR_RESUME, Severity.WARNING, frozenset({"ops"})
-)
-PAGE = Remaining(
-    text("users of shop get no page"), text("shop fails"), Event.NODE_RECOVERED, Severity.CRITICAL, frozenset({"ops"})
-)
+SERVER = Remaining(Event.ADDR_RESUME, Severity.WARNING, frozenset({"ops"}))
+PAGE = Remaining(Event.NODE_RECOVERED, Severity.CRITICAL, frozenset({"ops"}))
 OF_OTHERS = SERVER._replace(groups=frozenset({"others"}))
 
 CRITICAL = {"severity": "critical"}
@@ -29,7 +25,7 @@ ADDRESSES = {"events": [Event.ADDR_ALERT, Event.ADDR_RESUME]}
 
 @pytest.mark.parametrize("title", ["fault_resolved", "fault_closed"])
 @pytest.mark.parametrize(
-    ("channel", "remaining", "leading"),
+    ("channel", "remaining", "awaited"),
     [
         ({}, [], None),
         ({}, [SERVER], SERVER),
@@ -43,7 +39,7 @@ ADDRESSES = {"events": [Event.ADDR_ALERT, Event.ADDR_RESUME]}
         (ADDRESSES | CRITICAL, [PAGE, SERVER], None),
     ],
 )
-async def test_each_channel_has_its_own_end(channel, remaining, leading, title):
+async def test_each_channel_has_its_own_end(channel, remaining, awaited, title):
     reasons = AlertReasons(Reason(title, title=text("a fails")), text("why"))
     end = replace(alert(event=Event.ADDR_RESUME), severity=Severity.CRITICAL).saying(reasons)
     results = Results()
@@ -54,9 +50,5 @@ async def test_each_channel_has_its_own_end(channel, remaining, leading, title):
         await results.next()
     _, write, message_type = send.call_args.args
     message = write(TextLimit(250, 2000))
-    still_wrong = [line for line in message.body.splitlines() if line.startswith("Still wrong")]
-    if leading:
-        assert (message_type, still_wrong) == ("warning", [])
-        assert str(leading.title) in message.title
-    else:
-        assert (message_type, still_wrong) == ("success", [f"Still wrong: {left.fault}" for left in remaining])
+    is_open = "Another alert about these names is still open" in message.body
+    assert (message_type, is_open) == (("warning", True) if awaited else ("success", False))

@@ -63,7 +63,7 @@ def listed(documents: Config, down: Iterable[str], flapping: Mapping[str, Flaps]
     """The headline, if there is one, and the kind and summary of each row."""
     statuses = availability(documents, down)
     outages, rows = examined(Compiler(carriers()).compile(documents, statuses), statuses, flapping or {})
-    _, title = headline(outages, documents)
+    _, title = headline([outage for outage in outages if not outage.is_served], documents)
     return [*([str(title)] if title else []), *(f"{row.kind}: {row.summary}" for row in rows)]
 
 
@@ -91,8 +91,7 @@ def listed(documents: Config, down: Iterable[str], flapping: Mapping[str, Flaps]
             [*names(1, "U"), override("u", "drain", "disks")],
             "",
             [
-                "n0.example.com is down",
-                "outage: no working server for n0.example.com: u drained (disks); "
+                "spare: n0.example.com: users still get drained servers, because no other is left; u drained (disks); "
                 "no check fails on u, so `trunkline undrain u` would help n0.example.com",
             ],
         ),
@@ -233,7 +232,10 @@ def test_every_unavailable_access_domain_is_in_one_outage(situation: Situation) 
     keys = [key for outage in outages for key in {*outage.keys, *outage.partial_keys}]
     assert len(keys) == len(set(keys))
     for key, access_domain in documents.access_domains.items():
-        if access_domain.enabled and not domain_status(access_domain, documents, statuses.pools).available:
+        status = domain_status(access_domain, documents, statuses.pools)
+        lines = dict(status.reason.parameters).get("lines", ["default"])
+        has_clients = not all(line.startswith("cn_") for line in lines)  # this table has only the carriers
+        if access_domain.enabled and has_clients and not status.available:
             assert key in keys
     assert len({row.id for row in rows}) == len(rows)
     listed_addresses = [name for row in rows for name in row.addresses]

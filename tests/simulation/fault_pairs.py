@@ -87,7 +87,7 @@ CASES = {
     "a death with more users of one name": "shop-502@mobile:30-250 silence@telecom:120-250",
     "a move before a death": "shop-502@mobile:30-250 shop-502@telecom:30-250 silence@unicom:120-250",
     "a death after restarts": f"{RESTARTS} silence@telecom:330-392 avoid-unsteady agents",
-    "a late death": "502@telecom:30-42 502@telecom:70-82 502@telecom:110-122 silence@telecom:350-400 agents",
+    "a late death": "502@telecom:30-42 502@telecom:70-82 silence@telecom:290-340 agents",
     "a release after a failure": "drain@telecom:20-190 shop-502@mobile:30-100 shop-404@telecom:180-300",
     "timeouts after an outage": "silence@mobile:30-47 third@mobile:130-250",
     "all drained": ALL_DRAINED,

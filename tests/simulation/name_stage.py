@@ -169,8 +169,8 @@ class NameStage(Stage):
         super().__init__(Story(story.installation, story.faults, story.seconds, story.seed), folder, log)
         self.story = story
         self.answers = defaultdict(list)
-        self.given_together = defaultdict(set)
-        """By name: the servers that have been one of several in an answer."""
+        self.given_together = defaultdict(list)
+        """By name: from which time on its answers have had which several servers."""
         self.requests = defaultdict(int)
         self.asked = defaultdict(list)
         self._stores = {name: PrimaryStore() for name in self._stores}
@@ -214,9 +214,10 @@ class NameStage(Stage):
     def _server_for(self, engine, number, record_type, carrier):
         response = engine.answer(_query(number, record_type), self._addresses.of[f"users-{carrier}-beijing"], tcp=True)
         family, size = (socket.AF_INET, 4) if record_type == "A" else (socket.AF_INET6, 16)
-        if int.from_bytes(response[6:8]) > 1:  # the number of records
-            (records,) = dns.message.from_wire(response).answer
-            self.given_together[number].update(self._carrier_of[record.address] for record in records)
+        if record_type == "A" and carrier == CARRIERS[0]:
+            is_several = int.from_bytes(response[6:8]) > 1  # the number of records
+            records = dns.message.from_wire(response).answer[0] if is_several else ()
+            self.given_together[number].append((self._timeline.now, {self._carrier_of[one.address] for one in records}))
         return self._carrier_of.get(socket.inet_ntop(family, response[-size:]))
 
     def _note_displays(self):

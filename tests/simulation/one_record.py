@@ -56,9 +56,11 @@ def _last_outage(truth, number, now):
 
 
 def _keeps_certain_time(truth):
+    """Users who get another server need new requests."""
     for (number, carrier), seconds in truth.provable.items():
         allowance = 2 * (ROUND_SECONDS + ROUNDING)
-        least = sum(len(run) - allowance for run in runs(seconds, allowance))
+        at_servers = ([at for at in seconds if truth.server(at, number, carrier) == server] for server in CARRIERS)
+        least = sum(len(run) - allowance for at_server in at_servers for run in runs(at_server, allowance))
         least -= 2 * NOTICE_SECONDS if truth.stopped_seconds else 0
         certain = truth.availability_of(number, carrier).seconds.low
         if certain < least:

@@ -3,7 +3,7 @@
 
 P1  Users without a page for 60 s have a critical problem and a critical alert that name their name.
 P2  Nothing says for certain that a name is or was down while all its users have pages.
-P3  No `success` while users of its names have no page, or without naming the servers that still fail.
+P3  No `success` while users of its names have no page, or while a server of its incident is down.
 P4  A server that goes silent is named in an alert within 60 s, unless it is drained or already fails all users.
 P5  The ranges in reports and in each name's availability contain the true time without service.
 P6  If the node can see that a server has the page, users get it within 90 s.
@@ -16,7 +16,7 @@ from typing import NamedTuple
 
 from tests.simulation import one_record, one_story
 from tests.simulation.installation import CARRIERS
-from tests.simulation.name_stage import SITES, name_of
+from tests.simulation.name_stage import name_of
 from tests.simulation.statements import (
     PAST_CLAIMS,
     PRESENT_CLAIMS,
@@ -85,24 +85,17 @@ def _has_no_false_success(truth):
                 recent = [truth.noticeable((number, carrier), second) for second in last_seconds(message.at)]
                 if number in names and all(recent) and truth.would_hear(channel, recent[-1]):
                     yield f"{said}, but {number, carrier} have no page"
-            for server in _still_failing(truth, channel, message, names):
-                has_site = truth.story.has_sites and SITES[server].title() in message.text
-                if not (has_site or f"{server}-1" in message.text):
-                    yield f"{said}, but {server} still fails"
+            if channel == "all":  # the others may never hear of a server
+                yield from (f"{said}, but {server} still fails" for server in _still_failing(truth, message))
 
 
-def _still_failing(truth, channel, success, names):
-    """The servers of the incident that are still down. A channel for critical alerts hears no more of any server."""
+def _still_failing(truth, success):
+    """The servers of the incident that are still down."""
     incidents = {alert["incident"] for alert in success.alerts} - {None}
-    for alert in open_alerts(truth.stage.told["all"], success.at) if channel in ("all", "critical") else ():
+    for alert in open_alerts(truth.stage.told["all"], success.at):
         server, *_ = alert["key"].split()
         is_down = alert["kind"] == "address" and truth.failure(int(success.at), CHECKED, server, False)
-        if is_down and (alert["incident"] in incidents or channel == "critical"):
-            yield server
-    for number, server in product(names - {CHECKED}, CARRIERS) if channel == "critical" else ():
-        recent = last_seconds(success.at)
-        is_in_service = all(truth.passes_check(at, server) and not truth.is_drained(at, server) for at in recent)
-        if is_in_service and all(truth.failure(at, number, server) for at in recent):
+        if is_down and alert["incident"] in incidents:
             yield server
 
 

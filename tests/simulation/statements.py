@@ -25,7 +25,7 @@ PAST_CLAIMS = {"was_down", "back_after", "had_no_service", "had_no_service_for",
 PAST_CLAIMS |= {"page_being_confirmed"}
 """The codes of the sentences that say for certain that users of some names have, or had, no page."""
 
-LASTING_FAILURES = PRESENT_CLAIMS | {"still_wrong", "address_fails", "server_is_down", "fault_name_failed_over"}
+LASTING_FAILURES = PRESENT_CLAIMS | {"address_fails", "server_is_down", "fault_name_failed_over"}
 """The codes of the sentences that tell of a failure which lasts."""
 
 DOUBTS = {"check_fails_everywhere", "users_may_be_affected", "effect_unknown", "checks_pass_again"}

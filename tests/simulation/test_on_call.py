@@ -31,7 +31,7 @@ def test_the_end_of_an_outage_leads_although_a_server_stays_down():
     partial = next(message for message in play(story_of(faults)).told["all"] if message.at > 145)
     assert partial.type == "warning"
     assert partial.title.startswith(f"{name_of(0)} and 2 more names are back after up to ")
-    assert "telecom-1" in partial.title
+    assert "Another alert about these names is still open" in partial.body
 
 
 def test_the_last_recovery_names_only_the_servers_that_users_have_left():

@@ -10,6 +10,7 @@ from tests.simulation.fault_pairs import FURTHER_STORIES, Fault, catalogue, judg
 from tests.simulation.name_stage import play_names
 from tests.simulation.processes import FIRST_DAY
 from tests.simulation.promises import broken_promises
+from tests.simulation.statements import LASTING_FAILURES
 from tests.simulation.watched_stage import WatchedStage
 from trunkline.reasons.reason import Reason
 
@@ -42,7 +43,32 @@ def test_the_catalogue_has_each_fault_and_each_ordered_pair():
 
 @pytest.mark.parametrize(
     "name",
-    [*PAIRS, *FURTHER_STORIES, 1, 14, 15, 16, 28, 32, 37, 38, 52, 62, 64, 77, 86, 91, 96, 252, 264, 266, 409, 448, 489],
+    [
+        *PAIRS,
+        *FURTHER_STORIES,
+        1,
+        14,
+        15,
+        16,
+        239,
+        28,
+        32,
+        37,
+        38,
+        52,
+        62,
+        64,
+        77,
+        86,
+        91,
+        96,
+        252,
+        264,
+        266,
+        409,
+        448,
+        489,
+    ],
 )
 def test_a_story_keeps_all_promises(name):
     assert judge(name) == []
@@ -78,13 +104,13 @@ def test_a_server_without_power_keeps_its_figure():
     assert all(availability.lines[0].unknown_seconds == 0 for availability in stage.availabilities.values())
 
 
-def test_a_partial_recovery_is_a_warning_with_the_title_that_status_has():
+def test_a_partial_recovery_is_a_warning_that_tells_only_of_its_own_server():
     stage = play(Fault("silence", "mobile", 30, 165), Fault("silence", "telecom", 70, 245))
     *_, partial, end = stage.messages
-    look = next(look for look in stage.looks if look.at > partial.at)
-    assert (partial.type, partial.title) == ("warning", look.listed.problems[0].summary)
-    assert partial.body.startswith("mobile-1 is up again")
-    assert end.type == "success"
+    assert (partial.type, end.type) == ("warning", "success")
+    assert "mobile-1 is up again" in f"{partial.title} {partial.body}"
+    assert "Another alert about these names is still open" in partial.body
+    assert "telecom-1 down" not in f"{partial.title} {partial.body}"
 
 
 def rewrite(stage, change):
@@ -141,6 +167,33 @@ def without_moves(stage):
     stage.answers = {key: history[:1] for key, history in stage.answers.items()}
 
 
+def with_periods(change):
+    def falsify(stage):
+        stage.availabilities = {
+            number: replace(availability, lines=tuple(map(change, availability.lines)))
+            for number, availability in stage.availabilities.items()
+        }
+
+    return falsify
+
+
+def with_longer_past(stage):
+    def longer(period):
+        return replace(period, ended=replace(period.ended, high=period.ended.high + 60))
+
+    incidents = [replace(one, periods=tuple(map(longer, one.periods))) for one in stage.looks[-1].incidents]
+    stage.looks[-1] = stage.looks[-1]._replace(incidents=incidents)
+
+
+def without_beginnings(stage):
+    stage.told = {channel: messages[-1:] for channel, messages in stage.told.items()}
+
+
+def with_failure_in_recovery(stage):
+    sentence = Reason(min(LASTING_FAILURES), name="app1.example.com")
+    rewrite(stage, lambda message: message._replace(sentences=[*message.sentences, sentence]))
+
+
 TWO_FAULTS = Fault("silence", "mobile", 30, 165), Fault("shop-502", "all", 70, 245)
 OUTAGE = (Fault("www-503", "all", 30, 165),)
 
@@ -160,6 +213,11 @@ OUTAGE = (Fault("www-503", "all", 30, 165),)
         (OUTAGE, without_durations, {"P11"}),
         (OUTAGE, with_useless_commands, {"P11"}),
         (OUTAGE, with_doubts, {"P12"}),
+        (OUTAGE, with_periods(lambda line: replace(line, interrupted=(), unknown=())), {"P14"}),
+        (OUTAGE, with_periods(lambda line: replace(line, seconds=replace(line.seconds, low=0))), {"P15"}),
+        (OUTAGE, with_longer_past, {"P16"}),
+        (OUTAGE, with_failure_in_recovery, {"P17"}),
+        (OUTAGE, without_beginnings, {"P18"}),
     ],
 )
 def test_the_judge_finds_each_broken_promise(faults, falsify, expected):

@@ -1,8 +1,10 @@
 """What happens to users in a story of names, and what a node can know of it. Names are numbers here."""
 
+from bisect import bisect_right
 from functools import cache, cached_property
 from itertools import groupby, product
 from math import inf
+from operator import itemgetter
 
 from tests.simulation.installation import CARRIERS, server_of
 from tests.simulation.name_stage import Failure
@@ -124,6 +126,12 @@ class Truth:
         answers = (self.stage.servers_at(second + 0.5, number, type_) for type_ in reversed(self.story.types))
         return next(filter(None, (servers[CARRIERS.index(carrier)] for servers in answers)))
 
+    def several(self, second, number):
+        """The servers in an answer that has more than one, as when all are drained."""
+        history = self.stage.given_together[number]
+        _, servers = history[max(0, bisect_right(history, second + 0.5, key=itemgetter(0)) - 1)]
+        return servers
+
     @cached_property
     def met(self):
         """The failure that users meet in each second, by name and carrier."""
@@ -183,8 +191,12 @@ class Truth:
 
     @cached_property
     def provable(self):
-        """Those of them in which no check fails for a wrong path, which makes all failed checks doubtful."""
-        return {users: {at for at in seconds if not self.is_mistyped(at)} for users, seconds in self.knowable.items()}
+        """Those of them that a node can prove. A wrong path makes all failed checks doubtful, and a 401 may be meant
+        only for the node."""
+        return {
+            users: {at for at in seconds if not self.is_mistyped(at) and self.met[users][at].response != 401}
+            for users, seconds in self.knowable.items()
+        }
 
     def has_lost_server(self, number, carrier, until):
         """Whether these users have had a server that failed them or its checks, or no page, before this time."""
@@ -213,7 +225,8 @@ class Truth:
         """The names of which some users have lacked a page between these times."""
         names = {number for (number, _), hurt in self.hurt.items() if any(since <= at < until for at in hurt)}
         for failure in (one for one in self.failures if one.begins < until and since < one.ends):
-            names.update(number for number in failure.names if failure.carrier in self.stage.given_together[number])
+            times = [at for at in self.seconds if max(since, failure.begins) <= at < min(until, failure.ends)]
+            names.update(one for one, at in product(failure.names, times) if failure.carrier in self.several(at, one))
         return names
 
     def would_hear(self, channel, failure):
@@ -223,6 +236,7 @@ class Truth:
     def is_well(self, second):
         """Whether all users get a server that works for them, and for the node."""
         answered = {(number, self.server(second, number, carrier)) for number, carrier in self.users}
+        answered.update((number, server) for number in self.numbers for server in self.several(second, number))
         have_pages = all(self.gives_page(second, *page, for_users=False) for page in answered)
         return have_pages and all(self.passes_check(second, server) for _, server in answered)
 

@@ -83,6 +83,8 @@ class Alert:
     """Whether the subject is flapping. Another alert is then sent when its status is stable."""
     is_death: bool = False
     """Whether the subject is dead, and earlier alerts have said less. It is not logged."""
+    is_first_critical: bool = False
+    """Whether no critical alert about this address or pool was open before. It is not logged."""
     problem: str = ""
     """For the alert of a node: which of its problems has begun or ended."""
     users: AffectedUsers | None = None
@@ -219,9 +221,6 @@ class Alert:
 class Remaining(NamedTuple):
     """A failure that lasts for the names of a recovery. The alert about its own `end` will go to these `groups`."""
 
-    title: Reason
-    fault: Reason
-    """Like the title, without effects and advice."""
     end: Event
     severity: Severity
     groups: frozenset[str]

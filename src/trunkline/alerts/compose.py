@@ -59,7 +59,8 @@ def _withdrawal_alert(withdrawal: Withdrawal, config: Config, now: float) -> Ale
     event, subject, severity, former_config, users = withdrawal
     kind, key = subject
     groups = subscribed_groups(recipients(event, subject, users, former_config), event, severity, config)
-    message = withdrawal_message(kind, key, exists=subject in config.documents)
+    exists = subject in config.documents
+    message = withdrawal_message(kind, key if exists else former_config.servers.of_object(kind, key), exists=exists)
     return Alert.of(next(temporary_numbers), now, event, kind, key, message, groups, severity)
 
 
@@ -84,10 +85,11 @@ def _alert(change: StatusChange, users: Users, impacts: Impacts, config: Config,
     severity = Severity.CRITICAL if is_critical else Severity.WARNING
     is_leftover = _is_leftover(change, users, config)
     muted_change = replace(change, status=replace(change.status, planned=True)) if is_leftover else change
+    was_critical = gate.told_severity(change.subject) is Severity.CRITICAL
     decision = gate.decide(muted_change, severity, flapping_window)
     announces_flapping = decision.is_flapping and not (decision.not_sent or change.stays_down)
     news = impacts.news(change)
-    if news and event not in BAD:  # it says which names were away
+    if event not in BAD and (news or decision.severity is not Severity.CRITICAL):  # `news` says which names were away
         impact = replace(impact, without_server=0)
     message = alert_message(change, config, impact, flapping_window if announces_flapping else None)
     if impacts.fails_on_other_lines(change):
@@ -125,6 +127,7 @@ def _alert(change: StatusChange, users: Users, impacts: Impacts, config: Config,
         caused_by_addresses=causes,
         is_flapping=decision.is_flapping,
         is_death=decision.is_death,
+        is_first_critical=alert.is_critical and not was_critical,
         users=AffectedUsers.of(news.incident) if news else None,
         incident=incident,
         about_incident=about_incident,

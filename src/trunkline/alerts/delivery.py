@@ -49,6 +49,8 @@ MAX_WEBHOOK_BYTES = 800_000
 
 ENDED = "not sent, because it ended before the channel could be reached"
 
+OVER = "not sent, because it had ended when its message was due, and the channel takes only critical alerts"
+
 STILL_OPEN = "not sent, because the service's alert stays open until all its failures have ended"
 
 
@@ -128,6 +130,9 @@ class Delivery:
                 await self._keep_pace(outbox.url, outbox)
             if failure_count and not outbox.attempt and (ended := outbox.take_ended()):
                 await self._report_all(ended, None, skipped=ENDED)
+                continue
+            if not failure_count and not outbox.attempt and (unheard := outbox.take_unheard()):
+                await self._report_all(unheard, None, skipped=OVER)
                 continue
             remaining = () if outbox.attempt or not outbox.url else await self._problems_after(outbox.waiting)
             if needless := outbox.take_needless(remaining):
@@ -218,11 +223,9 @@ class Delivery:
             remaining = ()
         awaited = next(filter(outbox.gets_end_of, remaining), None)
         change = outbox.pages.change_for(alerts, awaits_end=bool(awaited)) if outbox.pages else None
-        leading = awaited.title if awaited else None
-        unheard = [] if awaited else list(dict.fromkeys(problem.fault for problem in remaining))
 
         def write(limit: TextLimit) -> Message:
-            message = message_of_all(alerts, limit, batch[-1].language, news, leading, unheard)
+            message = message_of_all(alerts, limit, batch[-1].language, news, awaited.severity if awaited else None)
             if change is None:
                 return message
             opens = change.page.key if change.opens else ""
@@ -343,6 +346,16 @@ class Outbox:
         waiting = self.waiting
         untrue = self._ended.intersection(alert.id for alert in still_true(waiting) if alert.event in BAD)
         return [self._waiting.pop(alert.number) for alert in waiting if alert.id in untrue]
+
+    def take_unheard(self) -> list[PendingAlert]:
+        """Removes and returns the failures that are over before they have reached a channel for critical alerts, with
+        their ends. They need nobody."""
+        if any(channel.severity is not Severity.CRITICAL for _, channel in self._channels):
+            return []
+        waiting = self.waiting
+        first = {alert.id: alert for alert in reversed(waiting)}
+        over = {end.id for end in still_true(waiting) if end.is_end and first[end.id].is_first_critical}
+        return [self._waiting.pop(alert.number) for alert in waiting if alert.id in over]
 
     def take_needless(self, remaining: Sequence[Remaining]) -> list[PendingAlert]:
         """Removes and returns the alerts of the next message, if it would change nothing at a paging service."""

@@ -24,6 +24,8 @@ def as_withdrawn(end: Alert, *, exists: bool) -> Alert:
     """The end for a subject that is now disabled or deleted. That a check has seen a server recover remains true."""
     if end.kind == "address" and not end.is_unchecked:
         return end
+    if end.is_withdrawal and not exists and end.reasons and end.reasons.title.code == "alert_deleted":
+        return end  # it has the name of its machine
     return replace(end, parts=()).saying(withdrawal_message(end.kind, end.key, exists=exists))
 
 

@@ -98,6 +98,8 @@ class _Sent:
     recovered: float = -math.inf
     """The time of its last recovery."""
     is_flapping: bool = False
+    is_logged: bool = True
+    """False if its failure is older than the log that was read, so that the severity is unknown."""
     has_new_check: bool = False
     """Whether its check was changed during the failure. The check may then have been wrong, and not the server."""
 
@@ -473,6 +475,8 @@ class Gate:
         sent = self._sent.setdefault(change.subject, _Sent())
         at = change.status.at
         is_problem = change.event in BAD
+        if not is_problem and sent.is_logged:
+            severity = sent.severity or Severity.WARNING
         is_critical = severity is Severity.CRITICAL
         if change.is_stable or not window:  # a window of 0 turns the detection of flapping off
             self._flapping.pop(change.subject, None)
@@ -484,8 +488,7 @@ class Gate:
             flapping.wait.due = math.inf if is_problem else calm_since(flapping.change) + window
             self._deaths.watched.pop(change.subject, None)
             return Decision(severity, Reason("unsent_in_maintenance"), is_flapping=True)
-        is_recovery_from_sent_failure = not is_problem and sent.severity is not None
-        if change.is_planned and not is_critical and not is_recovery_from_sent_failure:
+        if change.is_planned and not is_critical and (is_problem or sent.severity is None):
             self._flapping.pop(change.subject, None)
             sent.is_flapping = False
             self._deaths.watched.pop(change.subject, None)
@@ -507,13 +510,10 @@ class Gate:
             self._deaths.note_flap(change)
             return Decision(severity, Reason("unsent_while_flapping"), is_flapping=True)
         is_by_operator = change.is_planned or change.is_drill or change.is_unchecked or change.is_moved
-        counts_for_flapping = not (is_by_operator or change.is_stable)
-        recovered_at = at if counts_for_flapping else -math.inf
-        worst_severity = sent.note(is_problem, severity, recovered_at)
+        recovered_at = -math.inf if is_by_operator or change.is_stable else at
+        worst = sent.note(is_problem, severity, recovered_at)
         is_death = self._deaths.note_sent(change, is_flapping=sent.is_flapping)
-        if is_problem:
-            return Decision(severity, is_flapping=sent.is_flapping, is_death=is_death)
-        return Decision(worst_severity)
+        return Decision(severity, is_flapping=sent.is_flapping, is_death=is_death) if is_problem else Decision(worst)
 
     def restore(
         self, alerts: Iterable[Alert], statuses: Mapping[SubjectKey, StatusRecord], since: float, config: Config
@@ -546,7 +546,7 @@ class Gate:
                     sent.note(alert.event in BAD, alert.severity, recovered_at)
             is_old_failure = not logged_alerts and status.at < since and not status.planned
             if is_old_failure and subject in config.documents:
-                self._sent[subject] = _Sent(Severity.WARNING)
+                self._sent[subject] = _Sent(Severity.WARNING, is_logged=False)
             last_alert_at = logged_alerts[-1].at if logged_alerts else since
             change = StatusChange(problem_event or _RECOVERIES[kind], subject, status, healthy_status)
             self._deaths.restore(change, logged_alerts, is_flapping=sent.is_flapping)

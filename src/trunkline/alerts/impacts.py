@@ -7,7 +7,7 @@ from math import nextafter
 
 from trunkline.alerts.alert import IncidentTitle
 from trunkline.alerts.servers import ServerPart
-from trunkline.documents.access_domain import SteeringSettings
+from trunkline.documents.access_domain import SharedSettings, SteeringSettings
 from trunkline.documents.active_members import remaining_pools
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import BAD, Event
@@ -34,6 +34,7 @@ from trunkline.impact.load.moved_load import MovedLoad
 from trunkline.impact.problems.effects import replacements_in
 from trunkline.impact.problems.faults import Faults
 from trunkline.impact.problems.lost_sites import addresses_at, is_dead, lost_sites, site_failure, site_of
+from trunkline.impact.problems.outages import has_only_idle_servers
 from trunkline.lines.catalogue import DEFAULT, chain
 from trunkline.reasons.reason import Reason
 
@@ -134,6 +135,7 @@ class Impacts:
             for settings in users.settings
             if settings.enabled and not pools.isdisjoint(self._missed_pools(settings, is_problem))
         ]
+        missing = [settings for settings in missing if settings not in self._served_while_drained]
         counts = {settings: users.settings[settings] - users.silenced.get(settings, 0) for settings in missing}
         ipv6_count = sum(count for settings, count in counts.items() if settings.type == "AAAA")
         other_count = sum(counts.values()) - ipv6_count
@@ -145,6 +147,16 @@ class Impacts:
         loads = (*self._moved(change, users, has_server=not names_without_server), *_overloads(users, situation))
         can_be_drained = change.status.held and any(map(self._has_working_address, self._pools_of(users)))
         return Impact(names_without_server, common_effect, loads, can_be_drained=can_be_drained)
+
+    @cached_property
+    def _served_while_drained(self) -> Set[SharedSettings]:
+        """The settings of the names whose users still get working servers, although all are drained."""
+        config = self._situation.config
+        pools = {pool for name in config.overrides for pool in config.pools_of_address.get(name, ())}
+        domains = (config.access_domains[key] for pool in pools for key in config.domains_of_pool.get(pool, ()))
+        examples = {domain.settings: domain for domain in domains}
+        statuses = self._situation.availability.addresses
+        return {settings for settings, domain in examples.items() if has_only_idle_servers(domain, config, statuses)}
 
     def _pools_of(self, users: Users) -> set[str]:
         pools = self._situation.config.pools

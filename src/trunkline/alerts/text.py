@@ -36,7 +36,7 @@ from trunkline.alerts.servers import (
 from trunkline.documents.contact_group import BAD, Event, LanguageCode, Severity
 from trunkline.health.events import AlertReasons, Message
 from trunkline.impact.problems.lost_sites import site_recovery
-from trunkline.reasons.reason import Language, Reason, text
+from trunkline.reasons.reason import Language, Reason
 
 _RANK = {
     Event.ADDR_POOL_UNAVAILABLE: 0,
@@ -69,56 +69,34 @@ def message_of_all(
     limit: TextLimit,
     language_code: LanguageCode = "en",
     news: Sequence[Alert] | None = None,
-    remaining: Reason | None = None,
-    unheard: Sequence[Reason] = (),
+    remaining: Severity | None = None,
 ) -> Message:
     """One message for one or more alerts. Several alerts appear in full if they fit, and otherwise only as titles.
 
     Programs get all alerts but the reminder, which has no end. The text leaves out those that no longer hold, and the
     alert of a pool if it has the alert of an address that caused it. The word trunkline is always included, because
     chat robots may be set to accept only messages with a keyword. With `news`, the text is about these alerts instead.
-    If they are recoveries, and a problem of their names is `remaining`, that leads. The `unheard` problems last too,
-    but the channel will get no alerts about them. Each has a line.
+    If they are recoveries, `remaining` is the severity of a further alert about their names that is open.
     """
     described = alerts if news is None else news
-    if remaining and described:
-        described = [_partial_recovery(described, remaining)]
-    message = _text_of_all(described, limit, language_code, unheard)
+    if remaining is Severity.CRITICAL:  # no title may call these names back
+        described = [replace(_as_detail(end, has_body=True), incident=_without_headline(end)) for end in described]
+    message = _text_of_all(described, limit, language_code, is_partial=remaining is not None)
     return replace(message, alerts=[alert.as_fields() for alert in alerts if alert.problem != REMINDER])
 
 
-def _partial_recovery(ends: Sequence[Alert], remaining: Reason) -> Alert:
-    """A warning about what is left, with one line for each thing that has ended. The end of an outage leads."""
-    joined = [_as_detail(end, has_body=False) for end in _by_server(_without_consequences(still_true(ends)))]
-    lines = [end.reasons.title if end.reasons else text(end.title) for end in joined[:MAX_SERVER_LINES]]
-    if more := len(joined[MAX_SERVER_LINES:]):
-        lines.append(Reason("alerts_left_out", count=more))
-    critical = [end for end in ends if end.severity is Severity.CRITICAL]
-    if back := next((incident.headline for incident in _incidents_of(critical) if incident.headline), None):
-        remaining = Reason("back_and_left", back=back, title=remaining)
-    reasons = AlertReasons(remaining, Reason("message", sentences=tuple(lines)))
-    newest = max(ends, key=lambda end: end.at)
-    return replace(
-        newest,
-        event=Event.NODE_PROBLEM,
-        severity=Severity.WARNING,
-        reasons=reasons,
-        parts=(),
-        incident=None,
-        users=None,
-        kind="",
-    )
+def _without_headline(end: Alert) -> IncidentTitle | None:
+    return end.incident and IncidentTitle(end.incident.id)
 
 
 def _text_of_all(
-    alerts: Sequence[Alert], limit: TextLimit, language_code: LanguageCode, unheard: Sequence[Reason]
+    alerts: Sequence[Alert], limit: TextLimit, language_code: LanguageCode, *, is_partial: bool
 ) -> Message:
     if not alerts:
         language = alert_language(language_code, None)
         return Message(TITLE_PREFIX + language(Reason("alerts_continued_title")), language(Reason("alerts_continued")))
     first_by_id = {alert.id: alert for alert in reversed(alerts)}
-    newest = still_true(alerts)
-    alerts = _by_server(_by_importance(_without_consequences(newest)))
+    alerts = _by_server(_by_importance(_without_consequences(still_true(alerts))))
     language = alert_language(language_code, alerts[0].time_zone)
     servers = _servers_of_first_incident(alerts)
     others = alerts[1:]
@@ -139,10 +117,11 @@ def _text_of_all(
         title = language(Reason("failure_came_and_went", title=title))
     if alerts[0].event in BAD:  # good news must not bury the failure
         alerts = [_with_sentences(alert, ()) if alert.is_end and not alert.is_unchecked else alert for alert in alerts]
-    alerts = _with_newest_outcomes(_with_outcome(alerts, newest))
+    alerts = _with_newest_outcomes(alerts)
     alerts = [_with_cause_first(alert).written_in(language) for alert in _without_repeats(alerts)]
-    still_wrong = [language(Reason("still_wrong", title=title)) for title in unheard[:MAX_IN_FULL]]
-    footer = "".join(f"\n{line}" for line in still_wrong) + _footer(alerts, language)
+    footer = _footer(alerts, language)
+    if is_partial:
+        footer = f"\n{language(Reason('other_alert_is_open'))}{footer}"
     if len(alerts) == 1:
         alert = alerts[0]
         reason, *details = alert.body.split("\n")
@@ -156,16 +135,6 @@ def _text_of_all(
         are_ends = alerts[0].event in BAD and all(alert.is_end for alert in others)
         title = language(Reason("title_with_ends" if are_ends else "title_of_several", title=title, count=len(others)))
     return fit_message(title, limit, compose_body, footer)
-
-
-def _with_outcome(shown: Sequence[Alert], alerts: Sequence[Alert]) -> Sequence[Alert]:
-    """Recoveries tell what users have been through, even if those that are `shown` belong to no incident."""
-    first, *others = shown
-    is_told = any(alert.about_incident and _sentences(alert) for alert in shown)
-    if is_told or first.event in BAD or first.is_unchecked:
-        return shown
-    outcome = next((alert.about_incident for alert in reversed(alerts) if alert.about_incident), ())
-    return [_with_sentences(first, [*outcome, *_sentences(first)]), *others] if outcome else shown
 
 
 def _with_newest_outcomes(alerts: Sequence[Alert]) -> list[Alert]:
@@ -265,7 +234,9 @@ def _without_consequences(alerts: Sequence[Alert]) -> list[Alert]:
             return False
         if alert.kind == "pool" and alert.incident_id and (alert.incident_id, alert.event in BAD) in incidents:
             return True
-        return any((address, alert.event in BAD) in addresses for address in alert.caused_by_addresses)
+        has_own_outcome = alert.event not in BAD and bool(alert.about_incident)
+        causes = ((address, alert.event in BAD) for address in alert.caused_by_addresses)
+        return not (has_own_outcome or addresses.isdisjoint(causes))
 
     return [alert for alert in alerts if not follows_from_address(alert)]
 

@@ -27,7 +27,7 @@ from trunkline.documents.zones.zone import Zone
 from trunkline.node.alerting.moments import moment_entry
 from trunkline.node.storage.store_session import StoreSession
 from trunkline.reasons.reason import Reason, read_reason
-from trunkline.reasons.titles import KINDS_OF_ADDRESSES
+from trunkline.reasons.titles import KINDS_OF_ADDRESSES, Titles, TitleTable
 from trunkline.results.answers import AnswerChange
 from trunkline.results.documents import ChangeGroup, HistoryEntry, RecordedChange, Renaming
 from trunkline.results.logs import (
@@ -105,10 +105,13 @@ async def read_log[T: Logged](store: Store, servers: Servers, entry_type: type[T
 
 def _fields(log: _Log, entry: LogEntry, servers: Servers) -> dict[str, Any]:
     fields = {**entry.body, "number": entry.number, "at": entry.at, "kind": entry.kind, "key": entry.key}
-    fields["machine"] = servers.title(entry.key) if entry.kind == "address" else ""
+    titles: Titles = servers
+    if "machine" in entry.body and not servers.of(entry.key).addresses:  # it has been removed
+        titles = TitleTable({entry.key: entry.body["machine"]})
+    fields["machine"] = titles.title(entry.key) if entry.kind == "address" else ""
     for reason_field, sentence_field in log.sentence_fields.items():
         stored = read_reason(entry.body.get(reason_field), entry.body[sentence_field])
-        fields[reason_field] = servers.retitled(stored, only_adds=True)  # programs get what was logged
+        fields[reason_field] = titles.retitled(stored, only_adds=True)  # programs get what was logged
     if title := fields.get("title_reason"):
         fields["shown_title"] = alert_language("en", UTC)(title)
     if not_sent := entry.body.get("not_sent"):

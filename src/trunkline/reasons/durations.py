@@ -8,7 +8,10 @@ MINUTE = 60
 HOUR = 3600
 DAY = 86_400
 
-_UNITS = ("in_seconds", "seconds", 1, MINUTE), ("in_minutes", "minutes", MINUTE, HOUR), ("in_hours", "hours", HOUR, DAY)
+EXACT_SECONDS = 10 * MINUTE
+"""Shorter durations keep their seconds."""
+
+_UNITS = ("in_minutes", "minutes", MINUTE, HOUR), ("in_hours", "hours", HOUR, DAY)
 
 
 def duration(seconds: float) -> Reason:
@@ -24,7 +27,9 @@ def duration(seconds: float) -> Reason:
 
 
 def rounded_duration(seconds: float, rounded: Callable[[float], int] = round) -> Reason:
-    """A duration in one unit: 76 s, 12 min, 3 h, 2 d. Each unit is used up to twice the next."""
+    """A duration such as 76 s, 2 min 10 s, 12 min, 3 h or 2 d. Each unit is used up to twice the next."""
+    if seconds < EXACT_SECONDS:
+        return duration(rounded(seconds))
     for code, name, unit, limit in _UNITS:
         if seconds < 2 * limit:
             return Reason(code, **{name: max(0, rounded(seconds / unit))})

@@ -64,13 +64,15 @@ class Timeline:
     """For how many seconds the users on a line had no service, and the last of these periods.
 
     The line "any" stands for all users, and "default" for those on no other line. With `regions`, only the users in
-    that summary are meant, which all timelines with the same periods share.
+    that summary are meant, which all timelines with the same periods share. If it `is_estimate`, only some checks
+    have failed, and `seconds.high` is no bound.
     """
 
     line: str
     seconds: Bounds
     periods: tuple[Period, ...]
     regions: Reason | None = None
+    is_estimate: bool = False
 
 
 @dataclass(frozen=True)
@@ -165,7 +167,12 @@ class LoggedIncident:
 
     def length_on(self, timeline: Timeline) -> Reason:
         """The time without service on one of its lines, with the bounds that hold."""
-        return at_least(timeline.seconds.low) if self.partial_reason else length_of(timeline.seconds)
+        return length_of(timeline.seconds) if self.has_bound_on(timeline) else at_least(timeline.seconds.low)
+
+    def has_bound_on(self, timeline: Timeline) -> bool:
+        """Whether the upper bound on one of its lines is more than an estimate."""
+        has_other_lines = any(other.is_estimate for other in self.timelines) and not timeline.is_estimate
+        return has_other_lines or not self.partial_reason
 
     @property
     def shown_causes(self) -> tuple[Cause, ...]:

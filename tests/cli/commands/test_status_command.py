@@ -38,8 +38,8 @@ def printed(rows: list[ListedProblem], headline: str = "", *, width: int = 80, s
 def test_the_headline_and_the_problems_come_before_the_state_of_the_node() -> None:
     assert printed([*problems(OUTAGE, 1), *problems(DRAIN, 1)], "19 names are down") == [
         "19 names are down",
-        "critical  outage 0; this began 2 min ago",
-        "planned   drain 0; this began 2 min ago",
+        "critical  outage 0; this began 2 min 10 s ago",
+        "planned   drain 0; this began 2 min 10 s ago",
         "node ready; revision 7: 2 pools",
     ]
     assert printed([]) == ["no problems", "node ready; revision 7: 2 pools"]

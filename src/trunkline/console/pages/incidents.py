@@ -88,7 +88,7 @@ class _IncidentList(RefreshTask):
             causes = _listed(t, [t.name(cause.kind, cause.name) for cause in incident.causes], incident.cause_count)
             for timeline in merged_timelines(incident):
                 users = line_users(t, timeline.line, timeline.regions)
-                most = "" if incident.partial_reason else math.ceil(timeline.seconds.high)
+                most = math.ceil(timeline.seconds.high) if incident.has_bound_on(timeline) else ""
                 seconds = math.floor(timeline.seconds.low), most
                 rows.append([incident.id, began, ended, names, causes, users, *seconds])
         if len(incidents) == MAX_LISTED:

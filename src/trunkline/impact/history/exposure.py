@@ -31,9 +31,9 @@ from trunkline.impact.history.failing import (
     is_failing,
 )
 from trunkline.impact.name_counts import names_of
-from trunkline.impact.problems.avoided_pages import AvoidedPage, avoided_pages_of
+from trunkline.impact.problems.avoided_pages import avoided_pages_of
 from trunkline.impact.problems.effects import ANY, keys_by_choices, widest_lines
-from trunkline.impact.problems.lost_pages import LostPages
+from trunkline.impact.problems.lost_pages import FailingPage, LostPages
 from trunkline.impact.problems.outages import Outage, outages_among
 from trunkline.impact.problems.proof import NO_PROOFS, Proofs, is_unproven, unproven_keys
 from trunkline.lines.catalogue import DEFAULT, Category, ancestors, chain
@@ -151,8 +151,8 @@ def _without_stranded(groups: Iterable[list[str]], state: EngineState) -> Iterab
     return filter(None, ([key for key in keys if key not in stranded] for keys in groups)) if stranded else groups
 
 
-def users_of_pages(before: EngineState, pages: Iterable[AvoidedPage]) -> list[Exposure]:
-    """The users who were given these pages until their names failed over alone."""
+def users_of_pages(before: EngineState, pages: Iterable[FailingPage]) -> list[Exposure]:
+    """The users who were given these pages in a former state."""
     keys_by_address: defaultdict[str, set[str]] = defaultdict(set)
     for page in pages:
         if page.key in before.compiled.choices:
@@ -181,7 +181,7 @@ def unserved_users(
     groups = list(_by_choices(keys, state))
     outages = outages_among(groups, state.compiled, state.availability, dead_ends)
     effects: list[_Effect] = []
-    for outage in outages:
+    for outage in (outage for outage in outages if not outage.is_served):
         unproven = unproven_keys(outage, state.compiled, proofs)
         effects += (part for effect in _without_server(outage, state) for part in _split(effect, unproven))
     if answered:
@@ -300,9 +300,12 @@ def _exposures(effects: Sequence[_Effect], state: EngineState) -> list[Exposure]
     def lost_for(audience: Audience) -> set[str]:
         return set().union(*(keys for wider, keys in lost.items() if wider.includes(audience)))
 
+    def has_records(key: str) -> bool:
+        return any(choice.pools for choice in distinct_choices(state.compiled.choices.get(key, {})))
+
     def has_working_type(name: str, audience: Audience) -> bool:
         keys = (f"{name}/{type_}" for type_ in ACCESS_DOMAIN_TYPES)
-        return not lost_for(audience).issuperset(key for key in keys if key in state.compiled.choices)
+        return not lost_for(audience).issuperset(key for key in keys if has_records(key))
 
     @cache  # the regions of a site all have the same names
     def describe(keys: tuple[str, ...]) -> tuple[int, frozenset[str], set[str]]:

@@ -3,6 +3,7 @@
 from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 
+from trunkline.documents.active_members import active_member
 from trunkline.documents.config import Config
 from trunkline.documents.line_names import lines_in
 from trunkline.health.by_line import main_lines
@@ -34,9 +35,24 @@ def is_kept(name: str, state: EngineState) -> bool:
     is_held = state.held is not None and name in state.held.statuses
     return (
         is_held
+        or _is_active_member(name, state)
         or state.current.addresses[name].is_unsteady_somewhere
         or _is_kept_by_operator(state.availability.addresses.get(name))
     )
+
+
+def _is_active_member(name: str, state: EngineState) -> bool:
+    """A non-preemptive list gives all users the same member, even if it is down for some lines."""
+    if not state.current.addresses[name].is_split:
+        return False
+    config = state.config
+    for pool in config.pools_of_address.get(name, ()):
+        domains = (config.access_domains[key] for key in config.domains_of_pool.get(pool, ()))
+        if active_member(config.pools[pool], config) == name:
+            return True
+        if any(active_member(domain, config) == pool for domain in domains):
+            return True
+    return False
 
 
 def cut_lines(status: Status) -> tuple[str, ...]:

@@ -4,6 +4,7 @@ import math
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 
+from trunkline.health.web.name_faults import SUSPICION_SECONDS
 from trunkline.impact.history.developments import Developments
 from trunkline.impact.history.exposure import Exposure, caught_users, recovered_lines, users_of_pages
 from trunkline.impact.history.failures import Failure, Interruption
@@ -11,6 +12,7 @@ from trunkline.impact.history.following import Follower
 from trunkline.impact.history.ledger import Ledger
 from trunkline.impact.history.step import Step
 from trunkline.impact.problems.effects import ANY
+from trunkline.impact.problems.lost_pages import LostPage
 from trunkline.results.incidents import Bounds
 from trunkline.snapshot.state import EngineState
 
@@ -27,11 +29,15 @@ class Failovers:
         """For names with several record types: the last failover of each type and line."""
         self._last_move = -math.inf
         """When a server last failed or recovered. Users may have got a failing page only by that."""
+        self._before_entries: tuple[EngineState, float] | None = None
+        """The last state before failures of pages were stored, and until when it lasted. A failure on all servers
+        sends users back to their usual one, and is known here only a moment later."""
 
     def clear(self) -> None:
         """Forgets the earlier failovers, because their times no longer fit the clock."""
         self._up_since.clear()
         self._failovers_of_type.clear()
+        self._before_entries = None
 
     def note_moved_users(self, news: Developments, before: EngineState | None, step: Step) -> None:
         """Records the users who had a failing server or page until this state."""
@@ -42,8 +48,18 @@ class Failovers:
             )
         if before and news.avoided_pages:
             self._add_failovers(self._of_pages(users_of_pages(before, news.avoided_pages)), step, self._last_move)
+        if before and before.config.left_addresses is not step.state.config.left_addresses:
+            self._before_entries = before, step.at
+        if self._before_entries:
+            self._note_users_sent_back(news.lost_pages, *self._before_entries, step)
         if step.addresses:
             self._last_move = step.at
+
+    def _note_users_sent_back(self, lost: Iterable[LostPage], former: EngineState, until: float, step: Step) -> None:
+        if step.at > until + SUSPICION_SECONDS:
+            self._before_entries = None
+        elif pages := [page for page in lost if page.began.high <= until]:
+            self._add_failovers(self._of_pages(users_of_pages(former, pages)), step, self._last_move)
 
     def _of_pages(self, exposures: Iterable[Exposure]) -> Iterator[tuple[Exposure, Failure | None]]:
         for exposure in exposures:

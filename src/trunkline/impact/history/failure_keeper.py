@@ -183,19 +183,20 @@ class FailureKeeper:
         fails somewhere."""
         other = next(filter(None, (self._lasting_for(name, step) for name in sorted(names))), None)
         if failure.is_of_page:
-            other = other or self._unseen_since(names, failure, step.state.config)
+            other = other or self._recent_alike(names, failure, step.state.config)
         is_of_edited_check = failure.revision and failure.is_checked and not failure.is_of_page
         if other and not is_of_edited_check:
             return self._ledger.incidents.add_beside(other.id, failure)
         return self._ledger.incidents.add(failure, step.state.config)
 
-    def _unseen_since(self, names: Iterable[str], failure: Failure, config: Config) -> Failure | None:
-        """A recent failure of these names, since whose end this page has not been seen to work, as on a drained
-        server."""
+    def _recent_alike(self, names: Iterable[str], failure: Failure, config: Config) -> Failure | None:
+        """A recent failure of these names. It may have lasted unseen, as on a drained server. Another response is
+        another cause."""
         ids = filter(self._ledger.incidents.__contains__, filter(None, map(self._ledger.pages.newest.get, names)))
-        since = max(failure.began.low, failure.detected - config.settings.alerts.flapping_seconds)
+        since = failure.detected - config.settings.alerts.flapping_seconds
         earlier = map(self._ledger.incidents.__getitem__, ids)
-        return next((other for other in earlier if other.ended and since < other.ended.high), None)
+        alike = (other for other in earlier if other.page_result in (failure.page_result, None))
+        return next((other for other in alike if other.ended and since < other.ended.high), None)
 
     def _lasting_for(self, name: str, step: Step) -> Failure | None:
         """A lasting failure of this name's page, which requests for it or checks have found."""
@@ -203,7 +204,9 @@ class FailureKeeper:
         of_checks = (
             self._ledger.incidents.last_failure(("address", address)) for address in step.proving.get(name, ())
         )
-        return next((failure for failure in chain(of_pages, of_checks) if failure and not failure.ended), None)
+        lasting = (failure for failure in of_checks if failure and not failure.ended)
+        newest_first = sorted(lasting, key=lambda failure: -failure.detected)
+        return next((failure for failure in chain(of_pages, newest_first) if not failure.ended), None)
 
     def _new_failure(self, cause: Key, onset: Onset, step: Step, *, is_checked: bool) -> Failure:
         kind, name = cause
@@ -214,6 +217,7 @@ class FailureKeeper:
         is_continued = is_checked and name in self._follower.dead.suspects
         if last and last.ended and last.ended.low <= step.at:  # otherwise the clock was set back
             began = onset.after(last.ended.low)
+        suspect = after(began, began.high - recovery_time(cause, config, {})) if onset.failed_percent else began
         return Failure(
             incident="",
             cause=cause,
@@ -224,11 +228,12 @@ class FailureKeeper:
             endpoint=config.addresses[name].endpoint if status else "",
             lines=cut_lines(status) if status and not onset.is_widespread else (),
             is_checked=is_checked,
-            revision=0 if is_continued else self.revisions.before(cause, began, config, is_checked=is_checked),
+            revision=0 if is_continued else self.revisions.before(cause, suspect, config, is_checked=is_checked),
             failed_percent=onset.failed_percent,
             failing_locations=onset.failing_locations,
             locations=onset.locations,
             is_continued=is_continued,
+            server=server.name if (server := config.servers.of(name)).is_named and status else "",
         )
 
     def _note_share(self, cause: Key, onset: Onset) -> None:

@@ -82,7 +82,7 @@ class _Episode:
             return False
         names = self.single_names()
         earlier_names = earlier.single_names()
-        return names == earlier_names or not names.isdisjoint(earlier_names)
+        return not (names or earlier_names) or not names.isdisjoint(earlier_names)
 
     def single_names(self) -> set[str]:
         """The names whose pages have failed. Empty if a server has failed its checks."""
@@ -147,6 +147,11 @@ class Incidents:
     def last_failure(self, cause: Key) -> Failure | None:
         """The newest failure of a cause. That of a page does not replace a lasting one of its checks."""
         return self._last.get(cause)
+
+    def last_failure_of_checks(self, cause: Key) -> Failure | None:
+        """The newest failure of a cause that was more than a failure of pages."""
+        failures = map(self.__getitem__, reversed(self._of_cause.get(cause, {})))
+        return next((failure for failure in failures if not failure.is_of_page), None)
 
     def lasting_of(self, cause: Key) -> Sequence[Failure]:
         """The failures of a cause that have not ended, oldest first."""

@@ -128,6 +128,13 @@ class Incident:
         return max(last.values(), key=lambda failure: failure.failed_percent, default=None)
 
     @cached_property
+    def before_partial_failure(self) -> Sequence[Interruption]:
+        """The interruptions of the failures that had ended before any was found that hits only some checks."""
+        first = min((failure.began.high for failure in self.failures if failure.failed_percent), default=0.0)
+        earlier = (failure for failure in self.failures if failure.ended and failure.ended.high < first)
+        return [period for failure in earlier for period in _interruptions_of(failure)]
+
+    @cached_property
     def doubted_location(self) -> str | None:
         """The location that has caused all failures, by refusing certificates that the others accept."""
         refusals = (doubted_refusal(failure.reason) if len(failure.lines) == 1 else None for failure in self.failures)
@@ -155,9 +162,19 @@ class Incident:
 
         return Incident(list(filter(is_shown, self.failures)) or self.failures)
 
+    def with_removed_servers(self, config: Config) -> Incident:
+        """The incident in which each machine that no longer exists stands for its addresses, by its name of then."""
+
+        def named(failure: Failure) -> Failure:
+            is_removed = failure.server and failure.cause not in config.documents
+            return replace(failure, cause=("address", failure.server)) if is_removed else failure
+
+        failures = list(map(named, self.failures))
+        return self if failures == self.failures else Incident(failures)
+
     def cause(self, config: Config) -> SharedCause:
         """What the failures share."""
-        shared = self.under_present_names(config)._shared_by(config)
+        shared = self.under_present_names(config).with_removed_servers(config)._shared_by(config)
         if self.revision is None:
             return shared
         return SharedCause("revision", Reason("after_revision", cause=shared.reason, revision=self.revision))
@@ -231,10 +248,13 @@ def last_end(ends: Sequence[Bounds | None]) -> Bounds | None:
 def _interruptions_of(failure: Failure) -> Iterator[Interruption]:
     """If only some checks have failed, or they prove nothing, no time is certain to have lacked service."""
     for period in failure.interruptions:
-        if (failure.failed_percent or period.audience.is_unproven) and period.ended:
-            yield replace(period, ended=Bounds(min(period.began.high, period.ended.low), period.ended.high))
-        else:
-            yield period
+        is_estimate = bool(failure.failed_percent) and (
+            period.audience.is_partial or period.audience.level != "failover"
+        )
+        ended = period.ended
+        if ended and (is_estimate or period.audience.is_unproven):
+            ended = Bounds(min(period.began.high, ended.low), ended.high)
+        yield replace(period, ended=ended, is_estimate=is_estimate) if is_estimate or ended != period.ended else period
 
 
 def _names_in(interruptions: Iterable[Interruption]) -> frozenset[str]:

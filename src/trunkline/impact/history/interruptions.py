@@ -117,6 +117,7 @@ class Interruptions:
                     onset = next((step.began[cause] for cause in sorted(causes) if cause in step.began), None)
                 earliest = min([unexplained, *self._doubts_of(of_failure)])
                 began = onset.began if onset else Bounds(earliest, unexplained)
+                began = Bounds(min([began.low, *step.onsets_among(of_failure, causes)]), began.high)
                 others = nsmallest(MAX_IN_SENTENCE, (name for _, name in causes - {failure.cause}))
                 failure = replace(failure, beside=tuple(others) or failure.beside)
                 self._ledger.add_interruptions(

@@ -8,7 +8,14 @@ from trunkline.documents.config import Key
 from trunkline.impact.history.exposure import Exposure
 from trunkline.impact.history.failures import Failure, Interruption
 from trunkline.impact.history.incident import Incident
-from trunkline.impact.history.summary import MAX_SPREAD, described, failed_name, outage_in_words, users_in_words
+from trunkline.impact.history.summary import (
+    MAX_SPREAD,
+    common_audiences,
+    described,
+    failed_name,
+    outage_in_words,
+    users_in_words,
+)
 from trunkline.impact.history.timelines import last_outage_length
 from trunkline.impact.history.tracker import IncidentTracker
 from trunkline.impact.typed_names import Naming, with_subject
@@ -120,6 +127,7 @@ class IncidentNews:
         """What has ended after `since` with the recovery of these addresses; None if no user was affected."""
         causes = [("address", name) for name in addresses]
         returns = [back for back in map(self._tracker.returns.get, causes) if back and back.at > since]
+        returns = [back for back in returns if not self._is_of_pages(back.incident)]
         incident = self._incident(returns[0].incident) if returns else None
         if incident and (headline := self._return_headline(incident.id, [back.names for back in returns])):
             return UserNews(incident, headline)
@@ -148,10 +156,9 @@ class IncidentNews:
         if level == "down":
             known = [group for group in affected if not group.audience.is_unproven] or affected
             subject = self._subject(id, [group.names for group in known])
-            audiences = {group.audience for group in known}
-            return outage_in_words(*subject, audiences, has_failed_check=self._has_failed_check(id))
+            return outage_in_words(*subject, known, has_failed_check=self._has_failed_check(id))
         code = "users_lost_server" if level == "failover" and is_in_doubt else _HEADLINES[level]
-        users = users_in_words(group.audience for group in affected)
+        users = users_in_words(common_audiences(affected))
         if users.code in ("users_in", "some_users_in"):  # the regions would fill the title
             users = Reason("some_users")
         return with_subject(code, *self._subject(id, [group.names for group in affected]), users=users)
@@ -161,6 +168,11 @@ class IncidentNews:
         if away := list(filter(None, (self._certainly_away(id, group) for group in groups))):
             return with_subject("back_after", *self._subject(id, away), length=self._last_outage_length(id))
         return with_subject("checks_pass_again", *self._subject(id, groups)) if self._has_failed_check(id) else None
+
+    def _is_of_pages(self, id: str) -> bool:
+        """Such an incident has its own alerts."""
+        incident = self._tracker.incidents.find(id)
+        return incident is not None and all(failure.is_of_page for failure in incident.failures)
 
     def _has_failed_check(self, id: str) -> bool:
         incident = self.find(id)
@@ -185,7 +197,7 @@ class IncidentNews:
         return failed_name(name, incident, self._naming) if incident else self._naming.typed(name)
 
     def _last_failures(self, causes: Iterable[Key]) -> list[Failure]:
-        return [failure for failure in map(self._tracker.incidents.last_failure, causes) if failure]
+        return list(filter(None, map(self._tracker.incidents.last_failure_of_checks, causes)))
 
     def _newest_incident(self, failures: Sequence[Failure]) -> LoggedIncident | None:
         return self._incident(max(failures, key=lambda failure: failure.detected).incident) if failures else None

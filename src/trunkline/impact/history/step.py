@@ -1,12 +1,11 @@
 """One new state of the engine, with what all parts of the tracker need to know about it."""
 
 from collections import defaultdict
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
 from functools import cached_property
 
 from trunkline.documents.config import Key
 from trunkline.documents.kind_names import ACCESS_DOMAIN_TYPES
-from trunkline.health.web.shared_names import ROUND_SECONDS
 from trunkline.impact.history.exposure import Audience
 from trunkline.impact.history.failing import Statuses
 from trunkline.impact.history.failures import FailureId, Onset, recovery_time
@@ -68,9 +67,12 @@ class Step:
         keys = (f"{name}/{type_}" for name in names for type_ in ACCESS_DOMAIN_TYPES) if self.lost_before.pages else ()
         lost = (page for key in keys for page in self.lost_before.by_domain.get(key, ()))
         pages = [page for page in lost if not (page.is_behind_failed_check and self._was_proven(page))]
-        if any(page.visit.domain for page in pages):
-            return ROUND_SECONDS
-        return max((recovery_time(("address", page.address), self.state.config, {}) for page in pages), default=0.0)
+        return max(map(self._time_since_failure, pages), default=0.0)
+
+    def _time_since_failure(self, page: LostPage) -> float:
+        if page.is_of_check:
+            return recovery_time(("address", page.address), self.state.config, {})
+        return self.at - page.last_failed()
 
     def _was_proven(self, page: LostPage) -> bool:
         """Whether the failed checks have shown this failure too, and so would have shown its repair."""
@@ -81,6 +83,12 @@ class Step:
         config = self.state.config
         addresses = self.lost_before.by_address.keys() & self.known.keys() & config.addresses.keys()
         return proofs_of({name: self.known[name] for name in addresses}, config, corrected=())
+
+    def onsets_among(self, names: Iterable[str], causes: Set[Key]) -> Iterator[float]:
+        """The earliest beginnings of the new failures that the users of these names may have met on their way to the
+        present answers."""
+        failed = causes | self.changed_servers_of(names) if self.began else ()
+        return (self.began[cause].began.low for cause in failed if cause in self.began)
 
     def changed_servers_of(self, names: Iterable[str]) -> set[Key]:
         """The addresses of these names whose status has changed."""

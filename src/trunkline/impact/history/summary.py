@@ -1,19 +1,20 @@
 """Sums up the failures of an incident: who had no service, and why."""
 
 import math
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import replace
-from functools import lru_cache
+from functools import cache, lru_cache
 from heapq import nsmallest
 
 from trunkline.documents.config import Config
 from trunkline.documents.line_summary import summarise_lines
 from trunkline.documents.regions import subregions
 from trunkline.documents.regions import within as within_region
+from trunkline.documents.servers import Title
 from trunkline.documents.sites import CHINA
 from trunkline.health.by_line import category_of
-from trunkline.impact.history.exposure import Audience
+from trunkline.impact.history.exposure import Audience, Exposure
 from trunkline.impact.history.failures import Failure, Interruption
 from trunkline.impact.history.incident import Incident, last_end
 from trunkline.impact.history.timelines import (
@@ -126,6 +127,24 @@ def _about_checks(code: str, partial: Failure, **parameters: object) -> Reason:
     return Reason(code, percent=partial.failed_percent, failing=failing, count=partial.locations or None, **parameters)
 
 
+def common_audiences(groups: Iterable[Exposure | Interruption]) -> set[Audience]:
+    """The users that all these names have lost. One further audience stands for those of only some names."""
+    names_of: defaultdict[Audience, set[frozenset[str]]] = defaultdict(set)
+    for group in groups:
+        names_of[group.audience._replace(level="down", is_unproven=False)].add(group.names)
+    count = cache(lambda sets: len(frozenset().union(*sets)))
+    total = count(frozenset().union(*names_of.values()))
+
+    def is_common(audience: Audience) -> bool:
+        if count(frozenset(names_of[audience])) == total:
+            return True
+        wider = (other for other in names_of if other.includes(audience) and other.is_partial <= audience.is_partial)
+        return count(frozenset().union(names_of[audience], *map(names_of.__getitem__, wider))) == total
+
+    common = set(filter(is_common, names_of))
+    return common if len(common) == len(names_of) else common | {Audience("down", ANY, is_partial=True)}
+
+
 def users_in_words(audiences: Iterable[Audience]) -> Reason:
     """Who these users are, such as "users on China Mobile and some others"."""
     distinct = frozenset(audiences)
@@ -182,10 +201,12 @@ def _moves(failure: Failure) -> Iterator[float]:
             yield period.cleared
 
 
-def outage_in_words(name: str, count: int, audiences: Collection[Audience], *, has_failed_check: bool) -> Reason:
+def outage_in_words(
+    name: str, count: int, groups: Collection[Exposure | Interruption], *, has_failed_check: bool
+) -> Reason:
     """That users of `count` names have no working server, or only that they may have none."""
-    users = users_in_words(audiences)
-    if not all(audience.is_unproven for audience in audiences):
+    users = users_in_words(common_audiences(groups))
+    if not all(group.audience.is_unproven for group in groups):
         return with_subject("down_for_users", name, count, users=users)
     if users == ALL_USERS and has_failed_check:
         return with_subject("check_fails_everywhere", name, count)
@@ -208,16 +229,13 @@ def _summary(incident: Incident, now: float, naming: Naming) -> Reason:
         return failed_name(shown.names[0], incident, naming), shown.total
 
     def about(code: str, periods: Sequence[Interruption], **parameters: object) -> Reason:
-        return with_subject(
-            code, *subject(periods), users=users_in_words(part.audience for part in periods), **parameters
-        )
+        return with_subject(code, *subject(periods), users=users_in_words(common_audiences(periods)), **parameters)
 
     worst_rank = min(map(rank, interruptions))
     worst = [period for period in interruptions if rank(period) == worst_rank]
     is_down = worst[0].audience.level == "down"
     if not worst[0].ended and is_down:
-        audiences = {period.audience for period in worst}
-        return outage_in_words(*subject(worst), audiences, has_failed_check=incident.has_failed_check)
+        return outage_in_words(*subject(worst), worst, has_failed_check=incident.has_failed_check)
     if not worst[0].ended:
         return about("users_get_failing_server", worst)
     proven = [period for period in interruptions if not period.audience.is_unproven]
@@ -231,6 +249,11 @@ def _summary(incident: Incident, now: float, naming: Naming) -> Reason:
         is_complete = has_all_names and (is_down or all(period.audience.level != "down" for period in interruptions))
         has_all_time = longest_time(interruptions, now).high <= longest_time(proven, now).high + MAX_SPREAD
         return summary if is_complete and has_all_time else Reason("others_may_have_failed", summary=summary)
+    if earlier := [period for period in incident.before_partial_failure if not period.audience.is_unproven]:
+        outages = [period for period in earlier if period.audience.level == "down"]
+        lengths = _lengths(earlier, outages or earlier, now)
+        summary = about("was_down" if outages else "had_no_service_for", outages or earlier, **lengths)
+        return Reason("others_may_have_failed", summary=summary)
     certain = [period for period in worst if seconds_without_service([period], 0.0, math.inf, now).low >= 1]
     if not certain:
         return with_subject("may_have_failed", *subject(interruptions))
@@ -242,7 +265,7 @@ def _summary(incident: Incident, now: float, naming: Naming) -> Reason:
 def _lengths(proven: Sequence[Interruption], named: Sequence[Interruption], now: float) -> dict[str, Reason]:
     """The `length` for the users of the `named` periods. If those are all users, some may have had a `longest` one."""
     longest = longest_time(proven, now)
-    if users_in_words(period.audience for period in named) == ALL_USERS:
+    if users_in_words(common_audiences(named)) == ALL_USERS:
         common = timelines_of(proven, now)[0].seconds
         if longest.high > common.high + MAX_SPREAD and length_of(common) != length_of(longest):
             return {"length": length_of(common), "longest": length_of(longest)}
@@ -283,16 +306,21 @@ def _titles_of(addresses: Sequence[str], config: Config) -> Iterator[str]:
 
 def _server_causes(incident: Incident, config: Config) -> tuple[Cause, ...]:
     """The causes, in which the first failed address of a server stands for its others."""
-    groups = {names[0]: names for names in config.servers.grouped(incident.servers).values()}
+    removed = (failure for failure in incident.failures if failure.server and failure.cause not in config.documents)
+    former = {failure.cause[1]: failure.server for failure in removed}
+    by_server: dict[object, list[str]] = {}
+    for name in incident.servers:
+        by_server.setdefault(former.get(name) or config.servers.of(name), []).append(name)
+    groups = {names[0]: names for names in by_server.values()}
     followers = {("address", name) for names in groups.values() for name in names[1:]}
     named = {*groups, *(name for failure in incident.failures for name in failure.beside)}
-    if not followers and all(config.servers.titles([name]) == [name] for name in named):
+    if not (followers or former) and all(config.servers.titles([name]) == [name] for name in named):
         return ()
     faults = Faults.in_past(config)
     causes = []
     for cause in _causes([failure for failure in incident.failures if failure.cause not in followers]):
         names = groups[cause.name] if cause.kind == "address" else [cause.name]
-        subjects = faults.subjects(names)
+        subjects: Sequence[Title] = [former[cause.name]] if cause.name in former else faults.subjects(names)
         title = first_names(subjects) if cause.kind == "address" and subjects != [cause.name] else None
         beside = tuple(name for name in cause.beside if ("address", name) not in followers)
         beside_titles = tuple(_titles_of(beside, config))

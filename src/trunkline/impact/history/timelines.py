@@ -65,9 +65,9 @@ def total_length(spans: Iterable[Span]) -> float:
 
 def last_outage_length(interruptions: Sequence[Interruption], now: float) -> Reason:
     """For how long users had no service in the last time without a working server."""
-    since = max((start for start, _ in outage_spans(interruptions, now)), default=now)
-    last = [period for period in interruptions if period.audience.level == "down" and period.began.high >= since]
-    return length_of(seconds_without_service(last, 0.0, math.inf, now))
+    outages = [period for period in interruptions if period.audience.level == "down"]
+    start, end = max(_joined(possible_spans(outages, now)), default=(now, now))
+    return length_of(Bounds(0.0, end - start))
 
 
 def timelines_of(interruptions: Sequence[Interruption], now: float) -> tuple[Timeline, ...]:
@@ -89,7 +89,9 @@ def timelines_of(interruptions: Sequence[Interruption], now: float) -> tuple[Tim
 
 
 def _timeline(line: str, interruptions: Sequence[Interruption], now: float) -> Timeline:
-    return Timeline(line, seconds_without_service(interruptions, 0.0, math.inf, now), _periods(interruptions))
+    seconds = seconds_without_service(interruptions, 0.0, math.inf, now)
+    is_estimate = any(period.is_estimate for period in interruptions)
+    return Timeline(line, seconds, _periods(interruptions), is_estimate=is_estimate)
 
 
 def _regional_timelines(

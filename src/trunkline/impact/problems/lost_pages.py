@@ -3,9 +3,9 @@
 Problems, statuses, incidents and alerts all read it. No answer depends on it.
 """
 
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence, Set
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence, Set
 from dataclasses import dataclass, field, replace
-from functools import cache, cached_property
+from functools import cache, cached_property, partial
 from math import inf
 
 from trunkline.documents.config import Config
@@ -40,6 +40,8 @@ class LostPage:
     """When the server last gave this node the page."""
     failed_percent: int = field(default=0, compare=False)
     """0 unless only some requests fail."""
+    last_failed: Callable[[], float] = field(default=lambda: -inf, compare=False)
+    """Returns when a request has last found the fault. That goes on while the record stays the same."""
 
     is_critical = True
 
@@ -217,18 +219,27 @@ def find_lost_pages(faults: NameFaults, state: EngineState, former: LostPages, n
             found.add(at_any_location)
             began = _onset(proof, fault.unused_at, now, wall)
             (server,) = config.servers.titles([address])
-            details = (
+            page = LostPage(
+                "",
+                visit,
+                problem_type,
+                as_reason(fault.cause),
                 began,
                 server,
-                visit in faults.counted.behind_failed_check,
-                wall - now + faults.served_at.get(visit, -inf),
+                is_behind_failed_check=visit in faults.counted.behind_failed_check,
+                served_at=wall - now + faults.served_at.get(visit, -inf),
+                last_failed=partial(_last_seen, fault, wall - now),
             )
-            pages += [LostPage(key, visit, problem_type, as_reason(fault.cause), *details) for key in keys]
+            pages += [replace(page, key=key) for key in keys]
     pages += _scattered_pages(faults, state, wall - now)
     lost = LostPages(pages, doubted=_doubts(faults, state, wall - now), unconfirmed=former.all).within(state)
     ending = {visit.name for (visit, _), fault in faults.ending.items() if fault.takes_page or fault.may_hide_failure}
     is_unknown = cache(lambda key, name: name in ending or may_lack_page(key, name, faults, state, now))
     return replace(lost, unconfirmed=[page for page in lost.unconfirmed if is_unknown(page.key, page.name)])
+
+
+def _last_seen(fault: NameFault, offset: float) -> float:
+    return offset + fault.seen_at
 
 
 def _unused_pages(
@@ -300,6 +311,7 @@ def with_other_server(pages: Iterable[LostPage], faults: NameFaults, config: Con
     """The pages whose name has another server in service, which has given the page since its return or is
     not asked for it."""
     faulty = {(visit.name, visit.task.address) for (visit, _), fault in faults.faults.items() if fault.takes_page}
+    drained = {name for name, override in config.overrides.items() if override.state == "drain"}
 
     @cache
     def has_other_server(key: str, name: str) -> bool:
@@ -307,7 +319,8 @@ def with_other_server(pages: Iterable[LostPage], faults: NameFaults, config: Con
         addresses = [address.name for address in config.addresses_of(domains)]
         stored = {visit.task.address for visit in faults.visits_of_name[name] if faults.is_stored(visit)}
         failing = config.servers.names(stored.union(address for address in addresses if (name, address) in faulty))
-        in_service = config.servers.names(list(filter(faults.is_in_service, addresses)))
+        undrained = (address for address in addresses if address not in drained)
+        in_service = config.servers.names(list(filter(faults.is_in_service, undrained)))
         asked = {faults.server_of[visit] for visit in faults.visits_of_name[name]}
         others = set(in_service).difference(failing, just_returned(name, faults))
         return any(server not in asked or faults.serves(server, name) for server in others)

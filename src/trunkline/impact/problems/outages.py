@@ -32,6 +32,8 @@ class Outage:
     partial_keys: list[str] = field(default_factory=list)
     lines: set[str] = field(default_factory=set)
     statuses: Mapping[str, Status] = field(default_factory=dict, compare=False, repr=False)
+    is_served: bool = False
+    """Whether no user is hurt: see `has_only_idle_servers`."""
 
     @property
     def failures(self) -> Iterator[tuple[str, Reason]]:
@@ -65,6 +67,7 @@ class Outage:
 
     def absorb(self, other: Outage) -> None:
         """Adds the causes and access domains of another outage."""
+        self.is_served = other.is_served and (self.is_served or not self.causes)
         self.causes |= other.causes
         self.keys += other.keys
         self.partial_keys += other.partial_keys
@@ -94,6 +97,22 @@ def outages_among(
     return _merged(chain(without_server, _without_answers(unanswered, compiled), _leading_nowhere(dead_ends)))
 
 
+def has_only_idle_servers(domain: AccessDomain, config: Config, statuses: Mapping[str, Status]) -> bool:
+    """Whether all servers of a name are drained and pass their checks, and its users still get them."""
+    addresses = [address for address in config.addresses_of([domain]) if address.enabled]
+    if not (addresses and all(passes_while_drained(address.name, statuses, config) for address in addresses)):
+        return False
+    return any(other.enabled and other.all_down != "empty" for other in config.domains_named(domain.name))
+
+
+def passes_while_drained(address: str, statuses: Mapping[str, Status], config: Config) -> bool:
+    """Whether an address is out only because of a drain."""
+    status = statuses.get(address)
+    if status is None or status.reason.code != "draining":
+        return False
+    return status.health is Health.OK and bool(config.addresses[address].monitors)
+
+
 def only_version(keys: Collection[str], config: Config) -> str | None:
     """IPv4 or IPv6, if these access domains are all of that version, and their names also answer for the other."""
     for version, record_type, other_type in (("IPv4", "A", "AAAA"), ("IPv6", "AAAA", "A")):
@@ -121,7 +140,8 @@ def _without_server(groups: Iterable[list[str]], compiled: Compiled, availabilit
         failed = [name for name in failed if not availability.addresses[name].is_standby]
         causes = {("address", name) for name in failed or enabled}
         if is_total:
-            yield Outage(causes, keys, statuses=availability.addresses)
+            is_served = has_only_idle_servers(domain, config, availability.addresses)
+            yield Outage(causes, keys, statuses=availability.addresses, is_served=is_served)
         else:
             lines = widest_lines(view[0] if view else "default" for view in down_views)
             yield Outage(causes, partial_keys=keys, lines=set(lines), statuses=availability.addresses)

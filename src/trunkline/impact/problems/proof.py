@@ -10,9 +10,9 @@ from http import HTTPStatus
 
 from trunkline.documents.config import Config
 from trunkline.documents.monitors.http import WebMonitor
-from trunkline.health.status import Health, Status
+from trunkline.health.status import Status
 from trunkline.health.tally import RECOVERING
-from trunkline.impact.problems.outages import Outage
+from trunkline.impact.problems.outages import Outage, passes_while_drained
 from trunkline.impact.typed_names import asked_name, names_for_host, typed_name
 from trunkline.reasons.causes import FailedCheck, doubted_refusal, failed_checks
 from trunkline.reasons.check_results import KINDS, Kind
@@ -56,7 +56,7 @@ def is_unproven(key: str, addresses: Iterable[str], proofs: Proofs) -> bool:
 
 def unproven_keys(outage: Outage, compiled: Compiled, proofs: Proofs) -> set[str]:
     """The access domains of an outage whose users get a server that may work for them."""
-    is_idle = partial(_passes_while_drained, statuses=outage.statuses, config=compiled.config)
+    is_idle = partial(passes_while_drained, statuses=outage.statuses, config=compiled.config)
     doubted = {name for _, name in outage.causes if name in proofs or is_idle(name)}
     given_by_choices: dict[tuple[int, int], tuple[set[str], bool]] = {}
     unproven = set()
@@ -95,14 +95,6 @@ def failing_name(name: str, failures: Iterable[tuple[str, Reason]], config: Conf
         if not _may_concern_only_check(result)
     )
     return asked_name(name, hosts, config) or typed_name(name, config)
-
-
-def _passes_while_drained(address: str, statuses: Mapping[str, Status], config: Config) -> bool:
-    """Users who still get such a server may be well. That is not certain, because no node asks it for their pages."""
-    status = statuses.get(address)
-    if status is None or status.reason.code != "draining":
-        return False
-    return status.health is Health.OK and bool(config.addresses[address].monitors)
 
 
 def _other_version(key: str, compiled: Compiled) -> str:

@@ -167,7 +167,8 @@ def _leading_name(first: str, names: Set[str], outages: Sequence[Outage], config
 
 def critical_addresses(outages: Sequence[Outage], problems: Sequence[ObjectProblem]) -> set[str]:
     """The names of the addresses that cause an outage, or that users get although they fail."""
-    causes = {name for outage in outages for kind, name in outage.causes if kind == "address"}
+    real = (outage for outage in outages if not outage.is_served)
+    causes = {name for outage in real for kind, name in outage.causes if kind == "address"}
     return causes | {problem.name for problem in problems if _is_answered(problem)}
 
 
@@ -207,7 +208,10 @@ class _Rows:
         extent = _Extent(len(keys), len(names), examples)
         (first_name,) = names_of(examples[:1])
         causes = *self._states(problems), *self._flaps(_addresses(problems))
-        if proven:
+        if outage.is_served:
+            name = _leading_name(first_name, names, [outage], self._config)
+            summary = several([with_subject("users_get_drained_servers", name, len(names)), *causes])
+        elif proven:
             summary = Reason(
                 "no_working_server",
                 name=_leading_name(first_name, names, [outage], self._config),
@@ -228,6 +232,8 @@ class _Rows:
         subject = problems[0].name if problems else examples[0]
         if silence := self._config.silence_of_all(sorted(all_keys)):
             return self._row(kinds.SILENCED, subject, silence.added_to(summary), problems, extent, names_sites=False)
+        if outage.is_served:
+            return self._row(kinds.SPARE, subject, summary, problems, extent, names_sites=False)
         row = self._row(kinds.OUTAGE, subject, summary, problems, extent, names_sites=proven == all_keys)
         return replace(row, is_unproven=not proven)
 

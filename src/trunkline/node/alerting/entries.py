@@ -41,6 +41,8 @@ class PendingEvents:
     statuses: Statuses = field(default_factory=dict)
     alerts: Sequence[Alert] = ()
     switches: Sequence[AnswerChange] = ()
+    machines: Mapping[str, str] = frozendict()
+    """The titles of their addresses, where they differ from the names. Entries keep them beyond a removal."""
 
     @property
     def rows(self) -> int:
@@ -50,7 +52,9 @@ class PendingEvents:
     def joined(self, later: PendingEvents) -> PendingEvents:
         """Combines these events with `later` events. Of the changed answers, only those in `later` are kept."""
         alerts = (*self.alerts, *later.alerts)[-MAX_ALERTS:]
-        return PendingEvents(later.at, self.statuses | later.statuses, alerts, later.switches)
+        return PendingEvents(
+            later.at, self.statuses | later.statuses, alerts, later.switches, {**self.machines, **later.machines}
+        )
 
 
 class PendingQueue:
@@ -100,16 +104,21 @@ def entries_of(publications: Sequence[PendingEvents], logged: Statuses) -> tuple
 
     `logged` has, for each subject, the last status that is already in the log.
     """
-    entries = [alert_entry(alert) for events in publications for alert in events.alerts]
+    entries = [_with_machine(alert_entry(alert), events) for events in publications for alert in events.alerts]
     written: Statuses = {}
     for events in publications:
         new_statuses = not_logged(events.statuses, ChainMap(written, logged))
         written |= new_statuses
-        entries += _status_entries(new_statuses)
+        entries += (_with_machine(entry, events) for entry in _status_entries(new_statuses))
         entries += _switch_entries(events.at, events.switches)
         if events.switches:
             entries.append(moment_entry(events.at, events.switches))
     return entries, written
+
+
+def _with_machine(entry: LogEntry, events: PendingEvents) -> LogEntry:
+    machine = events.machines.get(entry.key) if entry.kind == "address" else None
+    return replace(entry, body={**entry.body, "machine": machine}) if machine else entry
 
 
 def statuses_of(entries: Sequence[LogEntry]) -> Statuses:

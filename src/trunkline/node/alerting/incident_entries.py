@@ -44,6 +44,7 @@ OPTIONAL_FIELDS = (
     "failing_locations",
     "locations",
     "is_continued",
+    "server",
 )
 """Fields of a failure that are logged as they are. An entry may lack them."""
 

@@ -357,7 +357,14 @@ class Reporter:
         with self._observers.guard("alert_queue"):
             self._alerts.send(events.alerts)
         with self._observers.guard("log_queue"):
-            self.log.add(events)
+            self.log.add(replace(events, machines=self._machines_in(events)))
+
+    def _machines_in(self, events: PendingEvents) -> dict[str, str]:
+        """The titles of the addresses that have an alert or a new status."""
+        servers = self._situation.config.servers
+        names = {alert.key for alert in events.alerts if alert.kind == Address.kind}
+        names.update(name for kind, name in events.statuses if kind == Address.kind)
+        return {name: title for name in names if (title := servers.title(name)) != name}
 
     def _alert_of_node(self, event: Event, problem: NodeProblem, delay: float) -> None:
         with self._observers.guard("problem_texts"):

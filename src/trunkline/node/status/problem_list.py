@@ -165,7 +165,8 @@ def _examine(sources: ProblemSources) -> _ServerProblems:
             outages, object_problems_of(published), sources.flapping, config, recorded, unproven, guard
         )
     with guard():
-        names_down, title = headline(outages, config, sources.lost_pages.everywhere, unproven)
+        real = [outage for outage in outages if not outage.is_served]
+        names_down, title = headline(real, config, sources.lost_pages.everywhere, unproven)
     outage_without = cache(partial(outage_while_drained, published))
     return _ServerProblems(problems, names_down, title, outage_without, is_complete=not errors)
 
@@ -177,7 +178,8 @@ def _unproven(outages: Sequence[Outage], sources: ProblemSources) -> set[str]:
     causes = {name for outage in outages for kind, name in outage.causes if kind == "address"}
     corrected = corrected_addresses(sources.open_incidents.values(), config)
     proofs = proofs_of({name: published.current.addresses[name] for name in causes}, config, corrected)
-    unproven = set[str]().union(*(unproven_keys(outage, published.compiled, proofs) for outage in outages))
+    real = (outage for outage in outages if not outage.is_served)
+    unproven = set[str]().union(*(unproven_keys(outage, published.compiled, proofs) for outage in real))
     return unproven - sources.lost_pages.everywhere
 
 

@@ -9,7 +9,7 @@ from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import Event, Severity
 from trunkline.documents.pool import Address, Pool
-from trunkline.health.events import SubjectKey, node_message, users_of
+from trunkline.health.events import SubjectKey, users_of
 from trunkline.impact.name_counts import names_of
 from trunkline.node.status.problem_list import ProblemLister, ProblemSources
 from trunkline.results import problem_kinds as kinds
@@ -58,14 +58,13 @@ def _of_node(row: ListedProblem, sources: ProblemSources) -> Iterator[tuple[Rema
     config = sources.published.config
     for problem in sources.node_problems:
         if row.id == f"{problem.type.kind.name}:{problem.code}":
-            title = node_message(Event.NODE_PROBLEM, "", problem.type, problem.reason).title
             addresses = problem.objects.get(Address.kind, ())
             keys = problem.objects.get(AccessDomain.kind, ())
             is_critical = row.severity == Severity.CRITICAL
             as_severe = (page for page in sources.lost_pages.all if page.is_critical >= is_critical)
             is_told = not all(page.is_behind_failed_check for page in as_severe)
             groups = frozenset(page_recipients(Event.NODE_RECOVERED, keys, addresses, config) if is_told else ())
-            remaining = Remaining(title, title, Event.NODE_RECOVERED, Severity(row.severity), groups)
+            remaining = Remaining(Event.NODE_RECOVERED, Severity(row.severity), groups)
             yield remaining, _names_on(addresses, config) | names_of(keys)
 
 
@@ -86,7 +85,7 @@ def _of_servers(
         told = (subject for subject, severity in severities.items() if severity)
         groups = frozenset(group for subject in told for group in recipients(end, subject, users, config))
         severity = Severity.CRITICAL if Severity.CRITICAL in severities.values() else Severity.WARNING
-        yield Remaining(row.summary_reason, row.cause_reason or row.summary_reason, end, severity, groups), names
+        yield Remaining(end, severity, groups), names
 
 
 def _names_on(addresses: Iterable[str], config: Config) -> set[str]:

@@ -23,7 +23,10 @@ TEXTS = {
         "Some checks also fail at locations that still find it up, so users on other lines may be affected too",
         "仍判定其正常的探测点也有检查失败，因此其他线路的用户也可能受到影响",
     ),
-    "still_wrong": Text("Still wrong: {title}", "仍未恢复：{title}"),
+    "other_alert_is_open": Text(
+        "Another alert about these names is still open. Its end will be sent too",
+        "这些域名还有其他告警尚未结束，结束时会另行通知",
+    ),
     "cause_is": Text("Cause: {cause}", "原因：{cause}"),
     "address_degraded": Text("{address} is degraded", "{address} 部分异常"),
     "fails_for": Text("[{address}][pool {pool}] is down for {lines:, }", "[{address}][地址池 {pool}] 对{lines:、}异常"),

@@ -15,6 +15,10 @@ TEXTS = {
     "users_may_be_affected": Text(
         "[{name}][{names}]‹: ›{users} may be affected", "[{name}][{names}]‹：›{users}可能受到影响"
     ),
+    "users_get_drained_servers": Text(
+        "[{name}][{names}]‹: ›users still get drained servers, because no other is left",
+        "[{name}][{names}]‹：›没有其他服务器可用，用户仍在访问已摘除的服务器",
+    ),
     "cause_location": Text(
         "only the location {location} refuses the certificates: check its clock and root certificates",
         "只有探测点 {location} 拒绝这些证书：请检查其时钟和根证书",
@@ -97,7 +101,6 @@ TEXTS = {
     "users_first": Text("{headline} ({title})", "{headline}（{title}）"),
     "incident_lasted": Text("From the first failed check to the repair: {length}", "从首次检查失败到修复：{length}"),
     "incident_began": Text("Its incident has lasted {length}, and is not over", "该故障事件已持续 {length}，尚未结束"),
-    "back_and_left": Text("{back}; still wrong: {title}", "{back}；仍未恢复：{title}"),
     "recovered_after": Text("{title} after {length}", "{title}，历时 {length}"),
     "no_such_incident": Text(
         "this node has no record of the incident {id} | ask a node that was running at that time«, or list the "

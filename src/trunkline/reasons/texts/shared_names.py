@@ -24,7 +24,7 @@ TEXTS = {
     "move_users": Text(
         "To move the users[ of {names}] now, «run `trunkline {command}`[, and drain {more} more]¦drain the failing "
         "servers»",
-        "如需立即切走[ {names} 的]用户，请«运行 `trunkline {command}`[，并将其余 {more} 台摘流]¦摘除故障服务器»",
+        "如需立即切走[ {names} 的]用户，请«运行 `trunkline {command}`[，并将其余 {more} 台摘除]¦摘除故障服务器»",
     ),
     "page_being_confirmed": Text(
         "users of {names} got no page‹; ›{cause}", "用户此前无法打开 {names} 的页面‹；›{cause}"
