@@ -44,6 +44,7 @@ CLOSED = [
     "POST /line_table/divide",
     "POST /line_table/rollback",
     "POST /invitations",
+    "DELETE /invitations/{name}",
     "POST /tokens",
     "DELETE /tokens/{name}",
     "POST /reports",

@@ -28,7 +28,7 @@ from trunkline.client import Client
 from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.role import MemberRole
 from trunkline.documents.values.invitation_text import SECRET_BYTES, read_invitation
-from trunkline.errors import Unauthorized
+from trunkline.errors import Conflict, Unauthorized
 from trunkline.joining.join import carrier_warnings
 from trunkline.joining.nodes import first_node, port_of
 from trunkline.results.joining import Welcome
@@ -88,6 +88,17 @@ def test_a_refused_invitation_does_no_harm_and_an_undo_lets_no_removed_agent_in(
     assert [run_join(text, tmp_path).returncode for text in (word, unknown, word)] == [0, 6, 0]
     gtm.undo(gtm.delete("place", "xian").revision)
     assert "joined-xian" not in [token.name for token in gtm.tokens()]
+
+
+def test_adding_replaces_no_member_and_a_withdrawn_invitation_lets_nobody_in(gtm, tmp_path):
+    assert run_join(gtm.invite("agent", "harbin", replaces=False).invitation, tmp_path / "first").returncode == 0
+    word = gtm.invite("agent", "dalian", replaces=False).invitation
+    for name in ("harbin", "dalian"):
+        with pytest.raises(Conflict, match=name):
+            gtm.invite("agent", name, replaces=False)
+    assert {invitation.name for invitation in gtm.invitations()} & {"harbin", "dalian"} == {"dalian"}
+    gtm.withdraw_invitation("dalian")
+    assert run_join(word, tmp_path / "second").returncode == 6
 
 
 def test_an_invitation_of_an_agent_makes_no_node(gtm: Client, tmp_path: Path) -> None:

@@ -18,7 +18,15 @@ from trunkline.api.nodes import members_of
 from trunkline.api.router import JSON, LateRoute, Schemas, V1Router, request_body
 from trunkline.authority import key_hash
 from trunkline.control.authority import ensure_authority
-from trunkline.control.invitations import admit, find_invitation, invite, require_invitation, similar_name
+from trunkline.control.invitations import (
+    admit,
+    find_invitation,
+    invite,
+    open_invitations,
+    require_invitation,
+    similar_name,
+    withdraw,
+)
 from trunkline.control.roles import ADMINS, Principal
 from trunkline.control.tokens import hash_of
 from trunkline.control.writes.submit import catch_up, submit
@@ -38,7 +46,7 @@ from trunkline.reasons.reason import UNNAMED, Reason
 from trunkline.replication.call_back import first_reached
 from trunkline.replication.members import Members
 from trunkline.replication.membership import require_replaceable
-from trunkline.results.joining import MadeInvitation, Welcome
+from trunkline.results.joining import MadeInvitation, OpenInvitation, Welcome
 from trunkline.results.nodes import NodeRole
 from trunkline.runtime.image import is_in_image, outer_dns_port
 
@@ -58,6 +66,7 @@ class NewInvitation(Part):
         (), max_length=100, description="of an agent's location; default: by its address"
     )
     lifetime: float = Field(3600, gt=0, le=MAX_LIFETIME, description="seconds for which it can be used")
+    replaces: bool = Field(True, description="false: the status is 412 if a member or an open invitation has the name")
 
 
 class Applicant(Part):
@@ -98,7 +107,7 @@ async def make_invitation(request: Writing) -> MadeInvitation:
         await require_replaceable(members, wanted.name)
     authority = await ensure_authority(node, request.caller)
     # Without the idempotency key, a repeated request replaces the invitation whose secret was lost with its response.
-    await replace(request, idempotency_key=None).submit(invite(invitation, node.place))
+    await replace(request, idempotency_key=None).submit(invite(invitation, node.place, replaces=wanted.replaces))
     other_urls = [url for name, url in _other_urls(members).items() if name != wanted.name]
     urls = tuple(dict.fromkeys((node.network.https_url, *other_urls)))
     text = InvitationText(wanted.role, urls, key_hash(authority.certificate), secret).encode()
@@ -108,6 +117,19 @@ async def make_invitation(request: Writing) -> MadeInvitation:
     return MadeInvitation(
         wanted.name, wanted.role, text, command, invitation.expires, urls, invitation.lines, is_new, similar
     )
+
+
+@router.add("GET /invitations", ADMINS, "List the invitations that can still be used")
+async def list_invitations(node: ThisNode) -> tuple[OpenInvitation, ...]:
+    """Their secrets are not stored, and so cannot be shown."""
+    invitations = open_invitations(node.stored, time.time())
+    return tuple(OpenInvitation(one.name, one.role, one.expires, one.by) for one in invitations)
+
+
+@router.add("DELETE /invitations/{name}", ADMINS, "Withdraw an invitation", status_code=204)
+async def withdraw_invitation(request: Writing, name: str) -> None:
+    """A member that has joined already is not affected."""
+    await request.submit(withdraw(name, time.time()))
 
 
 @public_router.post("/check", summary="Check an invitation, and the way back", openapi_extra=_APPLICANT_BODY)

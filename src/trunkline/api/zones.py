@@ -1,6 +1,7 @@
 """Routes for single zones: their delegation, keys for DNSSEC, transfers from primary servers, and records from dynamic
 updates."""
 
+import asyncio
 from typing import Annotated
 
 from fastapi import Depends, Query, Request
@@ -16,6 +17,7 @@ from trunkline.control.dns_client import DnsClient, Overrides
 from trunkline.control.dnssec import check_parent, retire_old_key, roll_key, signing_status
 from trunkline.control.lookup import read_parameter
 from trunkline.control.operations.apply import delete_dynamic_records
+from trunkline.control.record_search import find_records
 from trunkline.control.roles import OPERATORS, VIEWERS, Principal
 from trunkline.control.teams.rights import require_owned
 from trunkline.control.transfers.fetch import retransfer
@@ -26,6 +28,7 @@ from trunkline.documents.zones.keys import ZoneKeys
 from trunkline.documents.zones.zone import Zone
 from trunkline.results.diagnostics import Delegation, ParentDs
 from trunkline.results.documents import ApplyResult, Plan, Retransferred
+from trunkline.results.records import FoundRecords
 from trunkline.results.security import KeyAdded, Retired, ZoneSigningStatus
 from trunkline.runtime.threads import off_loop
 
@@ -55,6 +58,16 @@ RecordName = Annotated[str, Query(max_length=1000, description="the full name of
 RecordType = Annotated[
     str | None, Query(alias="type", max_length=20, description="only those of this type; default: all")
 ]
+
+
+@router.add("GET /status/records", VIEWERS, "Search the records of all zones", tags=["status"])
+async def search_records(
+    node: ThisNode,
+    contains: Annotated[str, Query(max_length=255, description="words, each of the name, the type or a value")] = "",
+    limit: Annotated[int, Query(ge=1, le=10_000, description="the most record sets to return")] = 100,
+) -> FoundRecords:
+    """It includes records from dynamic updates and from primary servers. IPv6 addresses match in any spelling."""
+    return await asyncio.to_thread(find_records, node.stored.zones.values(), contains, limit)
 
 
 @router.add("GET /zones/{name:path}/delegation", VIEWERS, "Check the delegation of a zone", tags=["diagnostics"])

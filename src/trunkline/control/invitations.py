@@ -5,6 +5,7 @@ and a lost response loses nothing.
 """
 
 import hmac
+import time
 from collections.abc import Sequence
 from dataclasses import replace
 from difflib import get_close_matches
@@ -19,7 +20,7 @@ from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.node_documents import ClusterNode, NodeSchema
 from trunkline.documents.role import MemberRole, Role
 from trunkline.documents.token import Token
-from trunkline.errors import Conflict, DocumentError, Unauthorized
+from trunkline.errors import Conflict, DocumentError, NotFound, Unauthorized
 from trunkline.reasons.reason import Reason
 
 MIN_SIMILARITY = 0.8
@@ -27,14 +28,18 @@ MIN_SIMILARITY = 0.8
 _NUMBERING = "0123456789-_ "
 
 
-def invite(invitation: Invitation, own_name: str) -> ConfigChange:
-    """Stores the invitation in place of an earlier one for that name. `own_name` is the name of this node.
+def invite(invitation: Invitation, own_name: str, *, replaces: bool = True) -> ConfigChange:
+    """Stores the invitation. If it `replaces`, it may be for an existing member, or take the place of an earlier one.
+    `own_name` is the name of this node.
 
     The change is refused with Conflict if the name is taken, and with DocumentError for an unknown line.
     """
 
     def derive(present: Config) -> Draft:
         _require_free_name(present, invitation, own_name)
+        invited = {other.name for other in open_invitations(present, time.time())}
+        if not replaces and invitation.name in {*invited, *present.nodes, *present.locations}:
+            raise Conflict(Reason("member_name_in_use", name=invitation.name))
         locations = _new_locations(present, invitation)
         joined = present.changed(locations, (), present.revision)
         keys = [(location.kind, location.key) for location in locations]
@@ -43,6 +48,23 @@ def invite(invitation: Invitation, own_name: str) -> ConfigChange:
         return Draft(put=[invitation])
 
     return ConfigChange(derive, reason=str(Reason("change_member_invited")), revision_only=True)
+
+
+def open_invitations(config: Config, now: float) -> list[Invitation]:
+    """Those that can still be used, by name."""
+    invitations = (config.invitations[name] for name in sorted(config.invitations))
+    return [invitation for invitation in invitations if invitation.used is None and now < invitation.expires]
+
+
+def withdraw(name: str, now: float) -> ConfigChange:
+    """Deletes an open invitation. The change is refused with NotFound if there is none."""
+
+    def derive(present: Config) -> Draft:
+        if all(invitation.name != name for invitation in open_invitations(present, now)):
+            raise NotFound(Reason("no_open_invitation", name=name))
+        return Draft(deleted=[(Invitation.kind, name)])
+
+    return ConfigChange(derive, reason=str(Reason("change_invitation_withdrawn")), revision_only=True)
 
 
 def similar_name(config: Config, invitation: Invitation) -> str:

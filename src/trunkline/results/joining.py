@@ -51,3 +51,13 @@ class Welcome:
     address: str
     reached: str = ""
     other_carrier: str = ""
+
+
+@dataclass(frozen=True)
+class OpenInvitation:
+    """An invitation that `by` has made, and that can be used until it `expires`."""
+
+    name: str
+    role: MemberRole
+    expires: float
+    by: str

@@ -39,6 +39,7 @@ TEXTS = {
     "change_authority": Text("certificate authority of the nodes", "节点的证书颁发机构"),
     "change_cookie_secret": Text("secret of cookies", "Cookie 密钥"),
     "change_restored": Text("restored from a backup", "从备份恢复"),
+    "change_invitation_withdrawn": Text("an invitation was withdrawn", "已撤回邀请"),
     "change_member_invited": Text("a member was invited", "已邀请成员"),
     "change_invitation_used": Text("an invitation was used", "邀请已被使用"),
     "change_node_joined": Text("a node joined", "有节点加入"),

@@ -88,6 +88,11 @@ TEXTS = {
         "{name} is the location of an agent | choose another name",
         "{name} 是探针所在的探测点 | 请使用其他名称",
     ),
+    "member_name_in_use": Text(
+        "the name {name} is in use by a node, a location or an open invitation | choose another name",
+        "名称 {name} 已被节点、探测点或未使用的邀请占用 | 请使用其他名称",
+    ),
+    "no_open_invitation": Text("{name} has no invitation that can still be used", "{name} 没有仍可使用的邀请"),
     "name_of_running_node": Text(
         "the node {name} still runs | choose another name, or stop that node to replace it",
         "节点 {name} 仍在运行 | 请使用其他名称；如需替换该节点，请先将其停止",
