@@ -99,7 +99,7 @@ def test_a_pool_that_120_names_use_is_deleted_in_one_change(open_page: Open, cli
     button(page, "Delete …").click()
     button(page, "Preview").click()
     expect(preview(page, EN).locator(".warned summary")).to_contain_text("120 access domains: ")
-    expect(preview(page, EN).get_by_label("Type 120 to confirm")).to_be_in_viewport()
+    expect(preview(page, EN).get_by_label("Type “120” to confirm")).to_be_in_viewport()
     button(page, "Back").click()
     page.get_by_label("Pool in its place").click()
     type_into(page, "Pool in its place", "Telecom")
@@ -251,7 +251,7 @@ def test_a_name_with_both_versions_is_one_row_and_changes_as_one(open_page: Open
         eventually(lambda: values("enabled") == [True, True])
         button(page, "Delete …").click()
         expect(page.get_by_role("alertdialog")).to_contain_text("Pool Six")
-        page.get_by_label(f"Type {name} to confirm").fill(name)
+        page.get_by_label(f"Type “{name}” to confirm").fill(name)
         button(page, "Delete").click()
         expect(page.get_by_text("Access domain not found.")).to_be_visible()
         deleted = {change.key for change in client.history(limit=1)[0].changes}

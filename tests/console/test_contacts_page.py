@@ -101,7 +101,7 @@ def test_an_alert_is_set_up_with_three_clicks_and_delivered(open_page: Open, con
         expect(contact).to_contain_text("Only critical alerts")
         page.get_by_role("button", name="Delete Webhook").click()
         confirmation = page.get_by_role("alertdialog").get_by_role("textbox")  # the loss of the last contact is harm
-        confirmation.fill(confirmation.get_attribute("aria-label").removeprefix("Type ").removesuffix(" to confirm"))
+        confirmation.fill(confirmation.get_attribute("aria-label").removeprefix("Type “").removesuffix("” to confirm"))
         page.get_by_role("alertdialog").get_by_role("button", name="Delete").click()
         expect(contact).to_have_count(0)
     with Client(f"http://127.0.0.1:{console.tutorial.node.http}", console.token, accepts_harm=True) as admin:

@@ -259,7 +259,7 @@ def test_an_access_domain_is_disabled_only_after_typing_its_name(open_page: Open
     choose(page, "Access domain", "gtm.example.com").get_by_role("button", name="Disable").click()
     expect(plan(page).get_by_role("alert")).to_contain_text("gtm.example.com will stop resolving")
     expect(plan(page).get_by_role("button", name="Apply")).to_be_disabled()
-    page.get_by_label("Type gtm.example.com to confirm").fill("gtm.example.com")
+    page.get_by_label("Type “gtm.example.com” to confirm").fill("gtm.example.com")
     agree(page)
     expect(card(page, "Access domain", "gtm.example.com")).to_contain_text("Disabled")
     assert client.get("access_domain", "gtm.example.com/A").body["enabled"] is False

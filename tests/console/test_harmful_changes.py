@@ -48,7 +48,7 @@ def test_disabling_all_names_needs_their_number_and_is_undone_from_the_toast(
     expect(first_line).to_be_in_viewport()
     expect(page.get_by_label(t("Reason (saved in the history)"))).to_be_focused()
     page.keyboard.press("Enter")
-    expect(page.get_by_label(t("Type {name} to confirm", name=202))).to_be_focused()
+    expect(page.get_by_label(t("Type “{name}” to confirm", name=202))).to_be_focused()
     page.keyboard.type("\n20\n")
     expect(button(page, t("Apply"))).to_be_disabled()
     assert findings(page, ".dialog") == []

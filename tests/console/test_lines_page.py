@@ -88,6 +88,6 @@ def test_a_custom_line_is_refused_at_its_field_and_then_applies_to_its_clients(
     with console.tutorial.node.client() as client:
         assert client.lines_of("192.0.2.7").lines[0] == "office"
     page.get_by_role("button", name="Delete office").click()
-    page.get_by_label("Type office to confirm").fill("office")
+    page.get_by_label("Type “office” to confirm").fill("office")
     page.get_by_role("button", name="Delete", exact=True).click()
     expect(page.get_by_role("row", name=re.compile("^office"))).to_have_count(0)

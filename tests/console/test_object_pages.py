@@ -132,7 +132,7 @@ def test_the_name_that_users_type_confirms_a_deletion(open_page: Open, console: 
         client.patch("access_domain", "gtm.example.com/A", {"public_names": ["www.example.net"]})
         page = open_page("/domains/gtm.example.com/A")
         choose(page, "Access domain", "gtm.example.com").get_by_role("button", name="Delete …").click()
-        page.get_by_label("Type gtm.example.com to confirm").fill("www.example.net")
+        page.get_by_label("Type “gtm.example.com” to confirm").fill("www.example.net")
         page.get_by_role("button", name="Delete", exact=True).click()
         expect(page.get_by_text("Applied as revision")).to_be_visible()
         assert not client.list("access_domain").body

@@ -125,7 +125,7 @@ def test_a_token_created_by_keyboard_is_valid_until_it_is_revoked(open_page: Ope
         expect(page.get_by_role("row", name="watcher")).to_contain_text("viewer")
         expect(page.get_by_role("textbox", name="Secret")).to_have_count(0)  # it gives the focus back as it goes
         page.get_by_role("button", name="Revoke watcher").press("Enter")
-        expect(page.get_by_label("Type watcher to confirm")).to_be_focused()
+        expect(page.get_by_label("Type “watcher” to confirm")).to_be_focused()
         page.keyboard.type("watcher")
         revoke = page.get_by_role("alertdialog").get_by_role("button", name="Revoke")
         expect(revoke).to_be_enabled()

@@ -37,11 +37,19 @@ def test_what_is_no_name_is_quoted_in_the_error(word: str) -> None:
         pasted_names(t, f"a.example.com {word}")
 
 
-def test_existing_names_are_refused_and_replacing_records_has_a_preview(open_page: Open) -> None:
+def test_existing_names_are_refused_and_replacing_records_has_a_preview(
+    open_page: Open, console: TutorialConsole
+) -> None:
+    with console.tutorial.node.client() as client:
+        records = [
+            *client.get("zone", "example.com").body["records"],
+            {"name": "old", "type": "A", "data": "127.0.0.1"},
+        ]
+        client.patch("zone", "example.com", {"records": records})
     page = open_page("/domains/new", viewport=PHONE)
-    field(page, "New names").fill("gtm.example.com ns1.example.com")
+    field(page, "New names").fill("gtm.example.com old.example.com")
     expect(page.locator(".q-field--error")).to_contain_text("exist already: gtm.example.com")
-    field(page, "New names").fill("ns1.example.com shop.example.cn")
+    field(page, "New names").fill("old.example.com shop.example.cn")
     expect(page.locator(".new-names tbody tr")).to_have_count(2)
     assert page.evaluate(IS_AS_WIDE_AS_THE_WINDOW)
     assert serious(page) == []

@@ -212,7 +212,7 @@ def test_the_drain_of_a_site_shows_whose_drain_it_replaces(open_page: Open, cons
         button(dialog, "Drain").click()
         question = page.get_by_role("alertdialog")
         expect(question).to_contain_text("this ends a drain of paris, ordered by alice (power)", ignore_case=True)
-        question.get_by_label("Type paris to confirm").fill("paris")
+        question.get_by_label("Type “paris” to confirm").fill("paris")
         button(question, "Drain").click()
         expect(dialog).to_have_count(0)
         assert client.get("override", "paris").body["reason"] == "test"

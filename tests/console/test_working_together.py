@@ -76,6 +76,21 @@ def test_a_drafted_weight_keeps_the_server_that_another_has_added(
     assert answers == {UNICOM, "127.3.3.4"}
 
 
+def test_a_draft_follows_the_rename_of_its_pool(open_page: Open, admin: Client) -> None:
+    admin.patch("pool", "Unicom", {"policy": "weight"})
+    page = open_page(CANVAS)
+    choose(page, "Pools", "Unicom").get_by_role("button", name="Edit").click()
+    page.get_by_role("dialog").get_by_label("Weight", exact=True).fill("2")
+    press(page, "Save to draft")
+    admin.rename("pool", "Unicom", "North")
+    expect(page.get_by_role("region", name="Draft")).to_contain_text("North")
+    press(page, "Review and apply")
+    agree(page)
+    expect(page.get_by_text("Applied as revision")).to_be_visible()
+    assert [member["weight"] for member in admin.get("pool", "North").body["addresses"]] == [2]
+    assert "Unicom" not in [stored["name"] for stored in admin.list("pool").body]
+
+
 def test_a_team_adds_and_imports_records_of_its_names_in_a_shared_zone(
     open_page: Open, console: TutorialConsole, admin: Client
 ) -> None:
@@ -226,7 +241,7 @@ def test_a_token_that_was_created_again_is_not_revoked(open_page: Open, admin: C
     try:
         page = open_page("/settings?part=tokens")
         press(page, "Revoke rotated")
-        page.get_by_label("Type rotated to confirm").fill("rotated")
+        page.get_by_label("Type “rotated” to confirm").fill("rotated")
         admin.revoke_token("rotated")
         admin.create_token("rotated", role="viewer")
         press(page, "Revoke")
@@ -303,7 +318,7 @@ def test_a_deleted_contact_gets_alerts_again_after_one_undo(open_page: Open, adm
     admin.apply({"contact_groups": groups, "settings": [{"alert_groups": ["ops", "dev"]}]})
     page = open_page("/contacts")
     press(page, "Delete ops")
-    page.get_by_label("Type ops to confirm").fill("ops")
+    page.get_by_label("Type “ops” to confirm").fill("ops")
     press(page, "Delete")
     press(page, "Undo")
     agree(page)

@@ -2,7 +2,9 @@
 
 from dataclasses import replace
 
+import dns.name
 import pytest
+from dns.rdatatype import RdataType
 
 from tests.console.zone_drafts import body, draft, marks
 from trunkline.console.drafts.zone import RecordInput, ZoneDraft, absolute, as_number, relative
@@ -11,6 +13,8 @@ from trunkline.documents.zones.zone import Zone
 from trunkline.documents.zones.zone_file import read_zone_file, write_zone_file
 from trunkline.errors import DocumentError, Problem
 from trunkline.reasons.reason import text
+
+NAME_SERVER = {"name": "@", "type": "NS", "data": "ns1.example.net."}
 
 
 @pytest.mark.parametrize(
@@ -166,3 +170,12 @@ def test_a_new_zone_has_its_name_server_and_the_address_that_was_given(
 ) -> None:
     zone = first_zone("example.net", [server], [(server, address)] if address else [])
     assert ([record.type for record in zone.records], zone.contents.problems) == (types, ())
+
+
+@pytest.mark.parametrize("typed", ["v=spf1 -all", 'say "hello" twice', r"C:\path", '{"key": "value"}', "a; b"])
+def test_a_text_is_served_and_shown_as_it_was_typed(typed):
+    record_set = RecordInput("note", "TXT", "", typed).record()
+    zone = Zone.model_validate({"name": "example.com", "records": [NAME_SERVER, record_set]})
+    (stored,) = zone.contents.sets[dns.name.from_text("note.example.com")][RdataType.TXT].rdatas
+    assert b"".join(stored.strings).decode() == typed
+    assert RecordInput.of(zone.records[-1], zone.name).data == typed

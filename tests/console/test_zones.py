@@ -150,7 +150,7 @@ def test_a_zone_is_created_and_deleted_after_confirmation(open_page: Open, conso
     page.wait_for_url("**/zones/example.net")
     assert console.tutorial.node.ask("192.0.2.99", "ns1.example.net") == {"192.0.2.53"}
     page.get_by_role("button", name="Delete zone").click()
-    page.get_by_label("Type 2 to confirm").fill("2")  # the zone and its name server
+    page.get_by_label("Type “2” to confirm").fill("2")  # the zone and its name server
     page.get_by_role("button", name="Delete", exact=True).click()
     page.wait_for_url("**/zones")
     expect(page.get_by_role("link", name="example.com")).to_be_visible()

@@ -35,7 +35,7 @@ def toast(page: Page, t: Translator) -> Locator:
 
 
 def type_to_confirm(page: Page, t: Translator, confirmation: str) -> None:
-    page.get_by_label(t("Type {name} to confirm", name=confirmation)).fill(confirmation)
+    page.get_by_label(t("Type “{name}” to confirm", name=confirmation)).fill(confirmation)
 
 
 def agree(page: Page, t: Translator, confirmation: str = "") -> None:

@@ -21,7 +21,7 @@ from trunkline.console.content_policy import proxy_script, with_nonce
 from trunkline.console.i18n import LANGUAGES, Translator
 from trunkline.console.login_end import log_out, watch_login
 from trunkline.console.page import TIME_ZONE_COOKIE, Page, PageContext, browser_storage, save_choice
-from trunkline.console.parts.fields import ENTER_TAKES_SUGGESTION
+from trunkline.console.parts.choice import ENTER_TAKES_SUGGESTION
 from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, icon, join_markup, span
 from trunkline.console.parts.relative_time import ago, format_time, keep_current
 from trunkline.console.parts.widgets import Text, icon_button, named

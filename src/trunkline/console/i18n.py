@@ -79,6 +79,9 @@ REASONS = {
 
 REASONS["en"]["change_folder_token_and_secret"] = "initial token and cookie secret"  # the history has the usual text
 
+_ITEMS = {"records": "record", "data": "value", "addresses": "address", "pools": "pool", "monitors": "monitor"}
+"""What one entry of a list is called."""
+
 _PART_OF_REQUEST = re.compile(r"(body|query|header|path)([.:].*)?")
 """The places of problems that only a client of the API can find."""
 
@@ -214,12 +217,13 @@ class Translator:
         return ": ".join(filter(None, (place, self._field_in_words(problem.field), self.problem(problem))))
 
     def _field_in_words(self, path: str) -> str:
-        """`records no. 8, data no. 1` for `records.7.data.0`."""
+        """`record 8, value 1` for `records.7.data.0`."""
         steps: list[str] = []
         for step in path.split("."):
             if steps and step.isascii() and step.isdigit():
-                steps[-1] = self("{field} no. {number}", field=steps[-1], number=int(step) + 1)
-            else:
+                field = _ITEMS.get(steps[-1], steps[-1])
+                steps[-1] = self("{field} {number}", field=field, number=int(step) + 1)
+            elif not (steps and steps[-1].startswith(f"{step} ")):  # `addresses.3.address` is one thing
                 steps.append(FIELDS.get(step, step) if self.language == "zh" else step.replace("_", " "))
         return self(", ").join(steps)
 

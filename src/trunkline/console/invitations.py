@@ -1,17 +1,20 @@
 """The dialogs that invite a node or an agent, and show the command for its machine."""
 
 from collections.abc import Awaitable, Callable
+from functools import partial
 
 from nicegui import ui
 
 from trunkline.console.i18n import Translator
 from trunkline.console.page import PageContext
 from trunkline.console.parts import widgets
+from trunkline.console.parts.data_table import DataTable
 from trunkline.console.parts.fields import Fields, fill_in
+from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.relative_time import format_time
 from trunkline.documents.role import MemberRole
 from trunkline.documents.values.words import items_of
-from trunkline.results.joining import MadeInvitation
+from trunkline.results.joining import MadeInvitation, OpenInvitation
 
 
 def may_invite(ctx: PageContext) -> bool:
@@ -39,12 +42,43 @@ async def invite(ctx: PageContext, role: MemberRole, name: str = "") -> None:
 
         async def make_invitation() -> MadeInvitation:
             lines = items_of(lines_input.value) if lines_input else []
-            return await ctx.call(ctx.client.invite, role, name_input.value.strip(), lines=lines)
+            typed_name = name_input.value.strip()
+            return await ctx.call(ctx.client.invite, role, typed_name, lines=lines, replaces=typed_name == name)
 
         return make_invitation
 
     if invitation := await fill_in(ctx, _title(t, role), t("Invite"), draw):
         await show_invitation(t, invitation)
+
+
+def draw_open_invitations(ctx: PageContext) -> None:
+    """The invitations that can still be used, for users who may withdraw them. It is hidden while there are none."""
+    if not may_invite(ctx):
+        return
+    t = ctx.t
+
+    def cells(invitation: OpenInvitation) -> tuple[str, ...]:
+        role = t("Node") if invitation.role is MemberRole.NODE else t("Agent")
+        return invitation.name, role, invitation.by, format_time(t, invitation.expires)
+
+    def draw_actions(name: str) -> Callable[[OpenInvitation], None]:
+        withdraw = partial(ctx.try_call, ctx.client.withdraw_invitation, name)
+        with ui.element("td").classes("number"):
+            widgets.row_button(t("Withdraw the invitation of {name}", name=name), withdraw, t("Withdraw"))
+        return lambda invitation: None
+
+    with ui.element("section").classes("panel") as section:
+        widgets.Text("h2", t("Open invitations"))
+        rows = DataTable((t("Name"), t("Role"), t("Invited by"), t("Expires"), ""), cells, "", draw_actions)
+    section.set_visibility(False)
+
+    async def read() -> None:
+        invitations = await ctx.call(ctx.client.invitations)
+        rows.show({invitation.name: invitation for invitation in invitations})
+        section.set_visibility(bool(invitations))
+
+    reading = RefreshTask(read)
+    ctx.on_update(lambda state: reading.request_for(state.revision))
 
 
 def _title(t: Translator, role: MemberRole) -> str:

@@ -1,6 +1,7 @@
 """The list of the locations from which servers are checked, with the state of their agents."""
 
 import re
+import time
 from collections.abc import Callable, Iterable
 from functools import partial
 
@@ -28,6 +29,9 @@ NOT_REPORTING = State("down", "cancel", "Not reporting")
 NO_AGENT = State("unknown", "pending", "No agent")
 
 NO_CHECKS = State("unknown", "pending", "No checks")
+
+MAX_SILENCE = 90.0
+"""Seconds without contact after which an agent has stopped. Even without checks, it asks for some every 25 s."""
 
 
 def draw_locations(ctx: PageContext) -> Callable[[Iterable[LocationStatus]], None]:
@@ -113,6 +117,8 @@ def agent_state(t: Translator, location: LocationStatus) -> tuple[State, str]:
         return NOT_REPORTING, t("Checks are assigned, but there are no recent reports")
     if location.heard is None and not location.node:
         return NO_AGENT, t("No agent has reported yet")
+    if not (location.tasks or location.node) and time.time() - (location.heard or 0) > MAX_SILENCE:
+        return NOT_REPORTING, t("The agent has stopped, or cannot reach this node")
     if not location.tasks:
         return NO_CHECKS, t("No monitor checks an address from this location")
     return REPORTING, t("Checks run in another node" if location.node else "The agent reports results")

@@ -31,6 +31,8 @@ TIME_ZONE_COOKIE = "zone"
 RESEND_CHECK_INTERVAL = 0.02
 """Seconds between two checks of whether a reconnected browser has been sent all the messages that it missed."""
 
+ERROR_SECONDS = 20
+
 
 class Group(StrEnum):
     """The groups of the menu, in their order. The values are their titles. The page Home is in the group NONE."""
@@ -198,12 +200,14 @@ class PageContext:
             self.show_error_text(self.t("Internal error. Details are in the console's log: {fault}", fault=repr(error)))
 
     def show_error_text(self, text: str) -> None:
-        """Shows a message above the buttons of the open dialog. If no dialog is open, shows a notification that stays
-        until the user closes it."""
+        """Shows a message above the buttons of the open dialog. If no dialog is open, shows a notification. That
+        ends by itself, because nothing tells when its cause has gone."""
         elements = page_context.client.elements.values()
         open_dialogs = [element for element in elements if isinstance(element, ui.dialog) and element.value]
         if not open_dialogs:
-            ui.notify(text, type="negative", multi_line=True, timeout=0, close_button=self.t("Close"))
+            ui.notify(
+                text, type="negative", multi_line=True, timeout=ERROR_SECONDS * 1000, close_button=self.t("Close")
+            )
             return
         top_dialog = open_dialogs[-1]
         card = top_dialog.default_slot.children[0]

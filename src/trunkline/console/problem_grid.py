@@ -46,6 +46,8 @@ def grid_title(t: Translator, grid: Grid) -> str:
     """Who is hurt most by the problem, and how; empty if it has made no answer worse."""
     for effect, title in TITLES.items():
         if rows := [row for row in grid.rows if row.effect == effect and not row.has_other_cause]:
+            if effect == "failed_over":  # so they have for some users of the lines with fewer servers
+                rows += [row for row in grid.rows if row.effect == "reduced" and not row.has_other_cause]
             lines = [row.line for row in rows]
             is_everyone = len(lines) == len(grid.rows) and not grid.more_lines and {"any", "default"} & set(lines)
             users = t.reason(Reason("all_users") if is_everyone else _users_on(lines))

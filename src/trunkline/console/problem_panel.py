@@ -43,13 +43,15 @@ from trunkline.console.take_out.actions import (
     silence_address,
 )
 from trunkline.console.take_out.drain import drain_address, drain_servers, drain_site
+from trunkline.console.take_out.planned import cancel_next
 from trunkline.console.take_out.whole_servers import own_addresses, servers_of
 from trunkline.console.teams import if_addresses_are_owned
 from trunkline.documents.drains.drain_tags import SITE_TAG
+from trunkline.documents.maintenance import Maintenance
 from trunkline.documents.silence import Silence
 from trunkline.reasons.reason import Reason
 from trunkline.results.problem_kinds import MAX_LISTED_ADDRESSES
-from trunkline.results.problem_types import STANDBY_TYPES
+from trunkline.results.problem_types import PAGE_TYPES, STANDBY_TYPES
 from trunkline.results.problems import ListedProblem, ProblemList
 from trunkline.results.servers import ServerStatus
 
@@ -324,9 +326,13 @@ def _is_out_as_unsteady(problem: ListedProblem) -> bool:
     return problem.kind in ("failover", "flapping") and bool(problem.reason and "unsteady" in problem.reason.codes)
 
 
+_CODES_OF_PAGES = frozenset(problem_type.code for problem_type in PAGE_TYPES)
+
+
 def _incident_path(problem: ListedProblem) -> str:
     """Empty if the problem has no incident with a page, which only those have that reached users."""
-    return f"/incidents/{quote(problem.incident, safe='')}" if problem.incident and problem.access_domains else ""
+    has_users = problem.access_domains or problem.id.partition(":")[2] in _CODES_OF_PAGES
+    return f"/incidents/{quote(problem.incident, safe='')}" if problem.incident and has_users else ""
 
 
 def _actions(ctx: PageContext, problem: ListedProblem) -> Iterator[tuple[str, Action]]:
@@ -339,6 +345,8 @@ def _actions(ctx: PageContext, problem: ListedProblem) -> Iterator[tuple[str, Ac
             yield t("Fail back {name} …", name=domain_name), partial(fail_back, ctx, domain_name)
     if not (problem.addresses and ctx.may_change("override")):
         return
+    if problem.kind == "maintenance" and ctx.may_change(Maintenance.kind):
+        yield t("Cancel the maintenance …"), partial(_cancel_maintenance, ctx, problem)
     name, *others = problem.addresses
     has_recovered = problem.kind == "flapping" and not problem.cause  # it may have taken over from another server
     may_drain = problem.kind in KINDS_TO_DRAIN and not (problem.overridden or has_recovered)
@@ -379,6 +387,10 @@ async def _site_of(ctx: PageContext, addresses: Sequence[str]) -> str | None:
     """The site that all these addresses share."""
     sites = {server.site for server in await servers_of(ctx, addresses)}
     return sites.pop() if len(sites) == 1 else None
+
+
+async def _cancel_maintenance(ctx: PageContext, problem: ListedProblem) -> None:
+    await cancel_next(ctx, await _addresses_of(ctx, problem))
 
 
 async def _put_back(ctx: PageContext, problem: ListedProblem) -> None:

@@ -1,7 +1,7 @@
 """Thread-safe readers of the data that pages show. Each reads from the node once for all pages of a feed."""
 
 import time
-from collections.abc import Callable, Collection, Iterable, Sequence
+from collections.abc import Callable, Collection, Iterable
 from concurrent.futures import Future
 from contextlib import suppress
 from dataclasses import dataclass, replace
@@ -24,11 +24,11 @@ from trunkline.console.console_state import (
 from trunkline.documents.kinds import KINDS
 from trunkline.documents.node_documents import ActiveMember
 from trunkline.documents.settings import DEFAULT_SETTINGS
-from trunkline.documents.zones.zone import Zone
 from trunkline.errors import NotFound
 from trunkline.results.documents import HistoryEntry
 from trunkline.results.logs import LoggedStatus, LoggedTable
 from trunkline.results.problems import ProblemList
+from trunkline.results.records import FoundRecords
 from trunkline.results.servers import ServerGroups
 from trunkline.results.status import StatusRows
 
@@ -95,9 +95,9 @@ class NodeReader:
         cache_key = (row_type, limit, order, *sorted(filters.items()))
         return self._read_once(read_at, cache_key, read)
 
-    def records(self, read_at: float, zone: str) -> Sequence[Json]:
-        """The record sets of a zone, as the API returns them."""
-        return self._read_once(read_at, (Zone, zone), lambda: list(self._client.get(Zone.kind, zone).body["records"]))
+    def find_records(self, read_at: float, text: str, limit: int) -> FoundRecords:
+        """The record sets of all zones that match a text."""
+        return self._read_once(read_at, (FoundRecords, text), partial(self._client.find_records, text, limit=limit))
 
     def get_documents(self, state: ConsoleState, ids: Collection[DocumentId]) -> ConsoleState:
         """The feed's state with these documents, everything that they use, and the status rows of all of them.

@@ -6,7 +6,6 @@ console for the results, and handles the keyboard as the ARIA pattern for combob
 
 import sys
 from collections.abc import Iterator, Mapping, Sequence
-from heapq import nsmallest
 from ipaddress import ip_address
 from typing import NamedTuple
 
@@ -16,7 +15,6 @@ from trunkline.client import Client
 from trunkline.console.console_state import STATUS_TYPES, ConsoleState, ObjectStatus, row_key
 from trunkline.console.content_policy import with_nonce
 from trunkline.console.diagnostics.query_form import page_url
-from trunkline.console.drafts.zone import absolute, relative
 from trunkline.console.i18n import CHINESE, Translator
 from trunkline.console.page import Page
 from trunkline.console.parts.formatting import kind_name, object_path
@@ -28,6 +26,7 @@ from trunkline.documents.team import Team
 from trunkline.documents.values.dns_name import unicode_name
 from trunkline.documents.values.words import has_words
 from trunkline.results.checks import LocationStatus
+from trunkline.results.records import FoundRecord
 from trunkline.results.security import TokenInfo
 from trunkline.results.status import AddressStatus, DomainStatus, ZoneStatus
 
@@ -46,22 +45,8 @@ TYPES: Mapping[str, type[ObjectStatus | ZoneStatus]] = {**STATUS_TYPES, "zone": 
 LISTED_ON = {"place": "/nodes", "team": "/settings?part=teams", "token": "/settings?part=tokens"}
 """Kind → path of its list, for the kinds without pages of their own. Each node and each agent is a location."""
 
-MAX_RECORD_SETS = 2000
-"""The most record sets that are read for one search."""
-
-MAX_ZONES = 10
-"""If there are more zones, records are found only by their full names."""
-
-
-class FoundRecord(NamedTuple):
-    """A record set. `name` is its full name, and `host` is the name as the zone's page shows it."""
-
-    name: str
-    host: str
-    type: str
-    data: str
-    zone: str
-
+MAX_RECORDS = 200
+"""The most record sets that are listed. They may come after MAX_RESULTS, because users ask for all with an address."""
 
 Row = ObjectStatus | ZoneStatus | LocationStatus | Team | TokenInfo | FoundRecord
 
@@ -165,8 +150,8 @@ def _option(index: int, result: Result) -> Markup:
         "role": "option",
         "aria-selected": "false",
         "tabindex": "-1",
-        "href": result.path,
     }
+    attributes |= {"href": result.path} if result.path else {"aria-disabled": "true"}
     texts = span(result.title, "name"), span(result.note, "quiet mono"), span(result.kind, "quiet result-kind")
     return html_tag("a", attributes, *texts)
 
@@ -187,21 +172,29 @@ class Match(NamedTuple):
     row: Row
 
 
-def matching_documents(reader: NodeReader, state: ConsoleState, text: str) -> list[Match]:
+class Found(NamedTuple):
+    """What the node has found. `further_records` match too."""
+
+    matches: Sequence[Match] = ()
+    further_records: int = 0
+
+
+def matching_documents(reader: NodeReader, state: ConsoleState, text: str) -> Found:
     """The node's documents that have the text in their name, endpoint or remark. Raises TrunklineError.
 
     If there are none, returns the documents whose row in a list shows the text, for example as its state.
     """
     text = text.strip()
     if not text:
-        return []
+        return Found()
     matches = [match for kind in TYPES for match in _containing(reader, state, kind, text)]
     if "." in text:
         domains = reader.statuses(state.read_at, DomainStatus, limit=MAX_RESULTS, order="key", name=text)
         matches += [Match("access_domain", row) for row in domains.rows]
     name = text.lower().removesuffix(".")
     zones_around = _zones_around(reader, state, name) if "." in name else []
-    records = _records(reader, state, name, zones_around)
+    found = reader.find_records(state.read_at, text, MAX_RECORDS)
+    records = [Match("record", record) for record in found.records]
     if not (matches or records):
         matches += zones_around
     filters = search_filter(text)
@@ -213,7 +206,7 @@ def matching_documents(reader: NodeReader, state: ConsoleState, text: str) -> li
     first_of_each_name: dict[tuple[str, str], Match] = {}
     for match in matches:
         first_of_each_name.setdefault((match.kind, match.row.name), match)
-    return [*first_of_each_name.values(), *records]
+    return Found([*first_of_each_name.values(), *records], found.count - len(records))
 
 
 def _listed(reader: NodeReader, state: ConsoleState) -> Iterator[Match]:
@@ -227,26 +220,6 @@ def _zones_around(reader: NodeReader, state: ConsoleState, name: str) -> list[Ma
     last_labels = ".".join(name.split(".")[-2:])
     zones = _containing(reader, state, "zone", last_labels) if last_labels else []
     return [zone for zone in zones if name.endswith(f".{zone.row.name}")]
-
-
-def _records(reader: NodeReader, state: ConsoleState, text: str, zones_around: Sequence[Match]) -> list[Match]:
-    """The record sets with the text in their host or a value, or at the start of their full name."""
-    zones = [match.row for match in zones_around if isinstance(match.row, ZoneStatus)]
-    all_zones = reader.statuses(state.read_at, ZoneStatus, limit=MAX_ZONES, order="")
-    if all_zones.count <= MAX_ZONES:
-        zones += (zone for zone in all_zones.rows if zone not in zones)
-    found = []
-    budget = MAX_RECORD_SETS
-    for zone in zones:
-        if zone.records > budget:
-            continue
-        budget -= zone.records
-        for body in reader.records(state.read_at, zone.name):
-            host = relative(body["name"], zone.name)
-            record = FoundRecord(absolute(host, zone.name), host, body["type"], ", ".join(body["data"]), zone.name)
-            if text in f"{host} {record.data}".lower() or record.name.startswith(text):
-                found.append(Match("record", record))
-    return found[:MAX_RESULTS]
 
 
 def _containing(reader: NodeReader, state: ConsoleState, kind: str, text: str) -> list[Match]:
@@ -278,19 +251,32 @@ def _just_before(text: str) -> str:
     return text[:-1] + chr(previous_code_point) + chr(sys.maxunicode)
 
 
-def find(t: Translator, pages: Sequence[Page], text: str, documents: Sequence[Match] = ()) -> list[Result]:
-    """The best results among pages, lines and the given `documents`. For an empty text, the pages of the menu."""
+def find(
+    t: Translator, pages: Sequence[Page], text: str, documents: Sequence[Match] = (), further_records: int = 0
+) -> list[Result]:
+    """The best results among pages, lines and the given `documents`, and a last one that says what is left out. For an
+    empty text, the pages of the menu."""
     text = text.strip().lower()
     page_results = _pages(t, pages, text)
     if not text:
         return page_results
-    found = (_document(t, kind, row, text) for kind, row in documents if not isinstance(row, FoundRecord))
-    results = [*page_results]
-    results += nsmallest(MAX_RESULTS, found, key=lambda result: (_rank(result.title, text), len(result.title)))
-    results += (_document(t, kind, row, text) for kind, row in documents if isinstance(row, FoundRecord))
-    results += [*_lines_of_client(t, text), *_lines(t, text)]
+    found = [_document(t, kind, row, text) for kind, row in documents if not isinstance(row, FoundRecord)]
+    records = [_document(t, kind, row, text) for kind, row in documents if isinstance(row, FoundRecord)]
+    found.sort(key=lambda result: len(result.title))
+    results = [*page_results, *found, *records, *_lines_of_client(t, text), *_lines(t, text)]
     results.sort(key=lambda result: _rank(result.title, text))
-    return results[:MAX_RESULTS]
+    further = set(results[MAX_RESULTS:])
+    listed = [*results[:MAX_RESULTS], *filter(further.__contains__, records)]
+    if further_records:
+        listed.append(note(t("More records match ({count}). Type more to see them.", count=further_records)))
+    elif len(listed) < len(results) or len(found) >= MAX_RESULTS:
+        listed.append(note(t("More may match. Type more to see it.")))
+    return listed
+
+
+def note(text: str) -> Result:
+    """An entry that leads nowhere."""
+    return Result("", "", text, "")
 
 
 def _pages(t: Translator, pages: Sequence[Page], text: str) -> list[Result]:
@@ -321,7 +307,7 @@ def _rank(name: str, text: str) -> int:
 def _document(t: Translator, kind: str, row: Row, text: str) -> Result:
     if isinstance(row, FoundRecord):
         path = page_url(object_path("zone", row.zone), {"search": f"{row.host} {row.type}"})
-        return Result(row.name, t("Record"), f"{row.type} {value_text(row.data)}", path)
+        return Result(row.name, t("Record"), f"{row.type} {value_text(', '.join(row.data))}", path)
     if isinstance(row, TokenInfo | Team | LocationStatus):
         return Result(row.name, kind_name(t, kind), "", LISTED_ON[kind])
     key = row_key(row)

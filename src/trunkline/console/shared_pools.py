@@ -10,6 +10,7 @@ from nicegui import ui
 
 from trunkline.console.console_state import DocumentId, row_key
 from trunkline.console.page import PageContext
+from trunkline.console.parts.choice import typed_choice
 from trunkline.console.parts.fields import Fields, search_select
 from trunkline.console.parts.formatting import MAX_LISTED
 from trunkline.documents.access_domain import AccessDomain
@@ -102,6 +103,6 @@ def without_traffic(plan: Plan) -> Plan:
 def draw_name_choice(ctx: PageContext, fields: Fields, suggested: str) -> ui.select:
     """The input for the name whose pools are shared."""
     label = ctx.t("Share the pools of")
-    select = ui.select([suggested] if suggested else [], label=label, value=suggested or None, with_input=True)
+    select = typed_choice([suggested] if suggested else [], label, suggested or None)
     search_select(ctx, select, AccessDomain.kind)
     return fields.add("pools_of", select.classes("wide"))

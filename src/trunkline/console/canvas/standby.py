@@ -17,7 +17,7 @@ class StandbyLine:
         self._may_change = may_change
         self._standby: str | None = None
         name = ctx.path["name"]
-        with ui.element("div").classes("row sharing").set_visibility(False) as self._row:
+        with ui.element("div").classes("row standby-note").set_visibility(False) as self._row:
             self._text = Text("p")
             back = ui.button(ctx.t("Fail back {name} …", name=name), on_click=on_page(lambda: fail_back(ctx, name)))
             back.props("outline dense").set_visibility(may_change)

@@ -13,6 +13,7 @@ from trunkline.console.console_state import ConsoleState, DocumentId
 from trunkline.console.drafts.draft import members
 from trunkline.console.hosts import endpoint_of
 from trunkline.console.page import PageContext
+from trunkline.console.parts.choice import typed_choice
 from trunkline.console.parts.fields import search_select
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.widgets import Text
@@ -49,7 +50,7 @@ class QueryForm:
         types = TYPES.copy() if first.type in TYPES else [*TYPES, first.type]
         label = ctx.t("Domain name")
         value = first.name or None
-        self._name = ui.select(names, label=label, value=value, with_input=True, new_value_mode="add-unique")
+        self._name = typed_choice(names, label, value)
         self._name.classes("question-name").props("outlined dense").on_value_change(on_change)
         search_select(ctx, self._name, "access_domain")
         self._type = ui.select(types, label=ctx.t("Record type"), value=first.type)

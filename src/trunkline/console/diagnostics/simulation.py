@@ -1,6 +1,6 @@
 """The view Simulate failures of the page Weak points: what would change if addresses, pools or lines failed."""
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 
 from nicegui import ui
@@ -86,6 +86,7 @@ class SimulateView:
     def __init__(self, ctx: PageContext) -> None:
         self._ctx = ctx
         self._t = ctx.t
+        self._servers: Mapping[str, str] = {}
         t = ctx.t
         with ui.element("div").classes("panel"):
             Text("p", t("Choose what fails. This is a simulation and changes nothing."), "quiet")
@@ -161,6 +162,7 @@ class SimulateView:
             self._status.set_text(t("1 answer would change" if count else "No answers would change."))
         self._answers.set_visibility(True)
         self._effects.set_visibility(True)
+        self._servers = names_by_endpoint(state)
         self._pager.show(groups, restart=True)
         changes = [_with_display_names(t, group, state) for group in groups[:MAX_DRAWN_ANSWERS]]
         self._chart.set_visibility(bool(count)).show(flow_chart(t, changes))
@@ -170,7 +172,7 @@ class SimulateView:
 
     def _draw_rows(self, groups: Sequence[AnswerGroup[AnswerChange]]) -> None:
         with self._rows.clear():
-            draw_answer_rows(self._t, groups)
+            draw_answer_rows(self._t, groups, self._servers)
 
     def _show_effects(self, simulation: Simulation) -> None:
         t = self._t

@@ -14,6 +14,7 @@ from trunkline.documents.field_change import FieldChange
 from trunkline.documents.kinds import KINDS
 from trunkline.documents.pool import Address, Pool
 from trunkline.documents.reading.read import read_document
+from trunkline.results.documents import Renaming
 
 REFERENCES = {"access_domain": ("pools", "pool"), "pool": ("addresses", "address"), "address": ("monitors", "monitor")}
 """Kind → (the field that lists its references, the kind of its members).
@@ -123,6 +124,19 @@ class Draft:
             draft = draft.with_change(change)
         return draft
 
+    def after_renaming(self, renaming: Renaming) -> Draft:
+        """This draft with the new name of an object that another user has renamed."""
+        changes = []
+        for change in self.changes.values():
+            before = change.before and _renamed(change.before, renaming)
+            is_new_object = before is None and DocumentId.of(change.after) == (renaming.kind, renaming.before)
+            changes.append(change if is_new_object else DocumentEdit(before, _renamed(change.after, renaming)))
+        return Draft.of(*changes)
+
+    def uses_deleted(self, state: ConsoleState) -> bool:
+        """Whether it refers to an object that the node no longer has."""
+        return any(id not in state.documents and id not in self.changes for id in self.used())
+
     def without_changes_of(self, other: Draft) -> Draft:
         """This draft without the changes that the other draft contains."""
         contained = []
@@ -159,6 +173,17 @@ class Draft:
     def documents(self) -> list[Document]:
         """The documents to write."""
         return [change.after for change in self.changes.values()]
+
+
+def _renamed(document: Document, renaming: Renaming) -> Document:
+    values = values_of(document)
+    if DocumentId.of(document) == (renaming.kind, renaming.before):
+        values["name"] = renaming.after
+    field, kind = REFERENCES.get(document.kind, ("", ""))
+    for reference in values[field] if kind == renaming.kind else ():
+        if reference[kind] == renaming.before:
+            reference[kind] = renaming.after
+    return stored_document(KINDS[document.kind], values)
 
 
 def parse_document(kind: str, values: Mapping[str, Json]) -> Document:

@@ -12,7 +12,7 @@ from trunkline.console.drafts.bar import DraftActions, DraftBar, DraftStatus
 from trunkline.console.drafts.draft import DocumentEdit, Draft, members
 from trunkline.console.drafts.storage import StoredDraft
 from trunkline.console.drafts.summary import planned_change
-from trunkline.console.drafts.writing import DraftConflict, describe_conflicts, plan_draft
+from trunkline.console.drafts.writing import DraftConflict, after_renamings, describe_conflicts, plan_draft
 from trunkline.console.page import PageContext
 from trunkline.console.parts.formatting import object_path
 from trunkline.console.parts.refresh import DocumentUpdates, RefreshTask
@@ -160,7 +160,7 @@ class DraftSession:
             conflict=self._conflict_text if self._conflicts else "",
             has_changes=bool(self.draft.changes),
             is_outdated=bool(self._conflicts),
-            may_keep_mine=not taken,
+            may_keep_mine=not (taken or self.draft.uses_deleted(self.state)),
         )
         self._bar.show(status)
 
@@ -170,6 +170,11 @@ class DraftSession:
         return t("Draft, not applied yet: {what}", what="; ".join(changes)) if changes else ""
 
     async def _describe_conflicts(self) -> None:
+        drafted = self.draft
+        renamed = await after_renamings(self.ctx, drafted, self.state)
+        if renamed != drafted and self.draft is drafted:
+            self.replace_draft(renamed)
+            return
         self._conflict_text = await describe_conflicts(self.ctx, self._conflicts)
         self._show_bar()
 

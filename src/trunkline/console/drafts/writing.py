@@ -82,6 +82,15 @@ async def describe_conflicts(ctx: PageContext, conflicts: Mapping[DocumentId, Se
     return " ".join(sentences)
 
 
+async def after_renamings(ctx: PageContext, draft: Draft, state: ConsoleState) -> Draft:
+    """The draft with the new names of the objects that others have renamed. Raises TrunklineError."""
+    for id in list(draft.conflicts(state))[:MAX_DESCRIBED]:
+        for write in reversed(await ctx.call(ctx.client.history, *id, limit=MAX_DESCRIBED)):
+            if write.renamed and DocumentId(write.renamed.kind, write.renamed.before) not in state.documents:
+                draft = draft.after_renaming(write.renamed)
+    return draft
+
+
 async def _author(ctx: PageContext, id: DocumentId, fields: Iterable[str]) -> str:
     """Who last changed one of these fields, or a part of it, or else the document."""
     writes = await ctx.call(ctx.client.history, *id, limit=MAX_DESCRIBED)

@@ -9,6 +9,7 @@ from trunkline.client import Json
 from trunkline.documents.editing.merge import merge
 from trunkline.documents.field_change import FieldChange
 from trunkline.documents.zones.move import Move
+from trunkline.documents.zones.record_data import quoted_strings
 from trunkline.documents.zones.zone import RecordSet, Zone
 from trunkline.errors import DocumentError, Problem
 
@@ -16,6 +17,25 @@ SWITCHED_ON = "yes"
 """The value of the fields `dnssec` and `watch_delegation` if they are on. Otherwise they are empty."""
 
 _RECORD_FIELD = re.compile(r"records\.(?P<index>\d+)(?:\.(?P<field>\w+))?")
+
+_TEXT_TYPES = ("TXT", "SPF")
+
+_QUOTED_STRINGS = re.compile(r'\(?\s*(?:"(?:[^"\\]|\\.)*"\s*)+\)?')
+
+
+def _as_stored(typed: str) -> str:
+    """A text that is wholly in quotes has the notation of zone files. Any other is served as it is typed."""
+    if _QUOTED_STRINGS.fullmatch(typed) or not re.search(r'["\\]', typed):
+        return typed
+    return '"' + re.sub(r'["\\]', r"\\\g<0>", typed) + '"'
+
+
+def _as_shown(stored: str) -> str:
+    """The opposite of `_as_stored`. What a file has written otherwise is shown in quotes, as it is served."""
+    unquoted = re.sub(r'\\(["\\])', r"\1", stored[1:-1])
+    if _as_stored(unquoted) == stored and unquoted == unquoted.strip():
+        return unquoted
+    return stored if _as_stored(stored) == stored else quoted_strings(stored)
 
 
 @dataclass(frozen=True, slots=True)
@@ -34,11 +54,14 @@ class RecordInput:
     def of(cls, record: RecordSet, zone: str) -> RecordInput:
         """The inputs for a record set of a document. Names inside the zone become relative."""
         ttl = "" if record.ttl is None else str(record.ttl)
-        return cls(relative(record.name, zone), record.type.upper(), ttl, "\n".join(record.data))
+        values = map(_as_shown, record.data) if record.type.upper() in _TEXT_TYPES else record.data
+        return cls(relative(record.name, zone), record.type.upper(), ttl, "\n".join(values))
 
     def record(self) -> dict[str, Any]:
         """The record set for a document. A TTL that is not a number stays text, and the node reports the error."""
         lines = [line.strip() for line in self.data.split("\n") if line.strip()]
+        if self.type.strip().upper() in _TEXT_TYPES:
+            lines = list(map(_as_stored, lines))
         ttl = {"ttl": as_number(self.ttl)} if self.ttl.strip() else {}
         return {"name": self.name.strip() or "@", "type": self.type.strip().upper(), **ttl, "data": lines}
 

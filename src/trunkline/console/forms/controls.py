@@ -10,12 +10,14 @@ from trunkline.console.forms.escapes import with_escapes, without_escapes
 from trunkline.console.forms.members import MemberTable
 from trunkline.console.forms.related import FormContent, failover_time
 from trunkline.console.labels.layout import LAYOUTS, SITE, TEAM, Field, can_stick
+from trunkline.console.parts.choice import typed_choice
 from trunkline.console.parts.fields import Fields, Schema, input_text
 from trunkline.console.parts.formatting import field_label
 from trunkline.console.parts.widgets import Text
 from trunkline.console.sites.site_input import suggest_sites
 from trunkline.console.teams import team_choices
 from trunkline.documents.kinds import KINDS
+from trunkline.documents.monitors.monitor import Location
 from trunkline.errors import TrunklineError
 
 
@@ -127,6 +129,8 @@ class Controls:
     def _draw_choice(self, field: Field, schema: Schema, label: str, hint: str, value: Json) -> ui.element:
         is_multiple = schema.type == "array"
         names_or_enum = self._related.names(field.referenced_kind) if field.referenced_kind else schema.enum
+        if field.referenced_kind == Location.kind:  # a node is a location without an object
+            names_or_enum = tuple(sorted({*names_or_enum, *(place.name for place in self._form.ctx.state.locations)}))
         selected = (value or ()) if is_multiple else (value,)
         # List `field.choices` first, then the document names or enum values, then any selected value that is missing.
         choices = {choice: self._t(text) for choice, text in field.choices.items()}
@@ -134,9 +138,10 @@ class Controls:
             choices.setdefault(choice, str(choice))
         for choice in selected:
             choices.setdefault(choice, str(choice or "–"))
-        select = ui.select(
-            choices, value=value, label=label, multiple=is_multiple, with_input=bool(field.referenced_kind)
-        )
+        if field.referenced_kind:
+            select = typed_choice(choices, label, value, multiple=is_multiple)
+        else:
+            select = ui.select(choices, value=value, label=label, multiple=is_multiple)
         select.classes("wide").props("use-chips" if is_multiple else "")
         self.fields.add(field.name, select, hint)
         return select.on_value_change(lambda event: self._set(field.name, event.value))

@@ -168,10 +168,11 @@ class MemberTable:
 
     def _draw_number(self, reference: Reference, name: str, label: str, default: int | None) -> None:
         def update(value: float | None) -> None:
-            reference[name] = default if value is None else int(value)
+            is_whole = value is not None and float(value).is_integer()  # the node refuses other numbers
+            reference[name] = default if value is None else int(value) if is_whole else value
             self._form.changed()
 
-        number = ui.number(label, value=reference.get(name, default), min=1, precision=0)
+        number = ui.number(label, value=reference.get(name, default))
         number.on_value_change(lambda event: update(event.value)).classes("member-number")
 
     async def _suggest_lines(self, typed: str) -> Sequence[Option]:

@@ -273,7 +273,7 @@ MONITOR = Layout(
                 for protocol in PROTOCOLS
             },
         ),
-        Field("port", "Port", "empty: the usual one"),
+        Field("port", "Port", "empty: the usual one of the protocol, and 80 for TCP"),
         Field("user", "User name"),
         Field("password", "Password", entry="secret"),
         Field("database", "Database"),

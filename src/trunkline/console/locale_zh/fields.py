@@ -23,6 +23,7 @@ FIELDS = {
     "member": "成员",
     "returns": "切回次数",
     "is_ordered": "由运维人员发起或确认",
+    "of_name": "针对域名",
     "by": "操作人",
     "since": "开始时间",
     "starts": "开始时间",

@@ -177,7 +177,6 @@ WORDS = {
     "Ping": "Ping",
     "Port": "端口",
     "Check another address": "检查另一个地址",
-    "empty: the usual one": "留空：协议的默认端口",
     "Path": "路径",
     "Host name": "主机名",
     "the name that users type; empty: that of the address": "用户访问的域名；留空：与地址相同",
@@ -347,4 +346,5 @@ WORDS = {
     "No custom lines yet.": "还没有自定义线路。",
     "This changes other answers than the preview had shown. Check it, and press Drain again.": "受影响的应答与之前的预览不同。请核对后再次点击“摘除”。",
     "The preview has changed in the meantime. Check it, and press Create again.": "预览在此期间已有变化。请核对后再次点击“创建”。",
+    "empty: the usual one of the protocol, and 80 for TCP": "留空：协议的默认端口，TCP 为 80",
 }

@@ -42,4 +42,5 @@ WORDS = {
     "Users return two minutes after its checks stop failing.": "检查不再失败两分钟后，用户才会切回。",
     "Users return at {when} at the earliest.": "用户最早于 {when} 切回。",
     "{count} more with a milder effect": "另有 {count} 个受影响较轻",
+    "Cancel the maintenance …": "取消维护…",
 }

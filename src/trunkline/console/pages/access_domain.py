@@ -48,11 +48,13 @@ async def build(ctx: PageContext) -> None:
     sites = SitePanel(ctx, may_change=_may_change(ctx))
     with ui.element("div").classes("canvas-page") as element:
         canvas = Canvas(ctx, element, public_names, other_types, (standby, sharing, sites))
-    draw_queries_of(ctx, f"{ctx.path['name']}/{ctx.path['type']}")
-    AvailabilityPanel(ctx, ctx.path["name"])
-    with panel(ctx.t("Send users to it")) as records:
-        ProviderRecords(ctx, records, ctx.path["name"])
-    actions.bind_visibility_from(canvas.not_found, "visible", value=False)
+    with ui.element("div").classes("contents") as details:
+        draw_queries_of(ctx, f"{ctx.path['name']}/{ctx.path['type']}")
+        AvailabilityPanel(ctx, ctx.path["name"])
+        with panel(ctx.t("Send users to it")) as records:
+            ProviderRecords(ctx, records, ctx.path["name"])
+    for part in (actions, details):
+        part.bind_visibility_from(canvas.not_found, "visible", value=False)
     edit.on_click(partial(canvas.forms.open, canvas.id))
     canvas.session.tasks.append(sites)
     await canvas.session.start()

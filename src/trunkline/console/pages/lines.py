@@ -167,7 +167,9 @@ class Coverage:
             self._pager = ListPager(t, self._draw)
         self._apply_search()
         if search_text:
-            self._search.run_method("$el.scrollIntoView")
+            ui.run_javascript(
+                f"requestAnimationFrame(() => getHtmlElement({self._body.id})?.scrollIntoView({{block: 'center'}}))"
+            )
 
     def _apply_search(self) -> None:
         typed = self._search.value or ""

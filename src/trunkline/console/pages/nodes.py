@@ -8,7 +8,7 @@ from urllib.parse import urlsplit
 from nicegui import ui
 
 from trunkline.console.i18n import Translator
-from trunkline.console.invitations import invite_button
+from trunkline.console.invitations import draw_open_invitations, invite_button
 from trunkline.console.locations import draw_locations
 from trunkline.console.page import Group, Page, PageContext
 from trunkline.console.parts.data_table import Cell, DataTable
@@ -40,6 +40,7 @@ async def build(ctx: PageContext) -> None:
     """Builds the page, on which admins can add a node or an agent, promote a replica and remove a node that is gone."""
     nodes = _Nodes(ctx)
     show_locations = draw_locations(ctx)
+    draw_open_invitations(ctx)
 
     async def read() -> None:
         show_locations(await ctx.call(lambda: ctx.client.statuses(LocationStatus)))

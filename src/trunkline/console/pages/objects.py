@@ -257,6 +257,7 @@ class ObjectTable:
             self.pages = StatusPager(ctx, STATUS_TYPES[kind], self._show, self._filters)
         self.servers = ServerTable(ctx, objects, self._is_searched, self._team_filter) if kind == "address" else None
         if self.servers:
+            draw_planned(ctx)
             ctx.run_every(LOADS_INTERVAL, self.servers.run_once)
             ctx.run_every(LATENCIES_INTERVAL, self._read_latencies)
         if kind != "monitor":

@@ -23,6 +23,7 @@ from trunkline.console.parts.relative_time import format_time
 from trunkline.console.parts.widgets import Text
 from trunkline.documents.line_names import names_of_line
 from trunkline.documents.values.words import has_words
+from trunkline.errors import TrunklineError
 from trunkline.results.diagnostics import ProbeRow
 
 REPEAT_INTERVAL = 3.0
@@ -132,7 +133,13 @@ class _Probe:
         if self._views.value == "places":
             await self._region_grid.query(name, type)
         revision = self._ctx.state.revision
-        rows = await self._ctx.call(self._ctx.client.probe, name, type)
+        try:
+            rows = await self._ctx.call(self._ctx.client.probe, name, type)
+        except TrunklineError:
+            if (name, type) != self._compared:  # the table has the answers for another name
+                self._status.set_text("")
+                self._table.show(ProbeRun({}, revision, time.time()), self._baseline, Question(name, type))
+            raise
         run = ProbeRun({row.line: row for row in rows}, revision, time.time())
         if (name, type) != self._compared:
             self._baseline = run

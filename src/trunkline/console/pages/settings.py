@@ -275,4 +275,6 @@ ROLE_DESCRIPTIONS = {
 }
 
 
-PAGE = Page("/settings", "Settings", "settings", build, position=41, group=Group.ADMINISTRATION)
+PARTS = {title: f"/settings?part={title.lower()}" for title in ("General", "Tokens", "Teams", "About")}
+
+PAGE = Page("/settings", "Settings", "settings", build, position=41, group=Group.ADMINISTRATION, parts=PARTS)

@@ -201,26 +201,6 @@ async def fill_in[T](
     return result
 
 
-ENTER_TAKES_SUGGESTION = """<script>
-  addEventListener("keydown", (event) => {
-    const input = event.target, typed = input.value?.trim().toLowerCase();
-    if (event.key !== "Enter" || event.isComposing || !typed || !input.matches(".q-select .q-field__input")) return;
-    if (input.hasAttribute("aria-activedescendant")) return;
-    const list = document.getElementById(input.getAttribute("aria-controls"));
-    const text = (option) => option.textContent.toLowerCase();
-    const options = [...list?.querySelectorAll("[role=option]") ?? []];
-    const best = options.find((one) => text(one) === typed) ?? options.find((one) => text(one).startsWith(typed))
-      ?? options.find((one) => !typed.includes(".") && text(one).includes(typed));
-    if (!best) return;
-    event.preventDefault();
-    event.stopPropagation();
-    best.click();
-  }, true);
-</script>"""
-"""In a searchable select, makes Enter choose the option that best matches the typed text. A text with a dot must
-match the beginning of an option, so that Enter does not replace example.com with www.example.com."""
-
-
 def search_select(ctx: PageContext, select: ui.select, kind: str) -> None:
     """Makes `select` offer those documents of `kind` that have the typed text in their name.
 

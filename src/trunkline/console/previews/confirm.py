@@ -223,7 +223,8 @@ def _draw_warnings(t: Translator, plan: Plan) -> None:
 def draw_later_answers(t: Translator, plan: Plan) -> None:
     """Draws the answers that do not change at once. Call it after drawing those that do."""
     if later_answers := plan.answers_when_up:
-        draw_answers(t, later_answers, t("Answers that change if the next checks of the changed servers succeed"))
+        title = t("Answers that change if the next checks of the changed servers succeed")
+        draw_answers(t, later_answers, title, plan.server_titles)
     if later_answers := plan.answers_after_rollout:
         draw_answers(t, later_answers, t("Answers that change when the staged rollout continues"), plan.server_titles)
 

@@ -48,7 +48,7 @@ def guard_by_typing(
 
     Only after the user has typed that text does a click on `button`, or Enter in the input, call `confirm`.
     """
-    typed_input = ui.input(t("Type {name} to confirm", name=expected)).props("autofocus autocomplete=off")
+    typed_input = ui.input(t("Type “{name}” to confirm", name=expected)).props("autofocus autocomplete=off")
 
     def is_confirmation(typed: str) -> bool:
         return any(confirms(typed, text) for text in (expected, *synonyms))

@@ -3,10 +3,9 @@
 from collections.abc import Awaitable, Callable, Sequence
 from functools import partial
 
-from nicegui import ui
-
 from trunkline.console.i18n import Translator
 from trunkline.console.page import PageContext
+from trunkline.console.parts.choice import typed_choice
 from trunkline.console.parts.fields import Fields, field_error, fill_in, read_number
 from trunkline.console.parts.formatting import site_name
 from trunkline.console.parts.widgets import Text
@@ -65,7 +64,7 @@ async def add_server(ctx: PageContext, beside: ServerStatus | None = None, *, ne
         hint = t("a city, province, country or cloud region" if needs_site else "only for the policy Nearest site")
         site_input = suggest_sites(t, fields.text("site", t("Site"), hint=hint))
         only_choice = choices[0] if len(choices) == 1 else None
-        model = ui.select(choices, label=t("Beside the server"), value=only_choice, with_input=True).classes("wide")
+        model = typed_choice(choices, t("Beside the server"), only_choice).classes("wide")
         fields.add("beside", model, t("The new server gets the same names and checks."))
         read_share = _draw_share(t, fields, None, t("empty: as much as that server"), is_visible=not needs_site)
 

@@ -11,6 +11,7 @@ from nicegui import ui
 from trunkline.client import Json
 from trunkline.client.drains import DrainPreview, apply_orders, preview_drain
 from trunkline.console.page import PageContext
+from trunkline.console.parts.choice import typed_choice
 from trunkline.console.parts.fields import Fields, field_error, fill_in, search_select
 from trunkline.console.parts.formatting import address_list, shorten_list, site_name
 from trunkline.console.parts.refresh import RefreshTask
@@ -129,7 +130,7 @@ class _DrainForm:
             self._time_zone = fields.text("time_zone", t("Time zone"), value=browser_zone).props("debounce=300")
             submit_on_enter(self._time_zone, fields)
             titles = {name: t.name("address", name) for name in further}
-            others = ui.select(titles, value=[*further], label=t("Further addresses"), multiple=True, with_input=True)
+            others = typed_choice(titles, t("Further addresses"), [*further], multiple=True)
             self._others = fields.add("name", others.props("use-chips"))
             search_select(ctx, others, "address")
         self._same_server = preselected or addresses_of_same_server(preview.plan)

@@ -72,14 +72,14 @@ def _draw_work(ctx: PageContext, work: Work) -> None:
             RefreshTask(name_servers).request()
         if not ctx.may_change(Maintenance.kind):
             return
-        cancel_next = partial(_cancel, ctx, names, planned=True)
+        cancel = partial(cancel_next, ctx, names)
         with if_addresses_are_owned(ctx, names), ui.element("div").classes("row"):
             if first.repeat:
-                row_button(t("Skip the next maintenance of {name}", name=title), cancel_next, t("Skip the next"))
+                row_button(t("Skip the next maintenance of {name}", name=title), cancel, t("Skip the next"))
                 end_series = partial(_cancel, ctx, names, series=True)
                 row_button(t("End the series of {name}", name=title), end_series, t("End the series"))
             else:
-                row_button(t("Cancel the maintenance of {name}", name=title), cancel_next, t("Cancel"))
+                row_button(t("Cancel the maintenance of {name}", name=title), cancel, t("Cancel"))
 
 
 def _times(t: Translator, maintenance: Maintenance) -> str:
@@ -92,6 +92,13 @@ def _times(t: Translator, maintenance: Maintenance) -> str:
     return f"{period} · {repeat} ({maintenance.time_zone})"
 
 
+async def cancel_next(ctx: PageContext, names: Sequence[str]) -> None:
+    """Cancels the next maintenance of these addresses, after a preview."""
+    await _cancel(ctx, names, planned=True)
+
+
 async def _cancel(ctx: PageContext, names: Sequence[str], *, planned: bool = False, series: bool = False) -> None:
     plan = await ctx.call(ctx.client.plan_undrain, names, planned=planned, series=series)
-    await confirm_write(ctx, plan, ctx.client.undrain, names, planned=planned, series=series)
+    work = ctx.state.of_kind(Maintenance).get(names[0])
+    subject = f"{_times(ctx.t, work)} · {work.reason}" if work else ""
+    await confirm_write(ctx, plan, ctx.client.undrain, names, planned=planned, series=series, subject=subject)

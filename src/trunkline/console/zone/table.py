@@ -297,6 +297,7 @@ class RecordTable:
         editing_numbers = {number for number, view in self._views.items() if view.editing}.union(opening)
         search_text = self.search_text
         matches = [row for row in self._draft.rows if search_text in _row_text(row)]
+        matches.sort(key=_position)
         page_rows = self._pager.current_rows(matches)
         open_rows = [row for row in self._draft.rows if row.number in editing_numbers and row not in page_rows]
         self._empty_note.set_visibility(not matches and not self._has_matching_domains)
@@ -330,6 +331,12 @@ class RecordTable:
 
 def _row_numbers(draft: ZoneDraft) -> list[int]:
     return [row.number for row in draft.rows]
+
+
+def _position(row: RecordRow) -> tuple[bool, list[str], str]:
+    """New rows come first, and then the stored ones by host, with each name before those below it."""
+    stored = row.before or RecordInput()
+    return row.before is not None, [] if stored.name == "@" else stored.name.lower().split(".")[::-1], stored.type
 
 
 def _row_text(row: RecordRow) -> str:

@@ -299,6 +299,8 @@ def _is_consequence(error: Any, errors: Sequence[Any]) -> bool:
 
 
 def _reason(model: type[Part], error: Any, path: Path) -> Reason:
+    if error["type"] == "string_too_short" and error["input"] == "":
+        return Reason("must_not_be_empty")
     if error["type"] == "extra_forbidden":
         other_model_reason = model.lacks_field(".".join(map(str, path))) if issubclass(model, Document) else None
         if other_model_reason:

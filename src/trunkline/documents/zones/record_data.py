@@ -131,6 +131,11 @@ def _class_of(type_: RdataType) -> type[dns.rdata.Rdata]:
     return rdata_class
 
 
+def quoted_strings(text: str) -> str:
+    """The valid data of a TXT record, with each of its strings in quotes."""
+    return " ".join(f'"{string}"' for string in _strings_in(text))
+
+
 def _strings_in(text: str) -> Iterator[str]:
     """The strings in the data of a TXT record: each quoted string, and each stretch of unquoted text without the spaces
     around it."""

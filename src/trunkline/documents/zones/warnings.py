@@ -68,6 +68,7 @@ def zone_warnings(zone: Zone, config: Config) -> FieldProblems:
         move_warnings(zone, config.zone_keys.get(zone.name)),
         _odd_characters(zone),
         _apex_labels(zone),
+        _several_spf_records(zone),
         _hidden_aliases(zone),
         static_aliases(zone, config),
     )
@@ -148,6 +149,14 @@ def _odd_characters_in_texts(record_set: ParsedRecordSet) -> FieldProblems:
             continue
         if reason := odd_character(_decoded(data)):
             yield FieldProblem(f"{record_set.field}.data.{number}", reason)
+
+
+def _several_spf_records(zone: Zone) -> FieldProblems:
+    """Receivers treat that as a permanent error (RFC 7208 section 4.5)."""
+    for name, types in zone.contents.sets.items():
+        texts = types.get(RdataType.TXT)
+        if texts and sum(_bytes_of(rdata).lower().partition(b" ")[0] == b"v=spf1" for rdata in texts.rdatas) > 1:
+            yield FieldProblem(texts.field, Reason("several_spf_records", name=to_text(name)))
 
 
 def _hidden_aliases(zone: Zone) -> FieldProblems:

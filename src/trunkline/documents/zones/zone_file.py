@@ -65,7 +65,9 @@ def read_zone_file(
         raise
     zone = Zone(name=name, records=reader.record_sets())
     if not zone.records:  # a zone without records would keep its stored records when it is applied
-        raise DocumentError([Problem(location, "", Reason("no_ns_records", zone=name))])
+        is_foreign = any(warning.reason.code == "outside_zone_skipped" for warning in reader.warnings())
+        reason = Reason("records_of_other_zone", zone=name) if is_foreign else Reason("no_ns_records", zone=name)
+        raise DocumentError([Problem(location, "", reason)])
     locations = reader.locations()
     excerpt = read_records(name, zone.ttl, reader.sets_of_name_servers())
     is_in_doubt = is_whole and any(nameserver_problems(excerpt))  # only then are all records parsed again

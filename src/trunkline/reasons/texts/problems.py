@@ -28,6 +28,7 @@ TEXTS = {
         "should have at most {max_length:item|items}[, not {count}]",
         "最多 {max_length} 项[，现有 {count} 项]",
     ),
+    "must_not_be_empty": Text("must not be empty", "不能为空"),
     "string_too_short": Text(
         "should have at least {min_length:character|characters}[, not {count}]",
         "至少 {min_length} 个字符[，现有 {count} 个]",

@@ -84,6 +84,14 @@ TEXTS = {
         "{wildcard} does not match {count:,} more names that exist but have no address",
         "另有 {count:,} 个已存在但没有地址的名称，{wildcard} 不应答",
     ),
+    "several_spf_records": Text(
+        "{name} has several SPF records, so receivers may refuse its mail | join them into one",
+        "{name} 有多条 SPF 记录，收件方可能因此拒收其邮件 | 请合并为一条",
+    ),
+    "records_of_other_zone": Text(
+        "all records of this file are outside the zone {zone} | import it into the zone that it was made for",
+        "此文件中的记录都不属于区域 {zone} | 请将它导入对应的区域",
+    ),
     "hides_records": Text(
         "while it is enabled it hides {types:, } of {name} in zone {zone} | use type A or AAAA to keep them",
         "启用期间将隐藏区域 {zone} 中 {name} 的 {types:、} 记录 | 如需保留，请使用类型 A 或 AAAA",
