@@ -79,7 +79,11 @@ def members(page, go):
 def lines(page, go):
     go(CANVAS)
     button(page, "Edit").click()
-    return page.get_by_placeholder("Add line").first, button(page, "Save to draft"), page.get_by_role("region", name="Draft")
+    return (
+        page.get_by_placeholder("Add line").first,
+        button(page, "Save to draft"),
+        page.get_by_role("region", name="Draft"),
+    )
 
 
 def replaced_pool(page, go):

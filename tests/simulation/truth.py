@@ -164,7 +164,7 @@ class Truth:
     @cached_property
     def unknowable(self):
         """The seconds of a failure that was hidden again before a node could confirm it: by a firewall, a drain, or
-        another failure of the same server."""
+        another failure of the same server. So is one that ends just after it has come into view."""
         return {
             (number, carrier): {at for at, failure in met.items() if self._is_hidden_soon(at, number, failure)}
             for (number, carrier), met in self.met.items()
@@ -182,6 +182,8 @@ class Truth:
         since = next(
             (at + 1 for at in range(second, int(failure.begins) - 1, -1) if not is_in_view(at)), failure.begins
         )
+        if since > failure.begins:  # it has come into view, and may end soon after
+            until = min(until, failure.ends)
         return second < until < since + needed
 
     @cached_property

@@ -62,8 +62,10 @@ def outcome_below(title: Reason, news: UserNews, now: float) -> tuple[Reason, ..
 def with_logged_outcome(alert: Alert) -> Alert:
     """The log does not mark the outcome with which a recovery begins. Its last sentence is the incident's length."""
     sentences = tuple(sentences_of(alert.reasons.body)) if alert.reasons and alert.event not in BAD else ()
-    has_outcome = len(sentences) > 1 and sentences[1].code in ("incident_lasted", "incident_began")
-    return replace(alert, about_incident=sentences[:2]) if has_outcome else alert
+    for count, sentence in enumerate(sentences[:2], start=1):
+        if sentence.code in ("incident_lasted", "incident_began"):
+            return replace(alert, about_incident=sentences[:count])
+    return alert
 
 
 def with_present_incidents(alerts: Sequence[Alert], news: IncidentNews, config: Config, now: float) -> list[Alert]:
@@ -74,14 +76,19 @@ def with_present_incidents(alerts: Sequence[Alert], news: IncidentNews, config: 
     def updated(alert: Alert) -> Alert:
         if alert.event in BAD or alert.kind not in ("address", "pool") or not (alert.about_incident and alert.reasons):
             return alert
-        sentences = list(sentences_of(alert.reasons.body))
+        reasons = alert.reasons
+        sentences = list(sentences_of(reasons.body))
         others = [sentence for sentence in sentences if sentence not in alert.about_incident]
-        present = news_for(parts.readers_of([(alert.kind, alert.key)])).of_incident(alert.incident_id)
+        own_news = news_for(parts.readers_of([(alert.kind, alert.key)]))
+        present = own_news.of_incident(alert.incident_id)
+        if title := alert.incident:
+            headline = own_news.brought_up_to_date(title.headline, title.id)
+            alert = replace(alert, incident=title._replace(headline=headline))
         if present is None or others == sentences:
             return replace(alert, about_incident=())
-        outcome = outcome_below(alert.reasons.title, present, now)
+        outcome = outcome_below(reasons.title, present, now)
         body = Reason("message", sentences=(*outcome, *others))
-        return replace(alert, about_incident=outcome, reasons=replace(alert.reasons, body=body))
+        return replace(alert, about_incident=outcome, reasons=replace(reasons, body=body))
 
     return list(map(updated, alerts))
 

@@ -6,6 +6,7 @@ from itertools import chain
 
 from trunkline.documents.config import Config, Key
 from trunkline.health.availability import NO_ENABLED_ADDRESS
+from trunkline.health.web.name_faults import SUSPICION_SECONDS
 from trunkline.health.web.page_count import MAX_CALM_SECONDS
 from trunkline.impact.history.developments import Developments
 from trunkline.impact.history.failing import Statuses, cut_lines, fails_in, further_parts
@@ -18,6 +19,9 @@ from trunkline.impact.history.step import Step
 from trunkline.impact.problems.lost_pages import FailingPage
 from trunkline.results.incidents import Bounds
 from trunkline.snapshot.state import EngineState
+
+START_SECONDS = 2.0
+"""How long a node takes from its start until it can ask for pages."""
 
 
 class FailureKeeper:
@@ -35,8 +39,15 @@ class FailureKeeper:
         onsets = {("address", name): self._since_edit(name, onset_of(name)) for name in news.began}
         pages: list[FailingPage] = [*news.lost_pages, *news.avoided_pages]
         for page in pages:
-            onsets.setdefault(("address", page.address), _onset_of_page(page))
+            onsets.setdefault(("address", page.address), self._onset_of_page(page))
         return onsets
+
+    def _onset_of_page(self, page: FailingPage) -> Onset:
+        """A page that this process has never seen to work may have failed while the last one still had doubts."""
+        stop = self._ledger.stop
+        is_found_at_start = stop.low < page.began.low <= stop.high + START_SECONDS
+        low = stop.low - SUSPICION_SECONDS if is_found_at_start else page.began.low
+        return Onset(Bounds(low, page.began.high), page.failed_percent)
 
     def note_failures(self, news: Developments, onset_of: Callable[[str], Onset], step: Step) -> None:
         """Records the failures that have begun, and what has changed about those that last."""
@@ -74,7 +85,9 @@ class FailureKeeper:
             is_related = failure.incident == other.incident if other else is_covered
             if failure.detected == step.at or (is_alike and is_related):
                 return failure
-        failure = replace(self._new_failure(cause, _onset_of_page(page), step, is_checked=True), reason=page.reason)
+        failure = replace(
+            self._new_failure(cause, self._onset_of_page(page), step, is_checked=True), reason=page.reason
+        )
         if page.failed_percent:  # it may have begun at any time in minutes, so a revision in them suggests nothing
             failure = replace(failure, revision=0)
         return self._add_failure(failure, [name], step)
@@ -240,7 +253,3 @@ class FailureKeeper:
         """A server that was found down has turned out to be unsteady."""
         for failure in self._ledger.incidents.lasting_of(cause) if onset.failed_percent else ():
             self._ledger.incidents.store(failure.as_partial(onset))
-
-
-def _onset_of_page(page: FailingPage) -> Onset:
-    return Onset(page.began, page.failed_percent)

@@ -93,7 +93,10 @@ class Interruptions:
             shared = self._ledger.shared(back)
             for cause in recovered:
                 step.returned[cause, incident].add(shared)
-        return interruption.end(self._ledger.earliest(step.at - delay), step.at, self._ledger.shared(served))
+        ended = interruption.end(self._ledger.earliest(step.at - delay), step.at, self._ledger.shared(served))
+        for name in served if step.unserved else ():
+            step.ended[name].append(ended)
+        return ended
 
     def _note_returns(self, step: Step) -> None:
         """A server may bring back several names, one location after another."""
@@ -115,9 +118,10 @@ class Interruptions:
                 onset = step.began.get(failure.cause)
                 if failure.id in self._ledger.pages:  # the page may have failed on another of these servers last
                     onset = next((step.began[cause] for cause in sorted(causes) if cause in step.began), None)
-                earliest = min([unexplained, *self._doubts_of(of_failure)])
-                began = onset.began if onset else Bounds(earliest, unexplained)
-                began = Bounds(min([began.low, *step.onsets_among(of_failure, causes)]), began.high)
+                latest = min(unexplained, step.last_certain(of_failure, audience))  # only the level may have changed
+                began = onset.began if onset else Bounds(min([latest, *self._doubts_of(of_failure)]), latest)
+                onsets = *step.onsets_among(of_failure, causes), *self._onsets_of_pages(of_failure, step)
+                began = Bounds(min([began.low, *onsets]), began.high)
                 others = nsmallest(MAX_IN_SENTENCE, (name for _, name in causes - {failure.cause}))
                 failure = replace(failure, beside=tuple(others) or failure.beside)
                 self._ledger.add_interruptions(
@@ -140,6 +144,12 @@ class Interruptions:
         if others := names - met | groups.pop(None, frozenset()):
             yield self._failure_behind(others, causes, suffered(), step), others
         yield from ((self._ledger.incidents[id], group) for id, group in groups.items() if id)
+
+    def _onsets_of_pages(self, names: Iterable[str], step: Step) -> Iterator[float]:
+        """Users may have met a page that has just been found to fail, although they now get another server."""
+        ids = {id for name in names for id in self._ledger.pages.of_name(name).values()}
+        failures = map(self._ledger.incidents.__getitem__, ids)
+        return (failure.began.low for failure in failures if failure.detected == step.at)
 
     def _doubts_of(self, names: Iterable[str]) -> list[float]:
         """For the names that depend on a server which is down: when they were last seen to work there."""

@@ -42,6 +42,8 @@ class UserNews:
         `has_length`, or if the summary has the length of an outage, beside which little time is in doubt."""
         incident = self.incident
         seconds = (incident.ended.high if incident.ended else now) - incident.began.high
+        if incident.present_level in ("down", "failing"):  # its summary would be out of date with its next message
+            return (Reason("incident_began", length=rounded_duration(seconds)),)
         is_after_outage = incident.down_seconds and incident.present_level in (None, "failover")
         is_proven = not any(period.is_unproven for timeline in incident.timelines for period in timeline.periods)
         is_whole = is_proven or seconds <= incident.down_seconds + MAX_SPREAD
@@ -90,6 +92,12 @@ class IncidentNews:
         incident = self._incident(id)
         return UserNews(incident) if incident else None
 
+    def brought_up_to_date(self, headline: Reason | None, id: str) -> Reason | None:
+        """The headline of a recovery that has waited. Meanwhile, the outage may have turned out to be longer."""
+        if headline is None or headline.code != "back_after":
+            return headline
+        return Reason(headline.code, **dict(headline.parameters) | {"length": self._last_outage_length(id)})
+
     def incident_id(self, address: str) -> str:
         """The incident of an address's newest failure, even if it has hurt nobody; empty if there is none."""
         incident = self._tracker.incidents.of_cause(("address", address))
@@ -126,8 +134,8 @@ class IncidentNews:
     def of_recovery(self, addresses: Collection[str], since: float) -> UserNews | None:
         """What has ended after `since` with the recovery of these addresses; None if no user was affected."""
         causes = [("address", name) for name in addresses]
-        returns = [back for back in map(self._tracker.returns.get, causes) if back and back.at > since]
-        returns = [back for back in returns if not self._is_of_pages(back.incident)]
+        of_causes = ((cause, self._tracker.returns.get(cause)) for cause in causes)
+        returns = [back for cause, back in of_causes if back and back.at > since and self._is_in(cause, back.incident)]
         incident = self._incident(returns[0].incident) if returns else None
         if incident and (headline := self._return_headline(incident.id, [back.names for back in returns])):
             return UserNews(incident, headline)
@@ -169,10 +177,11 @@ class IncidentNews:
             return with_subject("back_after", *self._subject(id, away), length=self._last_outage_length(id))
         return with_subject("checks_pass_again", *self._subject(id, groups)) if self._has_failed_check(id) else None
 
-    def _is_of_pages(self, id: str) -> bool:
-        """Such an incident has its own alerts."""
+    def _is_in(self, cause: Key, id: str) -> bool:
+        """Whether the failed checks of an address are part of an incident. Failures of pages have their own alerts."""
         incident = self._tracker.incidents.find(id)
-        return incident is not None and all(failure.is_of_page for failure in incident.failures)
+        of_checks = (failure for failure in incident.failures if not failure.is_of_page) if incident else ()
+        return any(failure.cause == cause or cause[1] in failure.beside for failure in of_checks)
 
     def _has_failed_check(self, id: str) -> bool:
         incident = self.find(id)

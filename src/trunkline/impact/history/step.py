@@ -3,12 +3,13 @@
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
 from functools import cached_property
+from math import inf
 
 from trunkline.documents.config import Key
 from trunkline.documents.kind_names import ACCESS_DOMAIN_TYPES
 from trunkline.impact.history.exposure import Audience
 from trunkline.impact.history.failing import Statuses
-from trunkline.impact.history.failures import FailureId, Onset, recovery_time
+from trunkline.impact.history.failures import FailureId, Interruption, Onset, recovery_time
 from trunkline.impact.history.following import Difference
 from trunkline.impact.problems.lost_pages import LostPage, LostPages
 from trunkline.impact.problems.proof import Proofs, is_unproven, proofs_of
@@ -37,6 +38,8 @@ class Step:
         self.addresses, self.names, self.unserved, *_ = difference
         self.returned: defaultdict[tuple[Key, str], set[frozenset[str]]] = defaultdict(set)
         """For a server that has recovered and an incident: the names whose outage has ended."""
+        self.ended: defaultdict[str, list[Interruption]] = defaultdict(list)
+        """By name: the periods that have ended in this step."""
         self.reviewed: dict[FailureId, None] = {}
         """The failures from which users of `names` have suffered until now."""
 
@@ -89,6 +92,16 @@ class Step:
         present answers."""
         failed = causes | self.changed_servers_of(names) if self.began else ()
         return (self.began[cause].began.low for cause in failed if cause in self.began)
+
+    def last_certain(self, names: Iterable[str], audience: Audience) -> float:
+        """Until when all these users certainly had no service, by periods that have just ended; else infinite."""
+
+        def of_name(name: str) -> float:
+            covering = (period for period in self.ended.get(name, ()) if period.audience.includes(audience))
+            proven = (period for period in covering if period.audience.is_partial <= audience.is_partial)
+            return max((period.ended.low for period in proven if period.ended), default=inf)
+
+        return max(map(of_name, names), default=inf)
 
     def changed_servers_of(self, names: Iterable[str]) -> set[Key]:
         """The addresses of these names whose status has changed."""

@@ -151,22 +151,33 @@ def _widened(outage: Interruption, period: Interruption) -> Interruption:
 
 
 def _periods(interruptions: Iterable[Interruption]) -> tuple[Period, ...]:
-    """The last periods of one line. Those of the same level that certainly overlap are joined."""
+    """The last periods of one line. Those of the same level that certainly overlap are joined, unless one was over
+    when the other was still going on: an ended period never changes."""
     periods: list[Period] = []
-    last_index: dict[tuple[str, bool, bool], int] = {}
+    last_of_kind: dict[tuple[str, bool, bool], tuple[int, float]] = {}
     for period in sorted(interruptions, key=lambda period: period.began.high):
         level = period.audience.level
         is_partial = period.audience.is_partial
         is_unproven = period.audience.is_unproven
-        index = last_index.get((level, is_partial, is_unproven))
-        last = periods[index] if index is not None else None
-        if index is not None and last and (last.ended is None or period.began.high <= last.ended.low):
+        kind = level, is_partial, is_unproven
+        cleared = period.cleared or math.inf
+        index, last_cleared = last_of_kind.get(kind, (None, math.inf))
+        if index is not None and _can_join(periods[index], last_cleared, period):
+            last = periods[index]
             began = Bounds(min(last.began.low, period.began.low), last.began.high)
             periods[index] = Period(level, is_partial, began, last_end([last.ended, period.ended]), is_unproven)
+            last_of_kind[kind] = index, max(cleared, last_cleared)
         else:
-            last_index[level, is_partial, is_unproven] = len(periods)
+            last_of_kind[kind] = len(periods), cleared
             periods.append(Period(level, is_partial, period.began, period.ended, is_unproven))
     return tuple(periods[-MAX_PERIODS:])
+
+
+def _can_join(last: Period, last_cleared: float, period: Interruption) -> bool:
+    if last.ended is None or period.ended is None:
+        return last.ended is period.ended
+    have_ended_together = (period.cleared or 0.0) <= last.ended.high and last_cleared <= period.ended.high
+    return period.began.high <= last.ended.low and have_ended_together
 
 
 def _joined(spans: Iterable[Span]) -> list[Span]:

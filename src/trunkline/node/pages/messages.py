@@ -113,4 +113,5 @@ class PageMessages:
         if not (self.incident and logged):
             return ()
         is_plain = all(failure.is_of_page and not failure.failed_percent for failure in self.incident.failures)
-        return UserNews(logged).outcome(self.now, has_length=is_plain and logged.failures == 1)
+        is_whole = logged.failures == 1 and self.began <= logged.began.high
+        return UserNews(logged).outcome(self.now, has_length=is_plain and is_whole)
