@@ -74,21 +74,21 @@ def with_present_incidents(alerts: Sequence[Alert], news: IncidentNews, config: 
     news_for = cache(lambda readers: news.limited_to(partial(parts.part_of, readers=readers)))
 
     def updated(alert: Alert) -> Alert:
-        if alert.event in BAD or alert.kind not in ("address", "pool") or not (alert.about_incident and alert.reasons):
+        if alert.event in BAD or alert.kind not in ("address", "pool") or not alert.reasons:
             return alert
-        reasons = alert.reasons
-        sentences = list(sentences_of(reasons.body))
-        others = [sentence for sentence in sentences if sentence not in alert.about_incident]
         own_news = news_for(parts.readers_of([(alert.kind, alert.key)]))
-        present = own_news.of_incident(alert.incident_id)
-        if title := alert.incident:
-            headline = own_news.brought_up_to_date(title.headline, title.id)
-            alert = replace(alert, incident=title._replace(headline=headline))
-        if present is None or others == sentences:
-            return replace(alert, about_incident=())
-        outcome = outcome_below(reasons.title, present, now)
-        body = Reason("message", sentences=(*outcome, *others))
-        return replace(alert, about_incident=outcome, reasons=replace(reasons, body=body))
+        title = alert.reasons.title
+        if alert.incident and alert.incident.headline:
+            headline = own_news.brought_up_to_date(alert.incident.headline, alert.incident.id)
+            alert = replace(alert, incident=alert.incident._replace(headline=headline))
+            if title.code == "users_first":
+                title = Reason(title.code, **dict(title.parameters) | {"headline": headline})
+        sentences = list(sentences_of(alert.reasons.body)) if alert.reasons else []
+        others = [sentence for sentence in sentences if sentence not in alert.about_incident]
+        present = own_news.of_incident(alert.incident_id) if others != sentences else None
+        outcome = outcome_below(title, present, now) if present else ()
+        body = Reason("message", sentences=(*outcome, *others) if present else tuple(sentences))
+        return replace(alert, about_incident=outcome, reasons=AlertReasons(title, body))
 
     return list(map(updated, alerts))
 

@@ -352,7 +352,8 @@ def _summed_up(servers: Sequence[Alert], title: Reason) -> Alert:
         is_named = title.code == "site_is_down" and "site" not in dict(title.parameters)["name"].codes
         sentences = [first.reasons.body] if is_named else [first.reasons.title, first.reasons.body]
     elif first.event not in BAD and all(map(_is_plain, servers)):
-        details = example_sentences(first.reasons.body, ())
+        with_outcome = (alert.reasons for alert in servers if alert.about_incident and alert.reasons)
+        details = example_sentences(next(with_outcome, first.reasons).body, ())
         sentences = [sentence for sentence in details if sentence.code != "is_available"] or [_listed(servers)]
     elif len(servers) <= MAX_IN_TITLE and (cause := _common_cause(servers)):
         names = tuple(with_endpoints(alert.parts) for alert in servers)

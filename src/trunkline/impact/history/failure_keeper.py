@@ -214,9 +214,8 @@ class FailureKeeper:
     def _lasting_for(self, name: str, step: Step) -> Failure | None:
         """A lasting failure of this name's page, which requests for it or checks have found."""
         of_pages = map(self._ledger.incidents.__getitem__, self._ledger.pages.of_name(name).values())
-        of_checks = (
-            self._ledger.incidents.last_failure(("address", address)) for address in step.proving.get(name, ())
-        )
+        causes = (("address", address) for address in step.proving.get(name, ()))
+        of_checks = map(self._ledger.incidents.last_failure_of_checks, causes)
         lasting = (failure for failure in of_checks if failure and not failure.ended)
         newest_first = sorted(lasting, key=lambda failure: -failure.detected)
         return next((failure for failure in chain(of_pages, newest_first) if not failure.ended), None)

@@ -173,7 +173,7 @@ class Incidents:
         monitors = [config.monitors[reference.monitor] for reference in address.monitors] if address else []
         moment = max((monitor.evaluation_count * monitor.timeout for monitor in monitors), default=0.0)
         related = [self._episode_within(failure)]
-        if address and (site := site_of(name, config)):
+        if address and not failure.is_of_page and (site := site_of(name, config)):
             related.append(self._episode_at_site(site, failure))
             self._last_at_site[site] = failure.id
         related += self._episodes_at(Bounds(failure.began.low - moment, failure.began.high))

@@ -274,7 +274,7 @@ def _lengths(proven: Sequence[Interruption], named: Sequence[Interruption], now:
 
 def _causes(failures: Sequence[Failure]) -> tuple[Cause, ...]:
     names = {name for _, name in (failure.cause for failure in failures)}
-    first_failures = {failure.cause: failure for failure in reversed(failures)}
+    first_failures = {(failure.cause, failure.is_of_page): failure for failure in reversed(failures)}
     listed = nsmallest(MAX_LISTED, first_failures.values(), key=lambda failure: (failure.detected, failure.cause))
     causes = []
     for failure in listed:

@@ -1,7 +1,7 @@
 """Finds out when, and for how long, the users on each line had no service."""
 
 import math
-from bisect import bisect_right
+from bisect import bisect_left
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 
@@ -120,14 +120,19 @@ def _with_widened_outages(interruptions: Sequence[Interruption]) -> list[Interru
     """
     outages = [period for period in interruptions if _is_total_outage(period)]
     others = [period for period in interruptions if not _is_total_outage(period)]
-    outages.sort(key=lambda outage: outage.began.low)
-    beginnings = [outage.began.low for outage in outages]
+    outages.sort(key=_latest_end)  # so that a later one changes no earlier one
+    ends = list(map(_latest_end, outages))
     widened = list(outages)
     for period in others:
-        index = bisect_right(beginnings, period.began.high) - 1
-        if index >= 0 and _ends_with(period, outages[index]):
+        index = bisect_left(ends, period.began.high)
+        outage = outages[index] if index < len(outages) else None
+        if outage and outage.began.low <= period.began.high and _ends_with(period, outage):
             widened[index] = _widened(widened[index], period)
     return [*widened, *others]
+
+
+def _latest_end(period: Interruption) -> float:
+    return period.ended.high if period.ended else math.inf
 
 
 def _is_total_outage(period: Interruption) -> bool:

@@ -20,6 +20,7 @@ from trunkline.node.pages.name_faults_file import SavedFault, SavedFaults, read_
 from trunkline.results.problem_types import ProblemType
 from trunkline.runtime.threads import off_loop
 from trunkline.snapshot.state import EngineState
+from trunkline.steering.choice import distinct_choices
 
 Responses = Mapping[tuple[str, str], Response]
 """By public name and endpoint."""
@@ -108,5 +109,7 @@ class PageRecord:
 @once_per_state
 def _drained_in_answers(state: EngineState) -> Set[str]:
     outages = outages_of(state) if state.config.overrides else ()
-    drained = (name for outage in outages for _, name in outage.causes if outage.keys)
-    return {name for name in drained if passes_while_drained(name, state.current.addresses, state.config)}
+    choices = (state.compiled.choices.get(key, {}) for outage in outages for key in outage.keys)
+    pools = (pool for of_name in choices for choice in distinct_choices(of_name) for pool in choice.pools)
+    answered = {address.name for pool in pools for address in pool.addresses}
+    return {name for name in answered if passes_while_drained(name, state.current.addresses, state.config)}
