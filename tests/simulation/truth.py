@@ -194,11 +194,14 @@ class Truth:
     @cached_property
     def provable(self):
         """Those of them that a node can prove. A wrong path makes all failed checks doubtful, and a 401 may be meant
-        only for the node."""
-        return {
-            users: {at for at in seconds if not self.is_mistyped(at) and self.met[users][at].response != 401}
-            for users, seconds in self.knowable.items()
-        }
+        only for the node. So may a firewall before the server of the other IP version."""
+
+        def is_provable(at, number, carrier):
+            answers = (self.stage.servers_at(at + 0.5, number, type_) for type_ in self.story.types)
+            is_hidden = any(self.is_hidden(at, number, servers[CARRIERS.index(carrier)]) for servers in answers)
+            return not (self.is_mistyped(at) or is_hidden or self.met[number, carrier][at].response == 401)
+
+        return {users: {at for at in seconds if is_provable(at, *users)} for users, seconds in self.knowable.items()}
 
     def has_lost_server(self, number, carrier, until):
         """Whether these users have had a server that failed them or its checks, or no page, before this time."""

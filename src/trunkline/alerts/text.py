@@ -274,9 +274,14 @@ def _parts_of(alerts: Iterable[Alert]) -> tuple[ServerPart, ...]:
     return tuple(part for alert in alerts for part in alert.parts)
 
 
+def _knowledge_of(recovery: Alert) -> tuple[bool, float]:
+    """The sort key that puts a recovery with the newest outcome last."""
+    return bool(recovery.about_incident), recovery.at
+
+
 def _joined(alerts: Sequence[Alert]) -> Alert:
     """The worst failure leads, or the newest recovery, which knows how the incident has ended."""
-    first = alerts[0] if alerts[0].event in BAD else max(alerts, key=lambda alert: alert.at)
+    first = alerts[0] if alerts[0].event in BAD else max(alerts, key=_knowledge_of)
     if not (first.parts and first.reasons):
         return first
     parts = _parts_of(alerts)
@@ -352,8 +357,7 @@ def _summed_up(servers: Sequence[Alert], title: Reason) -> Alert:
         is_named = title.code == "site_is_down" and "site" not in dict(title.parameters)["name"].codes
         sentences = [first.reasons.body] if is_named else [first.reasons.title, first.reasons.body]
     elif first.event not in BAD and all(map(_is_plain, servers)):
-        with_outcome = (alert.reasons for alert in servers if alert.about_incident and alert.reasons)
-        details = example_sentences(next(with_outcome, first.reasons).body, ())
+        details = example_sentences(first.reasons.body, ())
         sentences = [sentence for sentence in details if sentence.code != "is_available"] or [_listed(servers)]
     elif len(servers) <= MAX_IN_TITLE and (cause := _common_cause(servers)):
         names = tuple(with_endpoints(alert.parts) for alert in servers)
@@ -408,7 +412,7 @@ def _as_details(servers: Sequence[Alert], title: Reason) -> list[Alert]:
     """The alerts below a common title. Failures come first if they concern the name in that title, which is the
     busiest. Of several recoveries, only the newest knows how the incident has ended."""
     if servers[0].event not in BAD:
-        newest, *earlier = sorted(servers, key=lambda alert: -alert.at)
+        newest, *earlier = sorted(servers, key=_knowledge_of, reverse=True)
         return [_as_detail(newest, has_body=True), *(_as_detail(alert, has_body=False) for alert in earlier)]
     name = _leading_name(title)
     of_name = [alert for alert in servers if name and alert.reasons and _leading_name(alert.reasons.title) == name]
