@@ -99,8 +99,10 @@ class IncidentNews:
         return Reason(headline.code, **dict(headline.parameters) | {"length": self._last_outage_length(id)})
 
     def incident_id(self, address: str) -> str:
-        """The incident of an address's newest failure, even if it has hurt nobody; empty if there is none."""
-        incident = self._tracker.incidents.of_cause(("address", address))
+        """The incident of an address's newest failed checks, even if they have hurt nobody; empty if there is none."""
+        incidents = self._tracker.incidents
+        failure = incidents.last_failure_of_checks(("address", address))
+        incident = incidents.find(failure.incident) if failure else incidents.of_cause(("address", address))
         return incident.id if incident else ""
 
     def headline_of(self, id: str, *, is_in_doubt: bool) -> Reason | None:

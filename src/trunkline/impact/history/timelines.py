@@ -63,10 +63,15 @@ def total_length(spans: Iterable[Span]) -> float:
     return sum(end - start for start, end in spans)
 
 
-def last_outage_length(interruptions: Sequence[Interruption], now: float) -> Reason:
-    """For how long users had no service in the last time without a working server."""
+def last_outage_length(interruptions: Sequence[Interruption], now: float) -> Reason | None:
+    """For how long users had no service around the last time without a working server. None if only some users of each
+    line had such a time, because the others may have had theirs in another incident."""
     outages = [period for period in interruptions if period.audience.level == "down"]
-    start, end = max(_joined(possible_spans(outages, now)), default=(now, now))
+    if all(period.audience.is_partial for period in outages):
+        return None
+    last_start, _ = max(possible_spans(outages, now))
+    around = (one for one in interruptions if one.audience.level != "failover" or one.audience.line == ANY)
+    start, end = max(span for span in _joined(possible_spans(around, now)) if span[0] <= last_start)
     return length_of(Bounds(0.0, end - start))
 
 
@@ -144,7 +149,7 @@ def _ends_with(period: Interruption, outage: Interruption) -> bool:
     if outage.cleared is None or outage.ended is None:
         return True
     time_to_notice = outage.cleared - outage.ended.low
-    return period.cleared is not None and period.cleared <= outage.cleared + time_to_notice
+    return period.cleared is not None and period.cleared <= min(outage.cleared + time_to_notice, outage.ended.high)
 
 
 def _widened(outage: Interruption, period: Interruption) -> Interruption:
