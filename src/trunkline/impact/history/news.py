@@ -182,8 +182,11 @@ class IncidentNews:
     def _is_in(self, cause: Key, id: str) -> bool:
         """Whether the failed checks of an address are part of an incident. Failures of pages have their own alerts."""
         incident = self._tracker.incidents.find(id)
-        of_checks = (failure for failure in incident.failures if not failure.is_of_page) if incident else ()
-        return any(failure.cause == cause or cause[1] in failure.beside for failure in of_checks)
+        failures = incident.failures if incident else ()
+        _, address = cause
+        if any(failure.cause == cause for failure in failures):
+            return any(failure.cause == cause and not failure.is_of_page for failure in failures)
+        return any(address in failure.beside and not failure.is_of_page for failure in failures)
 
     def _has_failed_check(self, id: str) -> bool:
         incident = self.find(id)

@@ -188,12 +188,14 @@ class PageCounts:
             self._counted.may_leave.add(visit)
         if is_deciding and check.checked == self._passed_before_failure[visit]:
             return [Repeat(visit, asked_at + REPEAT_SECONDS, is_urgent=False)]
+        if observation.ok and check.state is TaskState.OK and not count.was_server_up:  # the whole server is repaired
+            count.excuse()
         count.add(observation, asked_at)
         if not observation.ok:
             count.is_of_certificate = bool(response.refusals)
         count.lacks_page = response.grade is Grade.CLIENT_ERROR and self._faults.baselines.has_had_page(visit)
         count.was_server_up = check.state is TaskState.OK
-        if response.refusals or not count.was_server_up or self.config.silence_of_all([visit.domain]):
+        if response.refusals or self.config.silence_of_all([visit.domain]):
             count.excuse()
         self._forget(visit)
         if not (observation.ok or count.was_server_up):
