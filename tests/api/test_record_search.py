@@ -12,6 +12,7 @@ def zones(gtm):
         "example.com",
         records("@", "MX", "10 mail.example.com."),
         records("mail", "AAAA", "2001:db8::aa"),
+        records("note", "TXT", r'"say \"hi\" to C:\\dir"'),
         records("old", "A", "192.0.2.120"),
     )
     gtm.apply([own, *further])
@@ -24,6 +25,7 @@ def zones(gtm):
         ("example.com MX", ["example.com MX"]),
         ("2001:DB8:0::aa", ["mail.example.com AAAA"]),
         ("Mail.Example.com.", ["mail.example.com AAAA", "example.com MX"]),
+        (r'"hi" C:\dir', ["note.example.com TXT"]),
         ("nothing", []),
         (" ", []),
     ],

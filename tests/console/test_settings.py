@@ -219,3 +219,15 @@ def test_an_admin_adds_an_agent_with_the_command_of_the_dialog(browser: Browser,
             assert run_join(command, tmp_path / "agent").returncode == 0
             page.get_by_role("button", name="Close").click()
             expect(page.get_by_role("row", name="beijing")).to_contain_text("Mobile")
+
+            page.get_by_role("button", name="Add agent").click()
+            page.get_by_label("Name").fill("beijing")
+            page.get_by_role("button", name="Invite").click()
+            expect(page.get_by_role("dialog")).to_contain_text("in use")
+            page.get_by_label("Name").fill("xian")
+            page.get_by_role("button", name="Invite").click()
+            command = page.get_by_label("Command").input_value()
+            page.get_by_role("button", name="Close").click()
+            page.get_by_role("button", name="Withdraw the invitation of xian").click()
+            expect(page.get_by_role("heading", name="Open invitations")).to_be_hidden()
+            assert run_join(command, tmp_path / "second").returncode == 6

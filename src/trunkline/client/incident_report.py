@@ -15,7 +15,7 @@ def report_of(incident: LoggedIncident) -> Reason:
     """The whole report, with one fact in each line."""
     more_names = incident.name_count - len(incident.names)
     names = incident.typed_names or incident.names
-    timelines = () if _is_unproven(incident) else _distinct_timelines(merged_timelines(incident))
+    timelines = () if _is_unproven(incident) else distinct_timelines(merged_timelines(incident))
     sentences = (
         Reason("report_title", id=incident.id, summary=incident.summary_reason),
         Reason("report_names", names=tuple(names), more=more_names or None),
@@ -113,7 +113,7 @@ def _is_unproven(incident: LoggedIncident) -> bool:
     return incident.partial_reason == Reason("report_unproven")
 
 
-def _distinct_timelines(timelines: Sequence[Timeline]) -> list[Timeline]:
+def distinct_timelines(timelines: Sequence[Timeline]) -> list[Timeline]:
     """The timelines without those that add nothing to the timeline of all users."""
     first, *others = timelines
     if first.line != "any" or any(period.is_partial for period in first.periods):

@@ -1,6 +1,7 @@
 """Queries per second by address and pool: now, and after a change or a failure."""
 
 from collections.abc import Iterator
+from dataclasses import replace
 
 from trunkline.console.i18n import Translator
 from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, icon, join_markup, span
@@ -37,7 +38,8 @@ def loads_markup(t: Translator, loads: Loads, *notes: str) -> Markup:
     """The warnings about overload, a table with a bar for each address and pool, and notes on what was counted."""
     addresses = loads.distinct_addresses
     rows = [(t("Server"), load) for load in loads.servers[:MAX_ROWS]]
-    rows += [(t("Address"), load) for load in addresses[:MAX_ROWS]]
+    titled = (replace(load, title=load.title or t.name("address", load.name)) for load in addresses[:MAX_ROWS])
+    rows += [(t("Address"), load) for load in titled]
     pools = loads.distinct_pools
     rows += [(t("Pool"), load) for load in pools[:MAX_ROWS]]
     highest_rate = max((max(load.summed.now, load.summed.rate) for _, load in rows), default=0.0) or 1.0

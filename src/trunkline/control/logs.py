@@ -316,6 +316,8 @@ class _Visibility(NamedTuple):
         before = self._body(change, change.before, revision - 1)
         after = self._body(change, change.after, revision)
         title = self.config.servers.title(change.key) if change.kind in KINDS_OF_ADDRESSES else ""
+        if title == change.key and change.kind == "address":  # it may have been removed
+            title = (after or before or {}).get("server") or title
         return RecordedChange(change.kind, change.key, before, after, title)
 
     def _body(self, change: StoredChange, body: Body | None, revision: Revision) -> Body | None:

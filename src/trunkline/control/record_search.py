@@ -1,11 +1,14 @@
 """Searches the records of all zones. It reads their texts, because parsing large zones takes seconds."""
 
+import re
 from collections.abc import Iterable, Iterator, Sequence
 from heapq import nsmallest
 from socket import AF_INET6, inet_ntop, inet_pton
 
 from trunkline.documents.zones.zone import Zone
 from trunkline.results.records import FoundRecord, FoundRecords
+
+_ESCAPE = re.compile(r'\\(["\\])')
 
 
 def find_records(zones: Iterable[Zone], text: str, limit: int) -> FoundRecords:
@@ -30,6 +33,8 @@ def _matching(zone: Zone, words: Sequence[str]) -> Iterator[FoundRecord]:
         record_type = record_set.type.casefold()
         values = map(_normal, record_set.data) if record_type == "aaaa" else record_set.data
         text = f"{host} {' '.join(values).casefold()}"
+        if "\\" in text:  # the console shows texts without their escapes
+            text += " " + _ESCAPE.sub(r"\1", text)
         if all(word in text or word == record_type or name.startswith(word) for word in words):
             yield FoundRecord(name, host, record_type.upper(), record_set.data, zone.name)
 

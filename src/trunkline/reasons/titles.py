@@ -17,7 +17,7 @@ _ABOUT_MEMBERS = frozenset(
     {"selected", "first_available", "in_turn", "share", "network_gets", "stays_active", "active_member_kept"}
     | {"fastest", "not_measured", "not_ranked", "kept_until_gain_lasts", "spill_share", "spill_share_full"}
     | {"address_down", "addresses_down", "address_down_for", "servers_full", "no_location_on_line"}
-    | {"addresses_held"}
+    | {"addresses_held", "comes_after", "not_faster", "not_nearer", "others_active"}
 )
 _ABOUT_ADDRESSES = _ABOUT_MEMBERS.union(
     ("address_fails", "address_passes", "address_fails_often", "address_degraded", "fails_for", "still_fails_for"),

@@ -29,7 +29,9 @@ def incident_state(incident: LoggedIncident) -> State:
 def incident_cells(t: Translator, incident: LoggedIncident) -> list[str | Cell]:
     """Its summary, state, cause and start."""
     link = html_tag("a", {"href": f"/incidents/{quote(incident.id, safe='')}"}, t.sentence(incident.summary_reason))
-    named = [t.name(cause.kind, cause.name) for cause in incident.causes[:MAX_NAMED_CAUSES]]
+    causes = incident.causes[:MAX_NAMED_CAUSES]
+    titles = {cause.name: t.reason(cause.title) for cause in incident.shown_causes if cause.title}
+    named = list(dict.fromkeys(titles.get(cause.name) or t.name(cause.kind, cause.name) for cause in causes))
     more = f" +{incident.cause_count - len(named)}" if incident.cause_count > len(named) else ""
     cause = t.sentence(incident.cause_reason) if incident.cause_reason and len(named) > 1 else ", ".join(named) + more
     began = Cell(format_time(t, incident.began.high), "began")

@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from trunkline.client.incident_report import merged_timelines, users_of
+from trunkline.client.incident_report import distinct_timelines, merged_timelines, users_of
 from trunkline.console.i18n import Translator, capitalized
 from trunkline.console.parts.markup import Markup, html_tag, item, join_markup, span
 from trunkline.results.incidents import LoggedIncident, Timeline
@@ -29,7 +29,7 @@ def timelines(t: Translator, incident: LoggedIncident, now: float) -> Markup:
     axis = Axis(incident.began.low, incident.caches_expired or now)
     rows = [
         _row(_title(t, line), t.reason(incident.length_on(line)), join_markup(*_bars(line, axis)))
-        for line in merged_timelines(incident)
+        for line in distinct_timelines(merged_timelines(incident))
     ]
     for location in dict.fromkeys(gap.location for gap in incident.gaps):
         gaps = [gap for gap in incident.gaps if gap.location == location and gap.since < axis.end]

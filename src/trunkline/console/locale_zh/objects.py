@@ -65,7 +65,7 @@ WORDS = {
     "Forced down": "强制下线",
     "Down, held by the brake": "故障，切换已暂缓",
     "Access domain not found.": "接入域名不存在。",
-    "This access domain no longer uses it.": "此接入域名已不再使用该对象。",
+    "It has been renamed, or this access domain no longer uses it.": "该对象已改名，或此接入域名已不再使用它。",
     "Enable": "启用",
     "Disable": "停用",
     "Drain …": "摘除…",

@@ -260,7 +260,7 @@ class Panel:
             self._facts.set_text(" · ".join(card.facts))
             self._failover.set_text(card.failover)
         else:
-            self._reason.set_text(self._t("This access domain no longer uses it."))
+            self._reason.set_text(self._t("It has been renamed, or this access domain no longer uses it."))
         for update in self._updates:
             update(state)
 

@@ -148,7 +148,10 @@ class _IncidentPage(RefreshTask):
         causes = [_cause(t, cause) for cause in incident.shown_causes]
         self._causes.show(*causes, *_more(t, incident.further_causes, "li"))
         self._course.show(*(item(t.reason(sentence)) for sentence in course_of(incident)))
-        self._names.show(", ".join(incident.names), *_more(t, incident.name_count - len(incident.names), "div"))
+        self._names.show(
+            ", ".join(incident.typed_names or incident.names),
+            *_more(t, incident.name_count - len(incident.names), "div"),
+        )
         steps = await ctx.call(_steps_of, ctx.client, incident)
         self._steps.show(*(item(html_tag("div", {"class": "event"}, event_markup.health(step, t))) for step in steps))
 
@@ -186,9 +189,10 @@ def _more(t: Translator, count: int, tag: str) -> Iterable[Markup]:
 def _steps_of(client: Client, incident: LoggedIncident) -> list[LoggedStatus]:
     """The last changes of the causes' health during the incident, oldest first."""
     period = {"since": incident.began.high, "until": incident.ended.high if incident.ended else None}
+    of_checks = [cause for cause in incident.shown_causes if cause.reason.code != "page_fails"]
     steps = [
         step
-        for cause in incident.shown_causes[:MAX_CAUSES_WITH_STEPS]
+        for cause in of_checks[:MAX_CAUSES_WITH_STEPS]
         for step in client.log(LoggedStatus, kind=cause.kind, key=cause.name, limit=MAX_STEPS, **period)
     ]
     return sorted(steps, key=lambda step: step.at)[-MAX_STEPS:]

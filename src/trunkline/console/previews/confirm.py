@@ -2,7 +2,7 @@
 
 import re
 from collections.abc import Awaitable, Callable, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 
 from nicegui import ui
@@ -197,6 +197,9 @@ def draw_plan(t: Translator, plan: Plan) -> None:
 
 
 def _draw_changes(t: Translator, plan: Plan) -> None:
+    present = t.titles()
+    titles = replace(present, alone={**plan.server_of, **present.alone})  # with the servers that the plan adds
+    t = replace(t, titles=lambda: titles)
     _draw_warnings(t, plan)  # first, because the button that applies the plan is always in view
     draw_records(t, plan.zones)
     draw_documents(t, plan)

@@ -86,10 +86,9 @@ async def add_server(ctx: PageContext, beside: ServerStatus | None = None, *, ne
 
 async def remove_server(ctx: PageContext, server: ServerStatus) -> None:
     """Deletes the server, and what only it used."""
-    plan = await ctx.call(ctx.client.plan_remove_server, server.addresses[0])
-    await confirm_write(
-        ctx, plan, ctx.client.remove_server, server.addresses[0], subject=ctx.t("Remove {name}", name=server.name)
-    )
+    plan = await ctx.call(ctx.client.plan_remove_server, server.name)
+    subject = ctx.t("Remove {name}", name=server.name)
+    await confirm_write(ctx, plan, ctx.client.remove_server, server.name, subject=subject)
 
 
 async def retire_site(ctx: PageContext, site: str, servers: Sequence[str] = ()) -> None:

@@ -102,6 +102,8 @@ def _plan(
     wildcards = {source.key for change in last.indirect for source in (change.old, change.new) if source.wildcard}
     answers_when_up, compiled_when_up = last.when_up()
     names_by_record = _server_names((*answers, *later_answers, *answers_when_up), wildcards, *sides, compiled_when_up)
+    addresses = [name for names in names_by_record.values() for name in names.split("/")]
+    addresses += (change.key for change in changes if change.kind == "address")
     return Plan(
         revision=prepared.before.revision,
         documents=changes,
@@ -111,7 +113,7 @@ def _plan(
         zones=zone_changes(prepared.before.zones, changes, last.before.state.compiled, last.after.state.compiled),
         traffic=changed_loads(present.counted, first.before.state, first.after.state, present.learned),
         servers=names_by_record,
-        server_of=_servers_of((name for names in names_by_record.values() for name in names.split("/")), prepared),
+        server_of=_servers_of(addresses, prepared),
         harm=find_harm(expected.transitions, lost_by(prepared, present), findings),
         answers_after_rollout=later_answers,
         digest=prepared.digest,
