@@ -28,7 +28,9 @@ def _matching(zone: Zone, words: Sequence[str]) -> Iterator[FoundRecord]:
     suffix = f".{zone.name}"
     for record_set in (*zone.records, *zone.dynamic_records):
         given = record_set.name.casefold()
-        name = given[:-1] if given.endswith(".") else zone.name if given == "@" else given + suffix
+        name = zone.name if given == "@" else given + suffix
+        if given.endswith("."):
+            name = given[:-1]
         host = "@" if name == zone.name else name.removesuffix(suffix)
         record_type = record_set.type.casefold()
         values = map(_normal, record_set.data) if record_type == "aaaa" else record_set.data

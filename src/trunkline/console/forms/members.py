@@ -168,8 +168,9 @@ class MemberTable:
 
     def _draw_number(self, reference: Reference, name: str, label: str, default: int | None) -> None:
         def update(value: float | None) -> None:
-            is_whole = value is not None and float(value).is_integer()  # the node refuses other numbers
-            reference[name] = default if value is None else int(value) if is_whole else value
+            if value is not None and float(value).is_integer():  # the node refuses other numbers
+                value = int(value)
+            reference[name] = default if value is None else value
             self._form.changed()
 
         number = ui.number(label, value=reference.get(name, default))

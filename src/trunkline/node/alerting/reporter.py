@@ -364,7 +364,7 @@ class Reporter:
         servers = self._situation.config.servers
         names = {alert.key for alert in events.alerts if alert.kind == Address.kind}
         names.update(name for kind, name in events.statuses if kind == Address.kind)
-        return {name: title for name in names if (title := servers.title(name)) != name}
+        return servers.table_of(names).alone
 
     def _alert_of_node(self, event: Event, problem: NodeProblem, delay: float) -> None:
         with self._observers.guard("problem_texts"):
