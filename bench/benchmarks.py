@@ -69,6 +69,10 @@ BENCHMARKS = {
         "1, 2,000 and 20,000 failing servers: CPU time, the first alert and Home; fails above a limit",
         "python -m scale.home",
     ),
+    "record-search": Benchmark(
+        "the search for a record among 1,000 zones, and among 100,000 records; fails above 1 s",
+        "python -m scale.record_search",
+    ),
     "incidents": Benchmark(
         "Home, incidents and failover with 10,000 names and a month of events; fails above 1 s, or if failover slows",
         "python -m scale.incidents",

@@ -359,7 +359,7 @@ class Reporter:
         with self._observers.guard("log_queue"):
             self.log.add(replace(events, machines=self._machines_in(events)))
 
-    def _machines_in(self, events: PendingEvents) -> dict[str, str]:
+    def _machines_in(self, events: PendingEvents) -> Mapping[str, str]:
         """The titles of the addresses that have an alert or a new status."""
         servers = self._situation.config.servers
         names = {alert.key for alert in events.alerts if alert.kind == Address.kind}
