@@ -124,7 +124,7 @@ def test_a_link_to_an_answer_shows_the_same_answer_after_a_failover(open_page: O
 
 def test_a_simulated_failure_shows_changed_answers_and_changes_nothing(open_page: Open) -> None:
     page = open_page("/weak-points?view=simulate&line=mobile")
-    row = page.get_by_role("row", name=re.compile(r"China Mobile 127\.1\.1\.1 127\.2\.2\.2"))
+    row = page.get_by_role("row", name=re.compile(r"China Mobile server-mobile \(127\.1\.1\.1\) server-telecom"))
     expect(row).to_contain_text("assumed to fail")
     expect(page.get_by_text("Lines that lose their own pools")).to_be_visible()
     page.get_by_label("Failed addresses").fill("server-tel")

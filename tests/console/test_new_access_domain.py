@@ -297,16 +297,21 @@ def test_names_in_two_zones_may_begin_alike_and_replacing_records_has_a_preview(
 ) -> None:
     t = Translator()
     with console.tutorial.node.client() as client:
-        client.set_up("health_check_only", {"name": "ns1.example.net", "zone": "example.net", "addresses": [MOBILE]})
+        records = [
+            *client.get("zone", "example.com").body["records"],
+            {"name": "old", "type": "A", "data": "127.0.0.1"},
+        ]
+        client.patch("zone", "example.com", {"records": records})
+        client.set_up("health_check_only", {"name": "old.example.net", "zone": "example.net", "addresses": [MOBILE]})
     page = open_page("/domains/new")
     choose_scenario(page, t, "Health checks and alerts only")
-    field(page, "Domain name").fill("ns1.example.com")
+    field(page, "Domain name").fill("old.example.com")
     port = free_port()
     field(page, "Addresses").fill(TELECOM)
-    field(page, "URL to check").fill(f"http://ns1.example.com:{port}")
+    field(page, "URL to check").fill(f"http://old.example.com:{port}")
     with running_servers(port):  # if checks found the server down after the preview, the write would be refused
         create(page, t)
-        button(page, "Enable ns1.example.com").click()
+        button(page, "Enable old.example.com").click()
         agree(page, t)
     expect(page.locator("td.answer")).to_have_text([TELECOM])
     expect(page.locator(".whole-domain")).to_contain_text("trunkline compare")

@@ -157,4 +157,5 @@ def test_an_availability_has_only_the_decimals_that_matter(percent: float, text:
 
 def test_only_the_best_of_many_results_are_returned() -> None:
     zones = [Match("zone", ZoneStatus(f"{number}.example.com", "", 2, 0)) for number in range(1000)]
-    assert len(find(T, all_pages(), "example", zones)) == 20
+    *results, last = find(T, all_pages(), "example", zones)
+    assert (len(results), last.note) == (20, "More may match. Type more to see it.")

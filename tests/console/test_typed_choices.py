@@ -106,7 +106,7 @@ FIELDS = {
     question: ("other.example.com", "127.0.9.1"),
     locations: ("beijing", "beijing"),
     members: ("spare", "Mobile"),
-    lines: ("cernet", "gtm.example.com"),
+    lines: ("unicom", "gtm.example.com"),
     replaced_pool: ("Spare", "127.0.9.1"),
     simulated_failure: ("server-mobile", "would change"),
 }

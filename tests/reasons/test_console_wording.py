@@ -97,7 +97,7 @@ def test_what_is_left_of_a_template_is_whole(language: str) -> None:
     [
         ("body.settings.0.alert_groups", "alert_groups", "alert groups: is missing", "缺"),
         ("query", "name", "name: is missing", "名称"),
-        ("zone a.example", "records.7.data.0", "zone a.example: records no. 8, data no. 1: is missing", "第 8 项"),
+        ("zone a.example", "records.7.data.0", "zone a.example: record 8, value 1: is missing", "第 8 项"),
     ],
 )
 def test_a_problem_is_located_in_words(place: str, field: str, english: str, chinese: str) -> None:

@@ -10,7 +10,6 @@ from tests.simulation.fault_pairs import FURTHER_STORIES, Fault, catalogue, judg
 from tests.simulation.name_stage import play_names
 from tests.simulation.processes import FIRST_DAY
 from tests.simulation.promises import broken_promises
-from tests.simulation.statements import LASTING_FAILURES
 from tests.simulation.watched_stage import WatchedStage
 from trunkline.reasons.reason import Reason
 
@@ -177,11 +176,8 @@ def with_periods(change):
     return falsify
 
 
-def with_longer_past(stage):
-    def longer(period):
-        return replace(period, ended=replace(period.ended, high=period.ended.high + 60))
-
-    incidents = [replace(one, periods=tuple(map(longer, one.periods))) for one in stage.looks[-1].incidents]
+def with_another_past(stage):
+    incidents = [replace(incident, timelines=()) for incident in stage.looks[-1].incidents]
     stage.looks[-1] = stage.looks[-1]._replace(incidents=incidents)
 
 
@@ -190,7 +186,7 @@ def without_beginnings(stage):
 
 
 def with_failure_in_recovery(stage):
-    sentence = Reason(min(LASTING_FAILURES), name="app1.example.com")
+    sentence = Reason("address_fails", address="mobile-1")
     rewrite(stage, lambda message: message._replace(sentences=[*message.sentences, sentence]))
 
 
@@ -215,7 +211,7 @@ OUTAGE = (Fault("www-503", "all", 30, 165),)
         (OUTAGE, with_doubts, {"P12"}),
         (OUTAGE, with_periods(lambda line: replace(line, interrupted=(), unknown=())), {"P14"}),
         (OUTAGE, with_periods(lambda line: replace(line, seconds=replace(line.seconds, low=0))), {"P15"}),
-        (OUTAGE, with_longer_past, {"P16"}),
+        (OUTAGE, with_another_past, {"P16"}),
         (OUTAGE, with_failure_in_recovery, {"P17"}),
         (OUTAGE, without_beginnings, {"P18"}),
     ],

@@ -1,17 +1,17 @@
-"""The bounds of an incident contain the time that a client has measured: a real node with its real timers, and nginx."""
+"""The bounds of an incident contain the time that a client has measured: a node with its real timers, and nginx."""
 
 import time
 
 import httpx
 import pytest
 
-from tests.stories.test_one_story import SERVERS, SHOP, WWW, web_servers
+from tests.stories.failing_nginx import SERVERS, SHOP, WWW, web_servers
 from tests.support import given
 from tests.support.marks import LONG_RUN
 from tests.support.processes import CLIENTS, running_node
 from tests.support.waiting import eventually
 
-pytestmark = LONG_RUN
+pytestmark = list(LONG_RUN)
 
 PAUSE = 0.2
 TWO_ROUNDS = 34

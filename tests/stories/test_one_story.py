@@ -2,44 +2,20 @@
 
 import asyncio
 import re
-from contextlib import contextmanager
 
 import pytest
 
+from tests.stories.failing_nginx import SERVERS, SHOP, WWW, web_servers
 from tests.support import given
 from tests.support.local_servers import Webhook
 from tests.support.page_timers import hasten
-from tests.support.ports import free_port
 from tests.support.processes import running_node
-from tests.support.real_servers import program, running_server
 from tests.support.waiting import TIMEOUT, eventually
 from trunkline.__main__ import main
 from trunkline.documents.contact_group import ContactGroup
 from trunkline.documents.settings import Settings
 
 pytestmark = pytest.mark.anyio
-
-WWW = "www.example.com"
-SHOP = "shop.example.com"
-SERVERS = {f"web-{number}": f"127.0.0.{number}" for number in (1, 2, 3)}
-
-NGINX = """
-daemon off;
-master_process off;
-pid {folder}/nginx.pid;
-events {{}}
-http {{
-    log_format requests '$host $server_addr';
-    access_log {folder}/requests requests;
-    client_body_temp_path {folder}; proxy_temp_path {folder}; fastcgi_temp_path {folder};
-    uwsgi_temp_path {folder}; scgi_temp_path {folder};
-    server {{
-        {listen}
-        if (-f {folder}/$host-$server_addr) {{ return 502; }}
-        return 200 "a page";
-    }}
-}}
-"""
 
 TIMERS = "REQUEST_GAP", "REPEAT_SECONDS", "QUICK_ROUND_SECONDS", "STEP_SECONDS", "PROBLEM_DELAY"
 SPEED = 4
@@ -48,15 +24,6 @@ SPEED = 4
 def run_with_quick_timers():
     hasten(TIMERS, SPEED)
     main()
-
-
-@contextmanager
-def web_servers(folder):
-    port = free_port()
-    listen = " ".join(f"listen {ip}:{port};" for ip in reversed(SERVERS.values()))
-    (folder / "nginx.conf").write_text(NGINX.format(folder=folder, listen=listen))
-    with running_server([program("nginx"), "-e", "stderr", "-c", str(folder / "nginx.conf")], port, folder / "log"):
-        yield port
 
 
 def documents(port, webhook):

@@ -139,9 +139,9 @@ def test_names_whose_users_get_drained_servers_are_down_only_once_these_stop() -
     site = Site()
     site.apply(*(given.override(server, "drain") for server in CARRIERS))
     site.run(30)
-    (incident,) = site.incidents()
-    assert (incident.summary, incident.down_seconds) == (f"{NAME}: all users may be affected", 0)
-    assert [problem.summary.partition(";")[0] for problem in problems(site)] == [incident.summary]
+    assert site.incidents() == ()
+    (problem,) = problems(site)
+    assert problem.summary.startswith(f"{NAME}: users still get drained servers")
     site.stop_servers(*CARRIERS)
     site.run(30)
     assert site.incidents()[-1].summary == f"{NAME} is down for all users"

@@ -171,7 +171,7 @@ def test_an_outage_of_many_names_continues_from_the_start_of_the_next_process() 
     second.take(down, 130, lambda address: Onset(Bounds(90, 95)))
     second.take(up, 200, lambda address: Onset(Bounds(90, 95)))
     headline = IncidentNews(second, 200).of_recovery(["server-7", "shared"], since=100).headline
-    assert str(headline) == "server-0.example.com and 59 more names are back after up to 3 min"
+    assert str(headline) == "server-0.example.com and 59 more names are back after up to 2 min 52 s"
 
 
 def test_a_part_of_a_carrier_is_reported_as_some_of_its_users() -> None:

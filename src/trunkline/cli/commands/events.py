@@ -71,12 +71,13 @@ def _read(session: Session, limit: int, **filters: Any) -> Iterator[Event]:
     for alert in client.log("alerts", limit=limit, **filters):
         yield Event("alerts", alert.at, alert, _alert(alert))
     for group in group_answers(logged_answers(client, filters), limit).groups:
-        entry = client.json_of(group.row) | {"access_domains": group.access_domains}
-        yield Event("answers", group.row.at, entry, _answers(group))
+        body = client.json_of(group.row) | {"access_domains": group.access_domains}
+        yield Event("answers", group.row.at, body, _answers(group))
     for status in client.log("standings", limit=limit, **filters):
         yield Event("health", status.at, status, _health(status))
     for write in client.history(limit=limit, changes=MAX_NAMED, **filters):
-        yield Event("history", write.at, write_without_secrets(client, write), _write(write))
+        entry = write_without_secrets(client, write) if session.as_json else write
+        yield Event("history", write.at, entry, _write(write))
 
 
 def write_without_secrets(client: NodeClient, write: HistoryEntry) -> HistoryEntry:

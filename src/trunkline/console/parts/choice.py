@@ -48,6 +48,8 @@ def typed_choice(
     def take(event: events.GenericEventArguments) -> None:
         _take_text(select, str(event.args or "").strip())
 
+    if multiple:  # or the text that has led to a chosen option would be taken too
+        select.on("add", js_handler=f'() => getElement({select.id}).$refs.qRef.updateInputValue("")')
     select.on("focusout", take, js_handler=ON_LEAVING)
     return select.on("keydown.enter", take, js_handler=ON_ENTER)
 

@@ -129,7 +129,7 @@ def _with_widened_outages(interruptions: Sequence[Interruption]) -> list[Interru
     ends = list(map(_latest_end, outages))
     widened = list(outages)
     for period in others:
-        index = bisect_left(ends, period.began.high)
+        index = bisect_left(ends, period.cleared or math.inf)
         outage = outages[index] if index < len(outages) else None
         if outage and outage.began.low <= period.began.high and _ends_with(period, outage):
             widened[index] = _widened(widened[index], period)
