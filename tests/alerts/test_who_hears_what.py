@@ -155,10 +155,7 @@ STORIES = {
     "a drain with a restart": ("~a,~a a,~a,", []),
     "a drain that ends too early": ("~a,~a a,a,", ["a is down", "a is up again"]),
     "a drain with alerts": ("!a,!a a", ["pool A is no longer available", "a is down"]),
-    "a drain of the last server": (
-        "~a,~a ~b,~a",
-        [f"pool B is no longer available{NONE}", "pool B is available again"],
-    ),
+    "a drain of the last server, which users still get": ("~a,~a ~b,~a", []),
     "the other server fails during a drain": ("~a,~a b", [f"b is down{NONE}"]),
     "a repair during a drain": ("a,~a a,~a", ["a is down", "a is up again"]),
     "flapping ends up": ("a,,a,,a,,a,,+299,+1", ["a is down", "a is up again", "a is flapping", STABLE]),

@@ -129,7 +129,7 @@ def test_a_simulated_failure_shows_changed_answers_and_changes_nothing(open_page
     expect(page.get_by_text("Lines that lose their own pools")).to_be_visible()
     page.get_by_label("Failed addresses").fill("server-tel")
     page.get_by_role("option", name="server-telecom").click()
-    expect(page.get_by_role("row", name=re.compile(r"China Telecom 127\.2\.2\.2 127\.3\.3\.3"))).to_be_visible()
+    expect(page.get_by_role("row", name=re.compile("China Telecom server-telecom .* server-unicom"))).to_be_visible()
     for typed in ("unicom china", "广东电信"):
         page.get_by_label("Lines whose own pools fail").fill(typed)
         page.keyboard.press("Enter")

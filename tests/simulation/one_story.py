@@ -127,9 +127,14 @@ def _other_failures(truth, number, own, run):
 
 
 def _hurt_by(truth, users, failures):
-    return {
-        second for second in truth.visibly_hurt[users] - truth.unknowable[users] if truth.met[users][second] in failures
-    }
+    """A moment before users leave a server for its failed check belongs to the incident of that check."""
+    met = truth.met[users]
+    seconds = {second for second in truth.visibly_hurt[users] - truth.unknowable[users] if met[second] in failures}
+    short = (run for run in runs(seconds) if len(run) < NOTICE_SECONDS and met[run.start].begins == run.start)
+    of_check = (
+        run for run in short if truth.failure(run.start, CHECKED, met[run.start].carrier) not in (None, *failures)
+    )
+    return seconds.difference(*of_check)
 
 
 def _flaws(truth, incident, number, failures):

@@ -146,7 +146,8 @@ def _moves_users(truth):
     for seconds_of, limit in (truth.lost, 90), (truth.hurt, SCATTERED_SECONDS):
         for ((number, carrier), seconds), server in product(seconds_of.items(), CARRIERS):
             visible = (second for second in seconds if truth.gives_page(second, number, server, for_users=False))
-            for run in runs([second for second in visible if not truth.is_drained(second, server)], limit):
+            seen = (at for at in visible if not truth.is_hidden(at, number, truth.server(at, number, carrier)))
+            for run in runs([second for second in seen if not truth.is_drained(second, server)], limit):
                 yield f"{number, carrier} lack the page from {run.start} to {run.stop} s, although {server} has it"
 
 

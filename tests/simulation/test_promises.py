@@ -177,8 +177,12 @@ def with_periods(change):
 
 
 def with_another_past(stage):
-    incidents = [replace(incident, timelines=()) for incident in stage.looks[-1].incidents]
-    stage.looks[-1] = stage.looks[-1]._replace(incidents=incidents)
+    def shortened(timeline):
+        return replace(timeline, periods=timeline.periods[1:])
+
+    last = stage.looks[-1]
+    incidents = [replace(incident, timelines=tuple(map(shortened, incident.timelines))) for incident in last.incidents]
+    stage.looks[-1] = last._replace(incidents=incidents)
 
 
 def without_beginnings(stage):

@@ -52,10 +52,10 @@ def test_the_bounds_contain_the_time_of_a_client_before_and_after_the_end(tmp_pa
     with (
         web_servers(tmp_path) as port,
         running_node(tmp_path / "ns1", "--resolver", "127.0.0.1:9") as node,
-        node.client() as client,
     ):
         eventually(node.is_ready)
-        client.apply(documents(port))
+        with node.client() as client:
+            client.apply(documents(port))
         eventually(
             lambda: all((tmp_path / "requests").read_text().count(f"{SHOP} {ip}\n") > 1 for ip in SERVERS.values())
         )
@@ -68,7 +68,8 @@ def test_the_bounds_contain_the_time_of_a_client_before_and_after_the_end(tmp_pa
                 else:
                     mark.unlink(missing_ok=True)
             lost += seconds_without_page(node, port, seconds)
-            (incident,) = client.logged_incidents()
+            with node.client() as client:
+                (incident,) = client.logged_incidents()
             bounds = incident.timelines[0].seconds
             print(f"the client lost {lost:.1f} s; the incident has {bounds.low:.1f} to {bounds.high:.1f} s")
             assert bounds.low - 1 <= lost <= bounds.high + 1

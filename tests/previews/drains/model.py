@@ -22,7 +22,7 @@ class Order(NamedTuple):
         a site or a series is usually meant as a further one. A longer drain harms nobody."""
         if person != self.by:
             is_drain_for_drain = successor and not (successor.starts or self.starts)
-            return not (is_drain_for_drain and successor.ends >= self.ends)
+            return not (is_drain_for_drain and successor.ends > self.ends)
         if not (successor and successor.starts and self.starts):
             return False
         is_of_site = self.scope == "site"

@@ -503,10 +503,19 @@ class NameFaults:
             is_replaced = fault.costs_page and self.has_left(visit)
             needs_users = fault.alert in ("", OF_FAILED_CHECK)
             if is_replaced or (needs_users and not self.has_users(visit)):
+                if fault.takes_page and not (fault.alert or is_replaced):
+                    self._pass_on_beginning(visit, fault)
                 self.end(visit, problem_type, now)
                 self.results.pop(visit, None)
         if self.ending or self._just_broken:
             self._find_repeats()
+
+    def _pass_on_beginning(self, visit: Visit, dropped: NameFault) -> None:
+        """A server is out before its fault is confirmed. If that has spread, users have met it from its beginning."""
+        for peer in self.peers(visit):
+            for fault in self.of_visit(peer):
+                if fault.takes_page and not fault.alert:
+                    fault.absent_at = min(fault.absent_at, dropped.absent_at)
 
     def _find_repeats(self) -> None:
         """A fault may have moved to another server. And what a check finds often holds for the shared names too."""

@@ -15,6 +15,7 @@ from trunkline.impact.history.failures import Failure, FailureId, Interruption, 
 from trunkline.impact.history.following import Follower
 from trunkline.impact.history.ledger import Ledger
 from trunkline.impact.history.step import Step
+from trunkline.impact.history.timelines import TOTAL_OUTAGE
 from trunkline.impact.problems.effects import MAX_IN_SENTENCE
 from trunkline.results.incidents import Bounds
 
@@ -89,6 +90,8 @@ class Interruptions:
         recovered = step.changed_servers_of(served)
         delay = max((recovery_time(cause, step.state.config, step.known) for cause in recovered), default=0.0)
         delay = max(delay, step.unseen_repair_time(served))
+        if interruption.audience.level == "failing" and served <= step.unserved_names.get(TOTAL_OUTAGE, set()):
+            delay = 0.0  # it has only spread
         if interruption.audience.level == "down" and (back := served - step.names_down):
             shared = self._ledger.shared(back)
             for cause in recovered:

@@ -273,12 +273,13 @@ def _lengths(proven: Sequence[Interruption], named: Sequence[Interruption], now:
 
 
 def _causes(failures: Sequence[Failure]) -> tuple[Cause, ...]:
-    names = {name for _, name in (failure.cause for failure in failures)}
+    of_checks = {failure.cause[1] for failure in failures if not failure.is_of_page}
+    names = {failure.cause[1] for failure in failures}
     first_failures = {(failure.cause, failure.is_of_page): failure for failure in reversed(failures)}
     listed = nsmallest(MAX_LISTED, first_failures.values(), key=lambda failure: (failure.detected, failure.cause))
     causes = []
     for failure in listed:
-        beside = tuple(name for name in failure.beside if name not in names)
+        beside = tuple(name for name in failure.beside if name not in (names if failure.is_of_page else of_checks))
         reason = _without_count(failure.reason)
         causes.append(Cause(*failure.cause, str(reason), reason, beside))
     return tuple(causes)
