@@ -72,6 +72,6 @@ def test_the_bounds_contain_the_time_of_a_client_before_and_after_the_end(tmp_pa
                 (incident,) = client.logged_incidents()
             bounds = incident.timelines[0].seconds
             print(f"the client lost {lost:.1f} s; the incident has {bounds.low:.1f} to {bounds.high:.1f} s")
-            assert bounds.low - 1 <= lost <= bounds.high + 1
+            assert bounds.low <= lost <= bounds.high
         assert incident.ended
         assert bounds.low >= lost - TWO_ROUNDS * (len(steps) - 1)

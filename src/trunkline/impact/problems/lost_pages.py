@@ -23,6 +23,9 @@ from trunkline.results.problem_types import SHARED_NAME_FAILS, ProblemType
 from trunkline.snapshot.state import EngineState
 from trunkline.steering.failing_pages import stored_failures
 
+NOTING_SECONDS = 1.0
+"""How much older a response can be than the time at which it was noted."""
+
 
 @dataclass(frozen=True, slots=True)
 class LostPage:
@@ -368,5 +371,5 @@ def _onset(fault: NameFault, unused_at: float, now: float, wall: float) -> Bound
     if fault.since == -inf:
         return Bounds(wall, wall)
     high = fault.since if unused_at < fault.since else now
-    low = min(high, max(fault.absent_at, unused_at))
+    low = min(high, max(fault.absent_at - NOTING_SECONDS, unused_at))
     return Bounds(wall + low - now, wall + high - now)
