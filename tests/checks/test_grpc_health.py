@@ -12,6 +12,7 @@ from grpc_health.v1 import health, health_pb2_grpc
 from grpc_health.v1.health_pb2 import HealthCheckResponse
 
 from tests.checks.web_servers import responding, serve
+from trunkline import __version__
 from trunkline.checks.prober import NetworkProber
 from trunkline.documents.monitors.grpc import GrpcMonitor
 from trunkline.documents.monitors.requests import HttpReply
@@ -178,3 +179,22 @@ def test_reply_is_judged_by_status_and_state(reply: HttpReply, ok: bool, message
     finding = calling().judge(reply)
     assert finding.ok is ok
     assert message in str(finding.reason)
+
+
+async def test_the_call_says_that_it_is_a_monitor() -> None:
+    agents = []
+
+    class Recording(health.HealthServicer):
+        def Check(self, request: Any, context: Any) -> Any:  # noqa: N802
+            agents.append(dict(context.invocation_metadata()).get("user-agent"))
+            return super().Check(request, context)
+
+    server = grpc.server(ThreadPoolExecutor(1))
+    health_pb2_grpc.add_HealthServicer_to_server(Recording(), server)
+    port = server.add_insecure_port("127.0.0.1:0")
+    server.start()
+    try:
+        await NetworkProber().check(calling(), "127.0.0.1", port)
+    finally:
+        server.stop(None).wait()
+    assert agents == [f"trunkline-monitor/{__version__}"]

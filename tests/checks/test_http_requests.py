@@ -8,6 +8,7 @@ from pydantic import ValidationError
 
 from tests.checks.web_servers import Answer, responding, serve
 from tests.support import given
+from trunkline import __version__
 from trunkline.checks.name_request import fetch_page
 from trunkline.checks.prober import NetworkProber
 from trunkline.documents.monitors.http import HttpMonitor
@@ -47,6 +48,15 @@ class Recorder:
 async def check(server: Recorder, **fields: Any) -> None:
     async with serve(server) as port:
         assert (await NetworkProber().check(web(**fields), "127.0.0.1", port)).ok
+
+
+async def test_checks_redirects_and_requests_for_home_pages_say_that_they_are_a_monitor() -> None:
+    server = Recorder(old=responding("302 Moved", b"", "Location: /new"))
+    await check(server, path="/old", follow_redirects=True)
+    async with serve(server) as port:
+        page = NameCheck("www.example.com", "www.example.com/A", Task("a", "web", port))
+        await fetch_page(NetworkProber(), page, web(), "127.0.0.1")
+    assert [server.header("user-agent", number) for number in range(3)] == [f"trunkline-monitor/{__version__}"] * 3
 
 
 async def test_headers_come_from_environment_variables(monkeypatch: pytest.MonkeyPatch) -> None:

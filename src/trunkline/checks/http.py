@@ -13,6 +13,7 @@ from functools import lru_cache, partial
 from time import monotonic
 from urllib.parse import SplitResult, quote, unquote, urljoin, urlsplit
 
+from trunkline import __version__
 from trunkline.checks import http1
 from trunkline.checks.connection import Connection, connect
 from trunkline.checks.cookies import Cookies
@@ -29,7 +30,10 @@ from trunkline.runtime.browser_view import server_certificate
 lazy from trunkline.checks import http2
 
 DEFAULT_PORT = {"http": 80, "https": 443}
-DEFAULT_HEADERS = {"User-Agent": "trunkline", "Accept": "*/*", "Accept-Encoding": "identity", "Connection": "close"}
+USER_AGENT = f"trunkline-monitor/{__version__}"
+"""Web statistics take "monitor" for a robot. Some sites refuse a client that has "bot" in its name."""
+
+DEFAULT_HEADERS = {"User-Agent": USER_AGENT, "Accept": "*/*", "Accept-Encoding": "identity", "Connection": "close"}
 
 SMALL_WINDOW = 18 * 1024
 """The receive buffer of a check that does not search the body. It keeps the server from sending much more than the
@@ -156,7 +160,8 @@ async def _send(
     try:
         certificate = _certificate_of(connection, hop) or earlier
         if request.http2:
-            headers = [(":scheme", hop.scheme), (":authority", hop.host), *request.headers.items()]
+            headers = [(":scheme", hop.scheme), (":authority", hop.host), ("user-agent", USER_AGENT)]
+            headers += request.headers.items()
             reply = await http2.exchange(connection, request, headers, began)
         else:
             fields = _with_defaults(request)
