@@ -306,7 +306,14 @@ impl<'w> Walk<'w, '_> {
     /// Gives a negative answer: adds the SOA record, whose TTL says how long the answer may be cached
     /// (RFC 2308).
     fn deny(&mut self, step: &Step<'w, '_>) {
-        self.deny_with(step, step.zone.soa_for_negatives().iter());
+        let is_missing = self.resolution.code == rcode::NXDOMAIN;
+        match self
+            .snapshot
+            .max_negative_ttl(step.zone, step.name.as_wire(), is_missing)
+        {
+            Some(ttl) => self.deny_briefly(step, ttl),
+            None => self.deny_with(step, step.zone.soa_for_negatives().iter()),
+        }
     }
 
     /// Gives a negative answer that may be cached for at most `ttl` seconds, because the name has records again as soon

@@ -7,6 +7,7 @@ pub mod draw;
 pub mod format;
 pub mod name_hash;
 pub mod names;
+mod negative_ttls;
 pub mod precomputed;
 pub mod records;
 mod shard;
@@ -22,11 +23,12 @@ use crate::rate_limit::limits::Limits;
 use crate::server_options::ServerOptions;
 use crate::snapshot::name_hash::NameHash;
 use crate::snapshot::names::Entry;
+use crate::snapshot::negative_ttls::NegativeTtls;
 use crate::snapshot::steered::{Steered, SteeredNames, SteeredNode};
 use crate::snapshot::zone::{Node, Zone};
 use crate::snapshot::zones::Zones;
 use crate::wire::kind;
-use crate::wire::name::{Name, down_from, parent};
+use crate::wire::name::{Name, down_from, parent, self_and_ancestors};
 
 /// Zones, steered names, client classes and settings.
 #[derive(Debug, Clone, Default)]
@@ -34,6 +36,7 @@ pub struct Snapshot {
     client_classes: Arc<ClientClasses>,
     zones: Arc<Zones>,
     steered: Arc<SteeredNames>,
+    negative_ttls: Arc<NegativeTtls>,
     server_options: Arc<ServerOptions>,
     limits: Arc<Limits>,
 }
@@ -51,6 +54,13 @@ pub struct NameData<'s> {
     /// If the data belongs to a wildcard: the length in bytes of the name above the `*`. For `*.example.com`, that is
     /// the length of `example.com`.
     pub wildcard_of: Option<usize>,
+}
+
+impl NameData<'_> {
+    /// Whether the name keeps the wildcards above it from answering for it, and for the names below it.
+    fn stops_wildcards(self) -> bool {
+        self.steered.is_some() || !self.zone_node.is_some_and(Node::is_above_challenge)
+    }
 }
 
 impl Snapshot {
@@ -145,20 +155,51 @@ impl Snapshot {
 
     /// The data at `name`, or at the wildcard that matches it. Returns `None` if the name does not exist.
     ///
-    /// An existing name, even an empty one, prevents wildcards from matching (RFC 4592 section 3.3.1).
+    /// An existing name, even an empty one, prevents wildcards from matching (RFC 4592 section 3.3.1). The exception is
+    /// a name that exists only above the challenge for a certificate.
     pub fn find<'s>(&'s self, zone: &'s Zone, name: &[u8]) -> Option<NameData<'s>> {
-        if let Some(data) = self.data_at(zone, name) {
-            return Some(data);
+        match self.data_at(zone, name) {
+            Some(data) if data.stops_wildcards() => Some(data),
+            empty => self.wildcard_for(zone, name).or(empty),
         }
-        let ancestors = down_from(zone.origin(), name);
-        let existing_ancestors = ancestors.take_while(|ancestor| self.data_at(zone, ancestor).is_some());
-        let encloser = existing_ancestors.last()?;
+    }
+
+    fn wildcard_for<'s>(&'s self, zone: &'s Zone, name: &[u8]) -> Option<NameData<'s>> {
+        let encloser = self.closest_encloser(zone, name)?;
         let wildcard = Name::wildcard_under(encloser)?;
         let data = self.data_at(zone, wildcard.as_wire())?;
         Some(NameData {
             wildcard_of: Some(encloser.len()),
             ..data
         })
+    }
+
+    /// The lowest name at or above `name` that stops wildcards.
+    fn closest_encloser<'n>(&self, zone: &Zone, name: &'n [u8]) -> Option<&'n [u8]> {
+        let stops_wildcards = |name: &&[u8]| self.data_at(zone, name).is_some_and(NameData::stops_wildcards);
+        down_from(zone.origin(), name).take_while(stops_wildcards).last()
+    }
+
+    /// For how many seconds a negative answer for `name` may be cached at most, because a steered name is switched off
+    /// that would answer. `is_missing` says that the answer is NXDOMAIN.
+    #[inline(always)]
+    pub fn max_negative_ttl(&self, zone: &Zone, name: &[u8], is_missing: bool) -> Option<u32> {
+        let limits = &self.negative_ttls;
+        if limits.is_empty() {
+            return None;
+        }
+        let own = if is_missing {
+            limits.at_or_below(name)
+        } else {
+            limits.at(name)
+        };
+        let encloser_length = self.closest_encloser(zone, name)?.len();
+        let above = self_and_ancestors(name).skip(1);
+        let wildcards = above
+            .take_while(|ancestor| ancestor.len() >= encloser_length)
+            .filter_map(Name::wildcard_under);
+        let of_wildcards = wildcards.filter_map(|wildcard| limits.at(wildcard.as_wire()));
+        of_wildcards.chain(own).min()
     }
 
     /// Whether `name` exists without a wildcard.

@@ -10,6 +10,9 @@ use crate::wire::kind;
 use crate::wire::name::{down_from, is_within, parent, self_and_ancestors};
 use crate::wire::record::record_ttl;
 
+/// The type of the record set that marks a name above a challenge. No real record has it (RFC 6895 section 3.1).
+const ABOVE_CHALLENGE: u16 = 0;
+
 /// The records of one name and type.
 #[derive(Debug, Clone)]
 pub struct RecordSet {
@@ -25,9 +28,15 @@ pub struct Node {
     sets: Box<[RecordSet]>,
     /// The number of names directly below this one.
     child_count: u32,
+    is_above_challenge: bool,
 }
 
 impl Node {
+    /// Whether the name exists only because the challenge for a certificate is below it.
+    pub fn is_above_challenge(&self) -> bool {
+        self.is_above_challenge
+    }
+
     /// The records of this type.
     pub fn find(&self, kind: u16) -> Option<&Records> {
         let set = self.sets.iter().find(|set| set.kind == kind);
@@ -96,16 +105,18 @@ impl Zone {
         Ok(self)
     }
 
-    fn put(&mut self, name: &[u8], sets: Vec<RecordSet>) -> Result<(), Unreadable> {
+    fn put(&mut self, name: &[u8], mut sets: Vec<RecordSet>) -> Result<(), Unreadable> {
         if !is_within(name, &self.origin) {
             return Err(Unreadable::new("a zone has a name outside it"));
         }
         self.has_cuts |= name != &*self.origin && sets.iter().any(|set| set.kind == kind::NS);
         self.has_dnames |= sets.iter().any(|set| set.kind == kind::DNAME);
         let previous_child_count = self.nodes.get(name).map(|node| node.child_count);
+        let mark = sets.pop_if(|set| set.kind == ABOVE_CHALLENGE);
         let node = Node {
             sets: sets.into(),
             child_count: previous_child_count.unwrap_or(0),
+            is_above_challenge: mark.is_some(),
         };
         self.nodes.put(name, node);
         if previous_child_count.is_none() {
@@ -135,6 +146,7 @@ impl Zone {
     fn remove(&mut self, name: &[u8]) {
         if let Some(node) = self.nodes.get_mut(name) {
             node.sets = Box::default();
+            node.is_above_challenge = false;
         }
         for current in self_and_ancestors(name).take_while(|current| current.len() > self.origin.len()) {
             match self.nodes.get(current) {

@@ -163,13 +163,17 @@ class Compiler:
         removed_names = {
             name for name in map(steered_key, removed) if name in before.snapshot.steered and name not in aliases
         }
+        negative_ttls = _changed_negative_ttls(before.snapshot.negative_ttls, config, choices, removed)
+        lifted = {name for name, ttl in negative_ttls.items() if not ttl}
+        limited = {name: ttl for name, ttl in negative_ttls.items() if ttl}
         snapshot = Snapshot(
             self.table.client_classes,
             zones,
             with_changes(before.snapshot.steered, steered, removed_names),
             server_options_of(config, self.identity, requests),
             limits_of(config.settings.rate_limit),
-            before.snapshot.steps_with((*steered, *removed_names)),
+            with_changes(before.snapshot.negative_ttls, limited, lifted),
+            before.snapshot.steps_with((*steered, *removed_names, *negative_ttls)),
         )
         recounted = [*choices] if config is not before.config else _with_other_views(choices, before.choices)
         count = before.count + _count_answers(recounted, choices, config)
@@ -408,6 +412,18 @@ def steered_key(key: str) -> SteeredKey:
     """Name and type of an access domain, as the engine stores them."""
     name, _, type_ = key.rpartition("/")
     return text_to_wire(name), _TYPES[type_]
+
+
+def _changed_negative_ttls(
+    former: Mapping[SteeredKey, int], config: Config, choices: Mapping[str, Choices], removed: Iterable[str]
+) -> dict[SteeredKey, int]:
+    """The new `Snapshot.negative_ttls` of the access domains that were compiled or removed; 0 ends one."""
+    unanswered = [*removed, *(key for key, own in choices.items() if not own)]
+    ttls = dict.fromkeys(map(steered_key, choices if former else ()), 0)
+    for key in unanswered:
+        domain = config.access_domains.get(key)
+        ttls[steered_key(key)] = domain.ttl if domain else 0
+    return {name: ttl for name, ttl in ttls.items() if ttl != former.get(name, 0)}
 
 
 def _with_other_views(choices: Mapping[str, Choices], former: Mapping[str, Choices]) -> list[str]:

@@ -70,6 +70,7 @@ class _Step:
     REQUESTS = b"\x0c"
     CHANGE_ZONE = b"\x0d"
     GROUPED_PLAN = b"\x0e"
+    NEGATIVE_TTL = b"\x0f"
 
 
 class _Form:
@@ -95,6 +96,7 @@ def whole(snapshot: Snapshot) -> SnapshotChange:
         steered=snapshot.steered,
         server_options=snapshot.server_options,
         limits=snapshot.limits,
+        negative_ttls=snapshot.negative_ttls,
     )
 
 
@@ -167,6 +169,8 @@ def _steps(change: SnapshotChange) -> Iterable[bytes | memoryview]:
     for name, type_ in sorted(change.removed_steered):
         yield _Step.STOP_STEERING + _with_length(name) + _U16.pack(type_)
     yield from _all_steered(change)
+    for (name, type_), ttl in sorted(change.negative_ttls.items()):
+        yield _Step.NEGATIVE_TTL + _with_length(name) + _U16.pack(type_) + _U32.pack(ttl)
     if change.server_options is not None:
         yield _options(change.server_options)
     if change.limits is not None:

@@ -201,6 +201,9 @@ class Snapshot:
     `steps` has the latest changes that led to this snapshot. Each step is a pair: the `identity` of the snapshot before
     the change, and the steered names that were replaced or removed. So two snapshots can be compared without looking at
     all names.
+
+    `negative_ttls` has the TTL of each access domain that gives no answer, because it or all its addresses are
+    disabled. Resolvers keep a denial of such a name for no longer.
     """
 
     client_classes: ClientClasses
@@ -208,6 +211,7 @@ class Snapshot:
     steered: Mapping[SteeredKey, Steered] = frozendict()
     server_options: ServerOptions = ServerOptions()
     limits: Limits = Limits()
+    negative_ttls: Mapping[SteeredKey, int] = frozendict()
     steps: tuple[tuple[object, Collection[SteeredKey]], ...] = field(default=(), compare=False, repr=False)
     identity: object = field(default_factory=object, init=False, compare=False, repr=False)
 
@@ -224,7 +228,12 @@ class Snapshot:
             names.update(steered)
             if base is before.identity:
                 return names
-        return before.steered.keys() | self.steered.keys()
+        return self.names | before.names
+
+    @property
+    def names(self) -> set[SteeredKey]:
+        """The name and type of each access domain and ALIAS record."""
+        return {*self.steered, *self.negative_ttls}
 
 
 @dataclass(frozen=True, slots=True)
@@ -246,6 +255,8 @@ class SnapshotChange:
     plan_changes: Mapping[tuple[bytes, int], Plan] = frozendict()
     server_options: ServerOptions | None = None
     limits: Limits | None = None
+    negative_ttls: Mapping[SteeredKey, int] = frozendict()
+    """Those that have changed; 0 removes one."""
 
 
 NAMES_PER_CHANGE = 4
@@ -256,7 +267,7 @@ def difference(before: Snapshot, after: Snapshot) -> SnapshotChange:
     """The change from `before` to `after`. A part counts as unchanged if both have the same object for it."""
     has_new_table = after.client_classes is not before.client_classes
     if has_new_table:
-        touched_keys: Collection[SteeredKey] = before.steered.keys() | after.steered.keys()
+        touched_keys: Collection[SteeredKey] = before.names | after.names
     else:
         touched_keys = after.changed_since(before)
     steered: dict[SteeredKey, Steered] = {}
@@ -271,6 +282,9 @@ def difference(before: Snapshot, after: Snapshot) -> SnapshotChange:
         elif entry is not former_entry:
             steered[key] = entry
     zones, changed_zones = zone_changes(before.zones, after.zones)
+    former_ttls = before.negative_ttls
+    ttls = after.negative_ttls
+    switched = () if ttls is former_ttls else [key for key in touched_keys if ttls.get(key) != former_ttls.get(key)]
     return SnapshotChange(
         client_classes=after.client_classes if has_new_table else None,
         zones=zones,
@@ -281,6 +295,7 @@ def difference(before: Snapshot, after: Snapshot) -> SnapshotChange:
         plan_changes=plan_changes,
         server_options=after.server_options if after.server_options != before.server_options else None,
         limits=after.limits if after.limits != before.limits else None,
+        negative_ttls={key: ttls.get(key, 0) for key in switched},
     )
 
 

@@ -9,7 +9,7 @@ import dns.rdataclass
 from dns.rdatatype import RdataType
 
 from trunkline.documents.containers.copy_on_write import with_changes
-from trunkline.documents.values.dns_name import to_wire
+from trunkline.documents.values.dns_name import parse_name, text_to_wire, to_wire
 from trunkline.documents.zones.alias import ALIAS
 from trunkline.documents.zones.dnssec_records import asks_for_removal, replaced_types
 from trunkline.documents.zones.keys import SigningKey, ZoneKeys
@@ -29,6 +29,9 @@ NEGATIVE_TTL = 300  # RFC 2308 section 5
 SERIAL = slice(-20, -16)
 """The bytes of the serial in the data of a SOA record. It is the first of five 32-bit numbers at the end."""
 
+ABOVE_CHALLENGE = RecordSet(0, 0, (b"",))
+"""Marks a name that wildcards ignore. No real record has its type (RFC 6895 section 3.1)."""
+
 
 def compile_zone(
     zone: Zone, serial: int, keys: ZoneKeys | None = None, known: tuple[Zone, ZoneRecords] | None = None
@@ -45,8 +48,10 @@ def compile_zone(
         old_zone, old_records = known
         if not replaced_types(contents) and not replaced_types(old_zone.contents):  # signing would remove records
             changed = {name: contents.sets.get(name, {}) for name in changed_names(old_zone, zone)}
+            changed |= {name: contents.sets.get(name, {}) for name in map(parse_name, old_zone.above_challenges)}
             kept_names = old_records.names
     compiled = {to_wire(name): _record_sets(types) for name, types in changed.items()}
+    compiled |= dict.fromkeys(map(text_to_wire, zone.above_challenges), (ABOVE_CHALLENGE,))
     compiled[origin] = _with_soa(_record_sets(contents.sets.get(contents.origin, {})), _soa_of(zone, serial))
     names_with_records = {name: sets for name, sets in compiled.items() if sets}
     names = with_changes(kept_names, names_with_records, compiled.keys() - names_with_records.keys())

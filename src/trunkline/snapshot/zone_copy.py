@@ -19,8 +19,9 @@ from trunkline.documents.config import Config
 from trunkline.documents.node_documents import LastGood, LeftAddresses, Ranking
 from trunkline.documents.pool import Override
 from trunkline.documents.silence import Silence
-from trunkline.documents.values.dns_name import text_to_wire
+from trunkline.documents.values.dns_name import text_to_wire, with_parents
 from trunkline.documents.values.endpoint import endpoint_type
+from trunkline.documents.zones.hosted_names import existing_name
 from trunkline.documents.zones.zone import Zone
 from trunkline.health.address_status import address_status
 from trunkline.health.availability import Availability, pool_status
@@ -28,7 +29,7 @@ from trunkline.health.resolution import NOTHING_RESOLVED, Resolutions
 from trunkline.lines.catalogue import DEFAULT
 from trunkline.snapshot.answers import endpoint_to_wire
 from trunkline.snapshot.snapshot import RecordSet, ZoneRecords
-from trunkline.snapshot.zone import SERIAL
+from trunkline.snapshot.zone import ABOVE_CHALLENGE, SERIAL
 from trunkline.steering.choice import Choice, ChosenAddress, ChosenPool, Draw
 from trunkline.steering.choose import choose, configured_lines
 from trunkline.steering.flatten import alias_choice, flatten, flattened_addresses
@@ -67,7 +68,7 @@ class ZoneCopy:
 
 def copy_zone(zone: Zone, served: ZoneRecords, config: Config, resolutions: Resolutions = NOTHING_RESOLVED) -> ZoneCopy:
     """The copy of a zone. `served` has the records that the engine answers with."""
-    rrsets_by_name = {name: _by_type(sets) for name, sets in served.names.items()}
+    rrsets_by_name = {name: _by_type(sets) for name, sets in served.names.items() if sets != (ABOVE_CHALLENGE,)}
     for name, record_set in (
         *_alias_records(zone, config, resolutions),
         *_access_domain_records(zone, config, resolutions),
@@ -76,6 +77,8 @@ def copy_zone(zone: Zone, served: ZoneRecords, config: Config, resolutions: Reso
             rrsets_by_name.setdefault(name, {})[record_set.type] = record_set
         elif name != served.origin:  # the apex can have no CNAME
             rrsets_by_name[name] = {record_set.type: record_set}
+    for name, wildcard in _wildcards_to_repeat(zone, config):
+        rrsets_by_name[name] = rrsets_by_name.get(wildcard, {})
     soa = rrsets_by_name[served.origin].pop(int(RdataType.SOA))
     if served.keys:
         for type_ in MADE_BY_SIGNING:
@@ -87,6 +90,16 @@ def copy_zone(zone: Zone, served: ZoneRecords, config: Config, resolutions: Reso
     (soa_record,) = _wire_records(served.origin, soa, served)
     serial = int.from_bytes(soa.rdatas[0][SERIAL])
     return ZoneCopy(soa_record, tuple(records), serial)
+
+
+def _wildcards_to_repeat(zone: Zone, config: Config) -> Iterator[tuple[bytes, bytes]]:
+    """Other servers let a challenge stop wildcards. So each name above one gets the records of its wildcard, and a
+    wildcard of its own. Yields each of these names with the wildcard whose records it needs."""
+    for name in sorted(zone.above_challenges):
+        closest = next((above for above in with_parents(name) if existing_name(above, config)), name)
+        if closest != name:
+            wildcard = text_to_wire(f"*.{closest}")
+            yield from ((text_to_wire(owner), wildcard) for owner in (name, f"*.{name}"))
 
 
 def _by_type(sets: Iterable[RecordSet]) -> dict[int, RecordSet]:

@@ -18,6 +18,7 @@
 //!          12 requests      kinds:u8                       the RequestKinds that Python answers
 //!          13 change zone   name n:u32 (name n:u16 (type:u16 ttl:u32 rdatas)*)*     names without records are removed
 //!          14 grouped plan  as 5, and group:u16*n          a scope ends where the group changes
+//!          15 negative TTL  name type:u16 ttl:u32          a limit for denials of the name; 0 removes it
 //! answer    (128 ttl:u32)? 129? list group*                                see below for 128 and 129
 //! list      draw:u8 n:u16 weight:u32*n (draws 2, 4) key:u64*n (draw 4)     draw: 0 all, 1 rotate, 2 by weight,
 //!                                                                          4 by weight and client network; for an
@@ -36,6 +37,8 @@
 //! The byte 128 precedes an answer's own TTL. The answer gets the lower of this TTL and the name's TTL. If
 //! any answer of a name has the byte 129 or uses draw 4, all answers of that name have a scope of at least
 //! /24 or /48.
+//!
+//! A name whose only record set has the type 0 exists only above a challenge, and does not stop wildcards.
 //!
 //! Input is not trusted: a message with any error is refused as a whole.
 
@@ -73,6 +76,7 @@ mod step {
     pub const REQUESTS: u8 = 12;
     pub const CHANGE_ZONE: u8 = 13;
     pub const GROUPED_PLAN: u8 = 14;
+    pub const NEGATIVE_TTL: u8 = 15;
 }
 
 /// The state for building snapshots, which is kept from one change to the next.
@@ -180,6 +184,12 @@ fn apply_steps(
             step::GROUPED_PLAN => {
                 let input = steps.grouped_plan()?;
                 plans.push(builder.plans.intern(&snapshot.client_classes, input)?);
+            }
+            step::NEGATIVE_TTL => {
+                let name = steps.name()?;
+                let kind = steps.u16()?;
+                let ttl = Some(steps.ttl()?).filter(|ttl| *ttl > 0);
+                Arc::make_mut(&mut snapshot.negative_ttls).set(name, kind, ttl);
             }
             _ => return Err(Unreadable::new("it has an unknown step")),
         }

@@ -31,9 +31,9 @@ Steered = Callable[[str], Collection[str] | None]
 
 def existing_name(name: str, hosted: HostedNames) -> str | None:
     """The name that makes `name` exist: it is at or below `name`, and has records or an enabled access domain. None if
-    `name` does not exist."""
+    `name` does not exist, or only above a challenge."""
     zone = hosted.zone_of(name)
-    name_with_records = zone.contents.name_at_or_below(name) if zone else None
+    name_with_records = zone.contents.name_at_or_below(name) if zone and name not in zone.above_challenges else None
     return name_with_records or hosted.answered_names.get(name)
 
 

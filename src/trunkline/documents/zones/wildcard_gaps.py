@@ -1,7 +1,7 @@
 """Finds names that a wildcard does not answer, because they exist (RFC 4592 section 2.2).
 
 A name exists if it has records of any type, or if a name below it does. For example, if there is a record for
-_acme-challenge.shop.example.com, *.example.com does not answer shop.example.com.
+_dmarc.shop.example.com, *.example.com does not answer shop.example.com.
 """
 
 from collections.abc import Iterator
@@ -111,6 +111,8 @@ def _gaps_below(parent: str, zone: Zone, config: Config) -> Iterator[tuple[str, 
 def _needs_no_address(name: str, zone: Zone, config: Config) -> bool:
     """Whether the name is no gap: it already has an answer for address queries, or it is not a host name, such as
     _dmarc and *."""
+    if name in zone.above_challenges:
+        return True
     if name[0] in "_*" or not _TYPES_WITH_ANSWERS.isdisjoint(zone.contents.sets.get(parse_name(name), {})):
         return True
     keys = (f"{name}/{type_}" for type_ in ANSWERS_WITH)

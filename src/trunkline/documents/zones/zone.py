@@ -17,6 +17,7 @@ from trunkline.documents.host import Alias, Host
 from trunkline.documents.values.dns_name import DomainName, to_text
 from trunkline.documents.zones import hosts
 from trunkline.documents.zones.alias import ALIAS
+from trunkline.documents.zones.challenges import names_above_challenges
 from trunkline.documents.zones.dynamic_updates import UpdatePermission
 from trunkline.documents.zones.move import Move, require_keys_of
 from trunkline.documents.zones.primaries import ServerAddress, TsigKey
@@ -134,6 +135,11 @@ class Zone(Document):
     def dynamic_contents(self) -> Contents:
         """The parsed `dynamic_records` alone."""
         return _parsed(read_dynamic_records, self.name, self.ttl, self.dynamic_records)
+
+    @cached_property
+    def above_challenges(self) -> frozenset[str]:
+        """The names that wildcards ignore; see `names_above_challenges`."""
+        return names_above_challenges(self.own_contents, self.dynamic_contents) if self.dynamic_records else frozenset()
 
     @cached_property
     def soa_serial(self) -> int | None:

@@ -16,6 +16,7 @@ from trunkline.documents.config import Config
 from trunkline.documents.monitors.host import host_for
 from trunkline.documents.values.dns_name import to_text, with_parents
 from trunkline.documents.zones.alias import ALIAS
+from trunkline.documents.zones.challenges import CHALLENGE_LABEL
 from trunkline.documents.zones.records import NamedSets
 from trunkline.documents.zones.zone import Zone, changed_names
 from trunkline.impact.name_counts import names_of
@@ -25,7 +26,7 @@ from trunkline.snapshot.sources import IP_TYPES, Source, Sources
 VITAL_TYPES = frozenset({RdataType.A, RdataType.AAAA, RdataType.CNAME, ALIAS, RdataType.MX, RdataType.NS})
 """A name stops resolving if it loses one of these types. Other types count only if it has no records left."""
 
-CHALLENGE_PREFIX = "_acme-challenge."
+CHALLENGE_PREFIX = f"{CHALLENGE_LABEL}."
 """TXT records with such names are needed only while a certificate is issued (RFC 8555)."""
 
 _QUERIED_AS: Mapping[RdataType, Sequence[str]] = {
