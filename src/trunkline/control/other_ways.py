@@ -102,8 +102,6 @@ class OtherWays:
             more = len(untouched) - len(named) or None
             version = self._config.addresses[named[0]].type
             yield DrainGap.of(GapKind.RECORDS, Reason("drain_one_version", version=version, names=named, more=more))
-        if zones := self._copied_zones(name):
-            yield DrainGap.of(GapKind.UNCERTAIN, Reason("drain_not_in_copies", zones=zones, name=name))
         if records := self._records_of(frozenset(self._targets(address))):
             named = tuple(records[:MAX_NAMED_RECORDS])
             more = len(records) - len(named) or None
@@ -173,7 +171,7 @@ class OtherWays:
     def _has_copies(self) -> bool:
         return any(zone.secondaries for zone in self._config.zones.values())
 
-    def _copied_zones(self, name: str) -> tuple[str, ...]:
+    def copied_zones(self, name: str) -> tuple[str, ...]:
         """The zones with secondary servers in which the address is used."""
         if not (self._has_copies and self._config.addresses[name].enabled):
             return ()

@@ -104,9 +104,7 @@ def needs_writes(owner: Owner, config: Config) -> bool:
 
 def with_details(active: ActiveMember, config: Config, **details: object) -> ActiveMember:
     """Sets fields beside the member and its progress, unless a node could not read them and would stop following."""
-    schemas = map(config.node_schemas.get, config.nodes)
-    is_readable = all(schema and f"{active.kind}/is_ordered" in schema.rules for schema in schemas)
-    return active.model_copy(update=details) if is_readable else active
+    return active.model_copy(update=details) if config.is_readable(active.kind, "is_ordered") else active
 
 
 def with_cause(

@@ -56,6 +56,11 @@ class Maintenance(Document):
     )
     alert: bool = Field(False, description="as in an override")
     for_site: bool = Field(False, description="as in an override; its drain has the tag site-maintenance")
+    harm_confirmed: bool = Field(
+        False,
+        description="true: the address leaves the answers even if no other server works; set by `drain --at` and the "
+        "console when that harm is confirmed",
+    )
     by: Annotated[str, SHORT_TEXT] = Field(
         "", description="the author, always set from the token; at most 500 characters"
     )
@@ -118,12 +123,14 @@ class Maintenance(Document):
             return self
         return self.model_copy(update={"next_start": datetime.fromtimestamp(occurrence.starts, UTC)})
 
-    def drain(self, existing: Override | None, now: float) -> Override | None:
+    def drain(self, existing: Override | None, now: float, *, with_last_resort: bool = True) -> Override | None:
         """The override that drains the address from now until the present occurrence ends.
 
         Returns None if no occurrence is due. Also returns None if the `existing` override keeps the address out for
         at least as long, because the end of the maintenance must not bring back a server that is out for another
         reason. Drains with other tags do not count, because they may end early: they continue beside this one.
+
+        `with_last_resort` is false while a node could not read that field.
         """
         occurrence = next(self.occurrences(now), None)
         if occurrence is None or occurrence.starts > now:
@@ -135,7 +142,8 @@ class Maintenance(Document):
         drain = Override(
             name=self.name, state="drain", reason=self.reason, by=self.by, since=now, expires=ends, alert=self.alert
         )
-        drain = drain.model_copy(update={"tag": self.drain_tag, "for_site": self.for_site})
+        last_resort = not self.harm_confirmed if with_last_resort else None
+        drain = drain.model_copy(update={"tag": self.drain_tag, "for_site": self.for_site, "last_resort": last_resort})
         return drain.beside(existing, now)
 
     def has_started(self, override: Override) -> bool:

@@ -136,6 +136,7 @@ class Drain(Part):
     expires: Seconds | None = Field(None, description="as in an override")
     alert: bool = Field(False, description="as in an override")
     for_site: bool = Field(False, description="as in an override")
+    last_resort: bool | None = Field(None, description="as in an override")
 
     @property
     def is_of_site(self) -> bool:
@@ -179,6 +180,11 @@ class Override(Document):
         description="true: it was ordered for the whole site, so servers that join the site take it over. The tag "
         "site implies that",
     )
+    last_resort: bool | None = Field(
+        None,
+        description="set by the node for planned maintenance. true: names without another working server keep the "
+        "address while it passes its checks; false: that harm was confirmed",
+    )
     others: tuple[Drain, ...] = Field((), description="the drains with other tags, which end no later; set by the node")
 
     @model_validator(mode="after")
@@ -200,9 +206,20 @@ class Override(Document):
             return ()
         alert = self.alert or self.state == "down"
         first = Drain.model_construct(
-            tag=self.tag, reason=self.reason, by=self.by, expires=self.expires, alert=alert, for_site=self.for_site
+            tag=self.tag,
+            reason=self.reason,
+            by=self.by,
+            expires=self.expires,
+            alert=alert,
+            for_site=self.for_site,
+            last_resort=self.last_resort,
         )
         return first, *self.others
+
+    @property
+    def is_last_resort(self) -> bool:
+        """Whether the address is out only for maintenance that must not leave names without a server."""
+        return bool(self.state == "drain" and self.last_resort and all(drain.last_resort for drain in self.others))
 
     def drain_with(self, tag: str | None) -> Drain | None:
         """The reason that has this tag."""

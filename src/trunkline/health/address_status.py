@@ -96,7 +96,10 @@ def address_status(
     if silence := config.silences.get(address.name):
         status = _as_silenced(status, silence)
     if is_set_by_operator(address, config):
-        return _as_set_by_operator(address, config, status)
+        override = config.overrides.get(address.name)
+        is_last_resort = override and override.is_last_resort and address.enabled and address.mode == "auto"
+        as_set = _as_set_by_operator(address, config, status)
+        return replace(as_set, last_resort=status) if is_last_resort else as_set
     if status.is_available_everywhere:
         return status
     by_task = {task: verdicts.get(task, UNKNOWN) for task in tasks_of(address, config, resolutions)}

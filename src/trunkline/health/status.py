@@ -66,6 +66,8 @@ class Status:
     """For an address whose checks fail with an HTTP response: its status if those checks passed."""
     by_outlook: tuple[Status | None, ...] = ()
     """Like `responding`, for each of BETTER_THAN_ERROR. Empty while outlooks are not used."""
+    last_resort: Status | None = None
+    """For an address that is out only for planned maintenance: its status by the checks."""
     is_standby: bool = False
     """Whether the object is unavailable only because its databases accept no writes. That is no fault."""
     awaits_result: bool = field(default=False, compare=False)

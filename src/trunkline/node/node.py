@@ -102,6 +102,8 @@ class Node:
         """Where this node listens, and how it reaches other machines."""
         self.cluster: Cluster = Alone()
         """The other nodes; see `join`."""
+        self.copied_drains: Mapping[tuple[str, float], float] = {}
+        """The drains that all secondary servers have, by address and start: when one was last found to lack it."""
         self.state_folder = saved.parent
         """The folder with the files of this node."""
         self.folder_token = folder_token or FolderToken()

@@ -22,6 +22,10 @@ class Rule(StrEnum):
     EMPTY = "empty"
     AS_IF_UP = "as_if_up"
     RESPONDING = "responding"
+    IN_MAINTENANCE = "in_maintenance"
+
+    # The client is to use IPv4
+    NO_IPV6 = "no_ipv6"
 
     # No access domain answers for the name
     ZONE_RECORDS = "zone_records"

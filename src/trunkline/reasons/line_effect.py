@@ -17,6 +17,7 @@ ALL_DOWN_RULES = (
     "empty",
     "as_if_up",
     "responding",
+    "in_maintenance",
 )
 """The rules that give a fallback answer when everything is down for a line."""
 

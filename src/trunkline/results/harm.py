@@ -12,6 +12,8 @@ Effect = Literal[
     "dead_server",
     "no_host",
     "other_member",
+    "not_steered",
+    "uneven_ipv6",
     "no_validation",
     "no_location",
     "no_updates",
@@ -47,6 +49,8 @@ class HarmedNames:
     dead_server  they begin to be answered with a server that is known to be down, or that does worse in the trial
     no_host      they begin to use a flattened host that has no IP address
     other_member their clients leave the active member of a sequence
+    not_steered  one IP version is steered, and the other keeps static records, which never fail over
+    uneven_ipv6  only some of their servers have IPv6, and these get all clients that prefer it
 
     The other effects are lost settings, and have no names: no_validation, no_location, no_updates, no_secondaries,
     no_watch, no_alerts, no_sign_in, no_by_line, no_rate_limit, and no_order for a drain, planned maintenance or a

@@ -24,6 +24,7 @@ from trunkline.control.sign_in.watch import ProviderWatch
 from trunkline.control.tokens import local_secret
 from trunkline.control.transfers.announce import Announcements
 from trunkline.control.transfers.copy_watch import CopyWatch
+from trunkline.control.transfers.drained_copies import DrainedCopies
 from trunkline.control.transfers.follow import SecondaryZones
 from trunkline.control.transfers.sources import known_addresses
 from trunkline.documents.values.ip_text import join_host_port
@@ -200,6 +201,7 @@ def _connect(parts: Parts, sharing: Mesh | ReplicaSet, xdp: XdpInterfaces) -> Jo
     copy_watch = CopyWatch(node.storage.documents, lambda: node.published, node.monitoring.hosts, parts.dns_client)
     move_watch = MoveWatch(node.storage.documents, parts.dns_client, node.cluster.is_responsible)
     node.loops.add(copy_watch, move_watch, parts.delegations, parts.provider_watch, Reminder(node, members.present))
+    node.loops.add(DrainedCopies(node, parts.dns_client))
     secondary_zones = SecondaryZones(node, parts.dns_client, members.is_alerting)
     notified = NotifiedZones(members, secondary_zones.notify, node.send_status)
     dns_requests = DnsRequests(node.engine, node.storage.documents, Dispatch(node, notified.notify))

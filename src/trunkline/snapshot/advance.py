@@ -10,7 +10,7 @@ from itertools import chain
 from typing import NamedTuple
 
 from trunkline.documents.access_domain import AccessDomain
-from trunkline.documents.config import Config, Key, affected_names
+from trunkline.documents.config import Config, Key, affected_names, ipv6_following
 from trunkline.documents.pool import Address, Pool
 from trunkline.health.address_status import Verdicts
 from trunkline.health.availability import Availability
@@ -180,7 +180,8 @@ def _affected_answers(
     config = scope.config
     judged = state.awaiting_brake.difference(kept.awaiting_brake)
     keys = {**scope.documents.get(AccessDomain.kind, {})}
-    keys |= _domains_with_other_status(scope.addresses | judged, config, state.availability, availability)
+    with_other_status = _domains_with_other_status(scope.addresses | judged, config, state.availability, availability)
+    keys |= dict.fromkeys(chain(with_other_status, ipv6_following(with_other_status, config)))
     keys |= dict.fromkeys(following_ipv4(keys, config))
     compiler = state.compiler
     if inputs.table is not None:

@@ -1,8 +1,8 @@
 """The copy of a zone for other name servers, which know neither lines nor health.
 
-For an access domain, the copy has the answer that a client on the line `default` gets when all checks succeed. So the
-copy depends on documents only, and the same serial always means the same records. The IP addresses of flattened hosts
-are the exception, as they are not in the documents. When they change, the serial is raised by an offset.
+For an access domain, the copy has the answer that a client on the line `default` gets when all checks succeed, without
+drained servers. So the copy depends on documents only, and the same serial means the same records. The IP addresses of
+flattened hosts are the exception, as they are not in the documents. When they change, an offset raises the serial.
 
 A list with manual_failback has its active member in the copy, because the former primary must get no clients.
 """
@@ -13,11 +13,9 @@ from dataclasses import dataclass
 
 from dns.rdatatype import RdataType
 
-from trunkline.documents.access_domain import AccessDomain, SharedSettings
-from trunkline.documents.active_members import active_member
+from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.documents.node_documents import LastGood, LeftAddresses, Ranking
-from trunkline.documents.pool import Override
 from trunkline.documents.silence import Silence
 from trunkline.documents.values.dns_name import text_to_wire, with_parents
 from trunkline.documents.values.endpoint import endpoint_type
@@ -30,6 +28,7 @@ from trunkline.lines.catalogue import DEFAULT
 from trunkline.snapshot.answers import endpoint_to_wire
 from trunkline.snapshot.snapshot import RecordSet, ZoneRecords
 from trunkline.snapshot.zone import ABOVE_CHALLENGE, SERIAL
+from trunkline.steering.candidates import AnswerKey, answer_key
 from trunkline.steering.choice import Choice, ChosenAddress, ChosenPool, Draw
 from trunkline.steering.choose import choose, configured_lines
 from trunkline.steering.flatten import alias_choice, flatten, flattened_addresses
@@ -50,8 +49,8 @@ MAX_COPIED_ADDRESSES = 100
 MADE_BY_SIGNING = frozenset({RdataType.DNSKEY, RdataType.CDS, RdataType.CDNSKEY})
 """Apex records that signing adds. The copy is unsigned, so it omits them."""
 
-_NOT_COPIED = (Override.kind, Silence.kind, Ranking.kind, LastGood.kind, LeftAddresses.kind)
-"""Documents that describe the current state."""
+_NOT_COPIED = (Silence.kind, Ranking.kind, LastGood.kind, LeftAddresses.kind)
+"""Documents that follow from health, or change no answer."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -131,10 +130,10 @@ def _access_domain_records(zone: Zone, config: Config, resolutions: Resolutions)
     domains.sort(key=lambda domain: domain.key, reverse=True)  # AAAA before A, so that the CNAME for A wins
     stateless = _without_state(config)
     availability = _all_up(domains, stateless, resolutions)
-    by_settings: dict[tuple[SharedSettings, str | None], RecordSet | None] = {}
+    by_settings: dict[AnswerKey, RecordSet | None] = {}
     cname_sets = []
     for domain in domains:
-        settings = domain.settings, active_member(domain, stateless)
+        settings = answer_key(domain, stateless)
         if settings not in by_settings:
             lines = (DEFAULT,) if DEFAULT in configured_lines(domain, stateless) else ()
             choice = choose(domain, lines, stateless, availability)
@@ -154,7 +153,7 @@ def _is_in(domain: AccessDomain, zone: Zone, config: Config) -> bool:
 
 
 def _without_state(config: Config) -> Config:
-    """The documents without those that describe the current state, such as overrides."""
+    """The documents without those that follow from health."""
     state_keys = [(kind, key) for kind in _NOT_COPIED for key in config.sorted_keys(kind)]
     state_keys += [(active.kind, active.name) for active in config.active_members.values() if not active.progress]
     if not state_keys:

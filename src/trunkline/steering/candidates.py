@@ -163,8 +163,15 @@ def answer_key(domain: AccessDomain, config: Config) -> AnswerKey:
         active_member(domain, config),
         remembered.addresses if remembered else None,
         ranking_of(domain, config),
-        failure_key(domain, config),
+        outside_key(domain, config),
     )
+
+
+def outside_key(domain: AccessDomain, config: Config) -> Hashable:
+    """What decides the answers besides the access domain's own lists: failing pages, and the answers for IPv4."""
+    followed = config.followed_ipv4(domain)
+    failures = failure_key(domain, config)
+    return (failures, answer_key(followed.domain, config)) if followed else failures
 
 
 def why_not(

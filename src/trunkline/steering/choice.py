@@ -24,6 +24,7 @@ FALLBACK_RULES = (
     Rule.EMPTY,
     Rule.AS_IF_UP,
     Rule.RESPONDING,
+    Rule.IN_MAINTENANCE,
 )
 """The rules for when nothing is available. `as_if_up` can also apply to the clients of single lines."""
 

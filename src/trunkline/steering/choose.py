@@ -23,6 +23,7 @@ from trunkline.documents.active_members import (
     remaining_pools,
 )
 from trunkline.documents.config import Config
+from trunkline.documents.ip_versions import FollowedIpv4
 from trunkline.documents.line_names import lines_in
 from trunkline.documents.reference import Share
 from trunkline.health.availability import Availability, pool_status, stays_on_lines
@@ -56,9 +57,12 @@ from trunkline.steering.choice import (
     ChosenAddress,
     ChosenPool,
     Down,
+    Draw,
+    distinct_choices,
 )
 from trunkline.steering.failing_pages import LEFT, for_name
 from trunkline.steering.fallback import (
+    AMONG_IN_MAINTENANCE,
     AMONG_RESPONDING,
     AS_IF_UP,
     NOTHING_AVAILABLE,
@@ -66,6 +70,7 @@ from trunkline.steering.fallback import (
     all_up_availabilities,
     fallback_choice,
     last_good_availability,
+    last_resort_statuses,
     responding_availability,
     responding_statuses,
 )
@@ -89,10 +94,17 @@ _ChosenPools = dict[tuple[str, BestLines], tuple[ChosenPool, str | None]]
 
 NOTHING_ON_OWN_LINES = Reason("nothing_on_own_lines")
 
+NO_IPV6 = Choice(
+    Draw.EMPTY, pools=(), line=None, rule=Rule.NO_IPV6, steps=(Reason("server_has_no_ipv6"), Reason("empty_answer"))
+)
+
 
 def configured_lines(domain: AccessDomain, config: Config) -> frozenset[str]:
-    """The lines that this access domain is configured with: its `named_lines`, and those with an order of its sites."""
+    """The lines that this access domain is configured with: its `named_lines`, and those with an order of its sites.
+    If it follows IPv4, it has those lines too."""
     lines = named_lines(domain, config)
+    if followed := config.followed_ipv4(domain):
+        lines |= configured_lines(followed.domain, config)
     pools = pools_at_sites(domain, config)
     return _with_regions(lines, sites_of(pools)) if pools else lines
 
@@ -142,7 +154,8 @@ def split_lines(domain: AccessDomain, config: Config, availability: Availability
     sidelined_ranks = SIDELINED_RANKS if has_sidelined_server(domain, availability) else ()
     for rank in (Rank.UP, *sidelined_ranks):
         statuses += _statuses_by_line(domain, config, _for_type(domain, config, availability.tolerating(rank)))
-    lines: set[str] = set()
+    followed = _followed_ipv4(domain, config, availability)
+    lines = split_lines(followed.domain, config, availability) if followed else set()
     for status in statuses:
         for code, _ in status.lines if status.is_split else ():
             lines.update(lines_in(code))
@@ -155,7 +168,8 @@ def choose(domain: AccessDomain, lines: Lines, config: Config, availability: Ava
     None if no enabled pool has an enabled address. The records of the zone then answer, as if the access domain were
     disabled.
     """
-    return _choose_for_all(domain, [lines], config, for_name(domain, config, availability)).get(tuple(lines))
+    choices = _choose_for_all(domain, [lines], config, for_name(domain, config, availability))
+    return _following_ipv4(domain, choices, config, availability).get(tuple(lines))
 
 
 def choose_for_each(
@@ -170,7 +184,42 @@ def choose_for_each(
     `earlier` has choices that were made for the same configuration. With health by line, clients keep their earlier
     choice if the same addresses are still down for them. A name with sites chooses anew, for a few examples.
     """
-    availability = for_name(domain, config, availability)
+    choices = _choose_by_itself(domain, views, config, for_name(domain, config, availability), earlier)
+    return _following_ipv4(domain, choices, config, availability)
+
+
+def _followed_ipv4(domain: AccessDomain, config: Config, availability: Availability) -> FollowedIpv4 | None:
+    """None in a trial of failures that knows only the access domain's own pools."""
+    followed = config.followed_ipv4(domain)
+    is_known = followed and all(reference.pool in availability.pools for reference in followed.domain.pools)
+    return followed if is_known else None
+
+
+def _following_ipv4(
+    domain: AccessDomain, choices: Mapping[tuple[str, ...], Choice], config: Config, availability: Availability
+) -> Mapping[tuple[str, ...], Choice]:
+    """The choices, with empty answers for the clients whose working server has no IPv6."""
+    followed = _followed_ipv4(domain, config, availability)
+    if not (followed and choices):
+        return choices
+    of_ipv4 = choose_for_each(followed.domain, tuple(choices), config, availability)
+    without_ipv6 = set()
+    for choice in distinct_choices(of_ipv4):
+        names = {address.name for pool in choice.pools for address in pool.addresses}
+        has_working_server = choice.rule == Rule.IN_MAINTENANCE or not choice.lacks_server
+        if has_working_server and names <= followed.without_ipv6:
+            without_ipv6.add(id(choice))
+    views = [view for view, choice in of_ipv4.items() if id(choice) in without_ipv6 and choices[view].pools]
+    return {**choices, **dict.fromkeys(views, NO_IPV6)}
+
+
+def _choose_by_itself(
+    domain: AccessDomain,
+    views: Iterable[tuple[str, ...]],
+    config: Config,
+    availability: Availability,
+    earlier: Mapping[tuple[str, ...], Choice] | None,
+) -> Mapping[tuple[str, ...], Choice]:
     pools = pools_at_sites(domain, config)
     if not pools:
         return _choose_for_all(domain, views, config, availability, earlier)
@@ -193,9 +242,35 @@ def _choose_for_all(
 ) -> Choices:
     choices = _choose_among_up(domain, views, config, availability, earlier)
     if responding := responding_statuses(domain, config, availability):
-        choices |= _choose_responding(domain, choices.keys(), config, responding)
-    if not has_sidelined_server(domain, availability):
-        return choices
+        cause = NO_PAGE_AMONG_UP if LEFT in responding.values() else NOTHING_AVAILABLE
+        among_responding = _choose_assuming(domain, choices.keys(), config, responding)
+        choices |= _as_fallback(among_responding, Rule.RESPONDING, (cause, AMONG_RESPONDING))
+    if has_sidelined_server(domain, availability):
+        choices = _with_sidelined_servers(domain, choices, config, availability)
+    if last_resorts := last_resort_statuses(domain, config, availability):
+        choices |= _choose_in_maintenance(domain, choices, config, availability, last_resorts)
+    return choices
+
+
+def _choose_in_maintenance(
+    domain: AccessDomain, choices: Choices, config: Config, real: Availability, statuses: Mapping[str, Status]
+) -> Choices:
+    """New choices for the clients for whom only servers in planned maintenance work."""
+    used = [ref.address for pool in config.pools_of([domain]) if pool.enabled for ref in pool.addresses]
+
+    def needs_them(lines: Lines) -> bool:
+        working = [name for name in used if statuses[name].on(lines).available]
+        return bool(working) and all(real.addresses[name].last_resort for name in working)
+
+    views = [view for view, choice in choices.items() if choice.lacks_server and needs_them(view)]
+    assumed = _choose_assuming(domain, views, config, statuses)
+    allowed = {view: choice for view, choice in assumed.items() if keeps_active_members(choice, domain, config)}
+    return _as_fallback(allowed, Rule.IN_MAINTENANCE, (NOTHING_AVAILABLE, AMONG_IN_MAINTENANCE))
+
+
+def _with_sidelined_servers(
+    domain: AccessDomain, choices: Choices, config: Config, availability: Availability
+) -> Choices:
     if not has_non_preemptive_list(domain, config):
         choices |= _keep_sidelined_servers(domain, choices, config, availability)
     for rank in LAST_RESORTS:
@@ -433,10 +508,10 @@ def _choose_fallback(
     return _as_fallback(choices, Rule.LAST_GOOD, (NOTHING_AVAILABLE, Reason("last_available")))
 
 
-def _choose_responding(
+def _choose_assuming(
     domain: AccessDomain, views: Iterable[Lines], config: Config, statuses: Mapping[str, Status]
 ) -> Choices:
-    """For `all_down: responding`: the usual choices among the servers that respond. Empty if there are none."""
+    """The usual choices if the addresses had these statuses, for the clients who would then have a server."""
     views_by_silent: dict[Down, list[Lines]] = {}
     for view in views:
         views_by_silent.setdefault(_down_for(view, statuses), []).append(view)
@@ -445,8 +520,7 @@ def _choose_responding(
         if assumed := responding_availability(domain, similar_views[0], config, statuses):
             members = pool_members(domain, config, assumed.pools)
             choices |= _choose_available(domain, members, similar_views, config, assumed)
-    cause = NO_PAGE_AMONG_UP if LEFT in statuses.values() else NOTHING_AVAILABLE
-    return _as_fallback(choices, Rule.RESPONDING, (cause, AMONG_RESPONDING))
+    return choices
 
 
 def _replace_other_lines(domain: AccessDomain, choices: Choices, config: Config, availability: Availability) -> Choices:

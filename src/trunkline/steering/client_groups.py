@@ -63,7 +63,15 @@ class LineUse:
             if find_policy(pool.policy).by_line:
                 lists.append(tuple([member.lines for member in pool.addresses]))
         deciding_locations = locations if locations and depends_on_locations(domain, config) else ()
-        return cls(tuple(lists), domain.parent_lines, deciding_locations, sites_of(pools_at_sites(domain, config)))
+        own = cls(tuple(lists), domain.parent_lines, deciding_locations, sites_of(pools_at_sites(domain, config)))
+        followed = config.followed_ipv4(domain)
+        return own._with(cls.of(followed.domain, config, locations)) if followed else own
+
+    def _with(self, ipv4: LineUse) -> LineUse:
+        """For answers that also depend on those for IPv4, which have all servers."""
+        parent_lines = self.parent_lines or ipv4.parent_lines
+        locations = self.locations or ipv4.locations
+        return LineUse((*self.lists, *ipv4.lists), parent_lines, locations, ipv4.sites or self.sites)
 
     @cached_property
     def lines(self) -> frozenset[str]:

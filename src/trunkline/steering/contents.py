@@ -13,8 +13,7 @@ from trunkline.documents.active_members import Owner, active_member
 from trunkline.documents.config import Config
 from trunkline.documents.document import Document
 from trunkline.documents.pool import Pool
-from trunkline.steering.candidates import ranking_of
-from trunkline.steering.failing_pages import failure_key
+from trunkline.steering.candidates import outside_key, ranking_of
 
 _WITHOUT_EFFECT_ON_CHOICES = {
     "ttl",
@@ -63,7 +62,7 @@ class Contents:
             _domain_fields(domain),
             members,
             self._stored_order(domain, pool_names),
-            failure_key(domain, self._config),
+            outside_key(domain, self._config),
         )
         stored = self._config.last_good.get(domain.key) if domain.all_down == "last_good" else None
         return Content(settings, pools, stored.addresses if stored else None), pool_names

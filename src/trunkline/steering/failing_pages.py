@@ -66,7 +66,7 @@ def failure_key(domain: AccessDomain, config: Config) -> Hashable:
         return ()
     failures = _failures(domain, config)
     address_sets = frozenset(map(frozenset, failures.values()))
-    return address_sets, frozenset(_without_page(domain, failures)), _last_resort(domain, config).settings
+    return address_sets, frozenset(_without_page(domain, failures)), last_resort_of(domain, config).settings
 
 
 def following_ipv4(keys: Container[str], config: Config) -> Iterator[str]:
@@ -103,7 +103,7 @@ def own_view(domain: AccessDomain, config: Config, real: Availability) -> OwnVie
     up = {name for name in usable if real.addresses.get(name, UNKNOWN).anywhere.available}
     better = usable - worse
     own_up = up.intersection(addresses)
-    if own_up and own_up <= worse and _last_resort(domain, config) is not domain:  # IPv6 keeps servers as IPv4 does
+    if own_up and own_up <= worse and last_resort_of(domain, config) is not domain:  # IPv6 keeps servers as IPv4 does
         addresses |= {name: addresses[name].passing(Outlook.ERROR) for name in better.intersection(addresses)}
     pools = {pool.name: pool_status(pool, config, addresses) for pool in config.pools_of([domain])}
     has_pool = any(status.anywhere.available for status in pools.values())
@@ -118,7 +118,7 @@ def _is_overruled(address: str, config: Config) -> bool:
     return config.addresses[address].mode != "auto" or (override is not None and override.state == "up")
 
 
-def _last_resort(domain: AccessDomain, config: Config) -> AccessDomain:
+def last_resort_of(domain: AccessDomain, config: Config) -> AccessDomain:
     """The access domain that answers if this one has no server. An empty AAAA answer sends users to the A record."""
     if domain.type != "AAAA" or domain.all_down != "empty":
         return domain
@@ -129,7 +129,7 @@ def _last_resort(domain: AccessDomain, config: Config) -> AccessDomain:
 def _failures(domain: AccessDomain, config: Config) -> Failures:
     """With the overruled ones: such an address keeps its users, but is no replacement that is better."""
     failures: dict[str, set[str]] = {}
-    for compared in (domain, _last_resort(domain, config)):
+    for compared in (domain, last_resort_of(domain, config)):
         for address, left in all_stored_failures(compared, config):
             if left.held_by is None:
                 failures.setdefault(left.name, set()).add(address)
@@ -147,7 +147,7 @@ def _candidates(domain: AccessDomain, config: Config, real: Availability, failur
 
     For AAAA it is enough that those with IPv6 serve nothing, because a server's two checks do not fail together.
     """
-    last_resort = _last_resort(domain, config)
+    last_resort = last_resort_of(domain, config)
     own_up = {name for name, status in _statuses([domain], config, real) if status.anywhere.available}
     up = own_up.union(name for name, status in _statuses([last_resort], config, real) if status.anywhere.available)
     if last_resort.all_down != "responding" or not (own_up or up) <= _without_page(domain, failures):

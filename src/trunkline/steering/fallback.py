@@ -24,6 +24,7 @@ from trunkline.policies.policy import Member, Members, selected
 from trunkline.policies.rule import Rule
 from trunkline.reasons.reason import Reason
 from trunkline.steering.choice import Choice, ChosenAddress, ChosenPool, Draw
+from trunkline.steering.failing_pages import last_resort_of
 from trunkline.steering.flatten import flattened_addresses
 
 WAS_UP = Status(Health.OK, True, Reason("available_last"))
@@ -31,6 +32,8 @@ WAS_DOWN = Status(Health.EXCEPTIONAL, False, Reason("down_last"))
 NOTHING_AVAILABLE = Reason("nothing_available")
 
 AMONG_RESPONDING = Reason("among_responding")
+
+AMONG_IN_MAINTENANCE = Reason("among_in_maintenance")
 
 AS_IF_UP = Reason("as_if_up")
 ASSUMED_UP = Status(Health.OK, True, AS_IF_UP)
@@ -112,6 +115,21 @@ def responding_statuses(domain: AccessDomain, config: Config, real: Availability
         return {}
     working = _probably_working(domain, config, statuses)
     return {name: _beside(working, status, domain.type) for name, status in statuses.items()}
+
+
+def last_resort_statuses(domain: AccessDomain, config: Config, real: Availability) -> Mapping[str, Status]:
+    """The status of each address of an access domain if planned maintenance had not begun. Empty if none is in
+    maintenance, or if its author has confirmed that the users lose their servers."""
+    if not config.overrides or last_resort_of(domain, config) is not domain:  # IPv4 decides for the users of IPv6
+        return {}
+    names = (member.address for ref in domain.pools for member in config.pools[ref.pool].addresses)
+    statuses = {name: real.addresses[name] for name in names}
+    if not any(status.last_resort for status in statuses.values()):
+        return {}
+    drains = (drain for name in statuses if name in config.overrides for drain in config.overrides[name].drains)
+    if any(drain.last_resort is False for drain in drains):
+        return {}
+    return {name: (status.last_resort or status).of_type(domain.type) for name, status in statuses.items()}
 
 
 def _probably_working(domain: AccessDomain, config: Config, statuses: Mapping[str, Status]) -> ByLine[bool]:

@@ -137,8 +137,9 @@ def drain(
         return
     previewed = partial(_previewed, session, selection, schedule, make_preview, consent=consent, is_brief=wait)
     if schedule:
-        with previewed() as (_, shown_warnings):
-            _plan_maintenance(session, selection, schedule, shown_warnings, consent)
+        with previewed() as (_, preview):
+            confirmed = preview.confirmed(schedule) if preview else schedule
+            _plan_maintenance(session, selection, confirmed, _warnings_of(preview), consent)
         return
 
     def write[R](apply: Callable[..., R]) -> tuple[Mapping[str, OverrideStatus], R]:
@@ -158,7 +159,8 @@ def drain(
             if planned.plan:
                 _print_preview(session, selection, None, DrainPreview(planned.plan), is_brief=wait)
     if result is None:
-        with previewed() as (shown_harm, shown_warnings):
+        with previewed() as (shown_harm, preview):
+            shown_warnings = _warnings_of(preview)
             earlier_overrides, result = write(session.client.apply)
     print_harm(result.harm, shown_harm)
     print_warnings(result, shown_warnings)
@@ -190,10 +192,10 @@ def _previewed(
     *,
     consent: Consent,
     is_brief: bool,
-) -> Iterator[tuple[Harm | None, Sequence[Problem]]]:
+) -> Iterator[tuple[Harm | None, DrainPreview | None]]:
     """Prints what the drain changes; with --json, only its warnings. A harmful drain must be confirmed.
 
-    Yields the harm and the warnings that were printed, to a block that writes as in `confirm_harm`. If the node cannot
+    Yields the harm and the preview that were printed, to a block that writes as in `confirm_harm`. If the node cannot
     make a preview, only --yes lets the drain go ahead.
     """
     try:
@@ -205,13 +207,17 @@ def _previewed(
             raise
         print_error(f"no preview: {error}")
         with accepting_harm():
-            yield None, ()
+            yield None, None
         return
     _print_preview(session, selection, schedule, preview, is_brief=is_brief)
     with confirm_harm(lambda: make_preview().plan, consent, first=preview.plan) as confirmed:
         if not confirmed:
             print_harm(preview.plan.harm)
-        yield confirmed or preview.plan.harm, preview.plan.warnings
+        yield confirmed or preview.plan.harm, preview
+
+
+def _warnings_of(preview: DrainPreview | None) -> tuple[Problem, ...]:
+    return preview.plan.warnings if preview else ()
 
 
 def _print_preview(

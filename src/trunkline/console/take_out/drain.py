@@ -9,7 +9,7 @@ from zoneinfo import ZoneInfo
 from nicegui import ui
 
 from trunkline.client import Json
-from trunkline.client.drains import DrainPreview, apply_orders, preview_drain
+from trunkline.client.drains import DrainPreview, apply_orders, for_each, preview_drain
 from trunkline.console.page import PageContext
 from trunkline.console.parts.choice import typed_choice
 from trunkline.console.parts.fields import Fields, field_error, fill_in, search_select
@@ -203,8 +203,8 @@ class _DrainForm:
         reason = self._read_reason()
         order = self._read_maintenance(reason) if self._is_planned.value else self._read_override(reason)
         names = self._names
-        orders = [order.model_copy(update={"name": name}) for name in names]
         preview = await ctx.call(preview_drain, ctx.client, names, order)
+        orders = for_each(names, preview.confirmed(order))
         plan = preview.plan
         if self._is_planned.value:  # the preview is that of a drain now
             plan = replace(plan, digest=(await ctx.call(ctx.client.plan, orders)).digest)

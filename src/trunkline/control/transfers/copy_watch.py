@@ -4,7 +4,7 @@ A confirmed NOTIFY is no proof, because the transfer that follows it may fail.
 """
 
 import asyncio
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from itertools import islice
 from typing import NamedTuple
@@ -14,6 +14,7 @@ import dns.message
 import dns.rcode
 from dns.rdatatype import RdataType
 
+from trunkline.checks.target import Target
 from trunkline.checks.transports import exchange
 from trunkline.control.dns_client import DnsClient
 from trunkline.control.transfers.exchange import Primary, TransferFailed, serial_at
@@ -133,7 +134,7 @@ class CopyWatch(Loop):
         async with slots:
             try:
                 for zone in zones:
-                    response = await self._query(server, zone)
+                    response = await query_soa(self._sources.targets(server), zone)
                     if response is None:
                         return
                     await self._compare(Copy(zone, server), response, now)
@@ -213,18 +214,19 @@ class CopyWatch(Loop):
             self._exceeded.add(copy)
             self._awaited[copy].serial = _next_serial(serial)
 
-    async def _query(self, server: str, zone: str) -> dns.message.Message | None:
-        """Queries a server for the SOA record of a zone. Returns None if no valid response arrives."""
-        query = dns.message.make_query(zone, RdataType.SOA, flags=0, want_dnssec=True)
-        for target in self._sources.targets(server):
-            try:
-                reply = await exchange(query.to_wire(), target, RESPONSE_TIMEOUT)
-                response = dns.message.from_wire(reply.payload or b"", ignore_trailing=True)
-            except OSError, CannotProbe, dns.exception.DNSException:
-                continue
-            if query.is_response(response):
-                return response
-        return None
+
+async def query_soa(targets: Iterable[Target], zone: str) -> dns.message.Message | None:
+    """Queries a server for the SOA record of a zone. Returns None if no valid response arrives."""
+    query = dns.message.make_query(zone, RdataType.SOA, flags=0, want_dnssec=True)
+    for target in targets:
+        try:
+            reply = await exchange(query.to_wire(), target, RESPONSE_TIMEOUT)
+            response = dns.message.from_wire(reply.payload or b"", ignore_trailing=True)
+        except OSError, CannotProbe, dns.exception.DNSException:
+            continue
+        if query.is_response(response):
+            return response
+    return None
 
 
 def _copies(compiled: Compiled) -> Iterator[tuple[Copy, int]]:

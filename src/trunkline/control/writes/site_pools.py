@@ -1,9 +1,10 @@
-"""The pools of an access domain by their sites, and the warning about sites that lack an IP version."""
+"""The pools of an access domain by their sites, and the warnings about servers that lack an IP version."""
 
 from collections.abc import Iterable, Iterator
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, Key
+from trunkline.documents.ip_versions import has_uneven_ipv6
 from trunkline.documents.pool import Pool
 from trunkline.documents.sites import Site, find_site
 from trunkline.errors import Problem
@@ -28,17 +29,16 @@ def disabled_pool_of(site: Site, domain: AccessDomain, config: Config) -> Pool |
     return next((pool for pool in disabled if pool.site and find_site(pool.site) == site), None)
 
 
-def warn_of_sites_with_one_version(config: Config, changed_keys: Iterable[Key]) -> Iterator[Problem]:
-    """Clients choose an IP version without regard to distance. Of the names that lack the same, one is named."""
+def warn_of_servers_with_one_version(config: Config, changed_keys: Iterable[Key]) -> Iterator[Problem]:
+    """Clients choose an IP version without regard to the policy. Of the names with the same settings, one is named."""
     places: dict[Reason, str] = {}
     for ipv4, ipv6 in _names_with_both_versions(config, changed_keys):
-        for domain, other, version in ((ipv6, ipv4, "IPv6"), (ipv4, ipv6, "IPv4")):
-            own_sites = pools_by_site(domain, config)
-            missing = tuple(site.description for site in pools_by_site(other, config) if site not in own_sites)
-            if own_sites and missing:
-                dispensable = domain.type if domain is ipv6 else None
-                reason = Reason("sites_lack_version", names=missing, version=version, type=dispensable)
-                places.setdefault(reason, f"{domain.kind} {domain.key}")
+        if has_uneven_ipv6(ipv4, ipv6, config.pools, config.addresses):
+            yield Problem(f"{ipv6.kind} {ipv6.key}", "pools", Reason("uneven_ipv6"))
+        own_sites = pools_by_site(ipv4, config)
+        missing = tuple(site.description for site in pools_by_site(ipv6, config) if site not in own_sites)
+        if own_sites and missing:
+            places.setdefault(Reason("sites_lack_ipv4", names=missing), f"{ipv4.kind} {ipv4.key}")
     yield from (Problem(place, "pools", reason) for reason, place in places.items())
 
 

@@ -3,7 +3,7 @@
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
 from trunkline.control.other_ways import OtherWays
-from trunkline.control.writes.site_pools import warn_of_sites_with_one_version
+from trunkline.control.writes.site_pools import warn_of_servers_with_one_version
 from trunkline.control.writes.weak_failover import warn_of_weak_failover
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, Key
@@ -18,11 +18,9 @@ from trunkline.health.health_state import ReportsByTask
 from trunkline.health.host_status import why_unresolved
 from trunkline.health.resolution import Resolutions
 from trunkline.impact.gaps.locations import find_agents_without_ipv6
-from trunkline.lines.catalogue import DEFAULT, canonical
 from trunkline.lines.custom_lines import unknown_asns
 from trunkline.lines.table import LineTable
 from trunkline.lines.unmatched import warn_of_unmatched
-from trunkline.policies import find_policy
 from trunkline.reasons.reason import Reason
 from trunkline.results.documents import DocumentChange
 from trunkline.steering.memory import lists_with_other_servers, untied_pools
@@ -53,8 +51,7 @@ def find_warnings_of_objects(
         *warn_of_unmatched(config, table.unmatched, changed_keys),
         *warn_of_sites(config, table.unmatched, changed_keys),
         *_warn_of_unknown_asns(config, table, changed_keys),
-        *_warn_of_lines_without_ipv6(config, changed_keys),
-        *warn_of_sites_with_one_version(config, changed_keys),
+        *warn_of_servers_with_one_version(config, changed_keys),
         *_warn_of_untied_lists(config, changed_keys),
     )
 
@@ -74,17 +71,6 @@ def _warn_of_untied_lists(config: Config, changed_keys: Iterable[Key]) -> Iterat
         yield Problem(f"{kind} {name}", "", Reason("lists_not_tied", other=other))
 
 
-def _warn_of_lines_without_ipv6(config: Config, changed_keys: Iterable[Key]) -> Iterator[Problem]:
-    """Clients prefer IPv6, also if only their IPv4 address is on their own line."""
-    domains = config.access_domains
-    names = {key.rpartition("/")[0] for kind, key in changed_keys if kind == AccessDomain.kind}
-    for name in sorted(name for name in names if f"{name}/AAAA" in domains and f"{name}/A" in domains):
-        ipv6 = domains[f"{name}/AAAA"]
-        is_unused = domains[f"{name}/A"].enabled and not ipv6.enabled
-        if ipv6.pools and not is_unused and (lines := sorted(_own_lines(domains[f"{name}/A"]) - _own_lines(ipv6))):
-            yield Problem(f"{ipv6.kind} {ipv6.key}", "pools", Reason("lines_without_ipv6", lines=tuple(lines)))
-
-
 def warn_of_ipv6(
     config: Config, reports: ReportsByTask, changes: Iterable[DocumentChange], now: float
 ) -> Iterator[Problem]:
@@ -96,11 +82,6 @@ def warn_of_ipv6(
             yield Problem(
                 "", "", Reason("gap_agent_without_ipv6", name=agent).with_remedy(Reason("close_agent_without_ipv6"))
             )
-
-
-def _own_lines(domain: AccessDomain) -> set[str]:
-    references = domain.pools if find_policy(domain.policy).by_line else ()
-    return {canonical(line) for reference in references for line in reference.lines} - {DEFAULT}
 
 
 def _warn_of_unknown_asns(config: Config, table: LineTable, changed_keys: Iterable[Key]) -> Iterator[Problem]:
@@ -155,7 +136,7 @@ def warn_of_internal_ips(
 def warn_of_other_ways(
     config: Config, resolutions: Resolutions, changes: Iterable[DocumentChange]
 ) -> Iterator[Problem]:
-    """Warns of the names and secondary servers that keep giving users the server of a new drain."""
+    """Warns of the names that keep giving users the server of a new drain."""
     names = [change.key for change in changes if change.kind == Override.kind and change.key in config.overrides]
     drained = [name for name in names if config.overrides[name].state == "drain" and name in config.addresses]
     if not drained:

@@ -87,6 +87,16 @@ class HostWarnings:
                     )
 
 
+def unsteered_type(domain: AccessDomain, config: Config) -> str | None:
+    """The other type of addresses, if the name of an access domain has static records of it that are answered."""
+    zone = config.zone_of(domain.name)
+    other_type = _OTHER_FAMILY.get(domain.type)
+    if not (zone and other_type) or zone.contents.has_none_at(domain.name):
+        return None
+    has_records = zone.contents.has(parse_name(domain.name), RdataType[other_type])
+    return other_type if has_records and not _is_enabled(domain.name, other_type, config) else None
+
+
 def unsteered_records(domain: AccessDomain, zone: Zone, config: Config) -> FieldProblems:
     """Warns about records at the name of an access domain that let clients bypass it: static records of the other
     address family, and HTTPS records that point to a host without an access domain."""
@@ -94,9 +104,8 @@ def unsteered_records(domain: AccessDomain, zone: Zone, config: Config) -> Field
         return
     name = parse_name(domain.name)
     sets = zone.contents.sets.get(name, {})
-    other_type = _OTHER_FAMILY[domain.type]
-    has_other_domain = _is_enabled(domain.name, other_type, config)
-    if RdataType[other_type] in sets and not has_other_domain:
+    has_other_domain = _is_enabled(domain.name, _OTHER_FAMILY[domain.type], config)
+    if other_type := unsteered_type(domain, config):
         yield FieldProblem("type", Reason("address_not_steered", type=other_type, name=domain.name))
     services = sets.get(RdataType.HTTPS)
     if services is None:

@@ -16,7 +16,7 @@ from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, Key, differences
 from trunkline.documents.document import Document
 from trunkline.documents.node_documents import ActiveMember, KeptSerial, Promotion, SerialSkip, ZoneDeletion, list_name
-from trunkline.documents.pool import Address, Pool
+from trunkline.documents.pool import Address, Override, Pool
 from trunkline.documents.values.dns_name import with_parents
 from trunkline.documents.zones.keys import ZoneKeys
 from trunkline.documents.zones.zone import Zone
@@ -211,8 +211,9 @@ def copied_revisions(
 
     @cache
     def pool_revision(name: str) -> int:
-        addresses = [revisions[Address.kind, ref.address] for ref in config.pools[name].addresses]
-        return max(revisions[Pool.kind, name], active_revision(Pool.kind, name), *addresses)
+        members = [ref.address for ref in config.pools[name].addresses]
+        of_members = [revisions.get((kind, member), 0) for member in members for kind in (Address.kind, Override.kind)]
+        return max(revisions[Pool.kind, name], active_revision(Pool.kind, name), *of_members)
 
     are_zones_known = newest_by_zone.keys() <= before.keys()
     domain_keys = changed if are_zones_known else config.access_domains
@@ -246,6 +247,7 @@ def have_same_zones(before: Config, after: Config) -> bool:
         after.access_domains is before.access_domains
         and after.pools is before.pools
         and after.addresses is before.addresses
+        and after.overrides is before.overrides
         and after.active_members is before.active_members
         and after.zone_deletions is before.zone_deletions
     )
@@ -258,11 +260,25 @@ def noted_deletions(after: Config, deleted: Iterable[Key]) -> list[ZoneDeletion]
     for kind, key in deleted:
         if kind in _KINDS_IN_ZONES:
             deleted_names.append(key if kind == Zone.kind else key.rpartition("/")[0])
-    if not deleted_names:
+    return _deletions_at(deleted_names, after) if deleted_names else []
+
+
+def noted_ends_of_overrides(before: Config, after: Config) -> list[ZoneDeletion]:
+    """What to write after overrides have ended, so that the serials of copied zones increase. An override also ends by
+    itself or without the store, so its own write cannot have that."""
+    if before.overrides is after.overrides or not any(zone.secondaries for zone in after.zones.values()):
         return []
-    zones_with_secondaries = {name for name, zone in after.zones.items() if zone.secondaries}
-    affected_zones = {zone for name in deleted_names for zone in _enclosing_zones(name, zones_with_secondaries)}
-    return [ZoneDeletion(name=zone, after=after.revision) for zone in sorted(affected_zones)]
+    ended = [(Address.kind, name) for name in before.overrides if name not in after.overrides]
+    keys = after.dependent_names(ended).get(AccessDomain.kind, ())
+    deletions = _deletions_at([after.access_domains[key].name for key in keys], after)
+    # If the newest write is such a note, another node has been faster.
+    return [deletion for deletion in deletions if after.revisions.get((deletion.kind, deletion.key)) != after.revision]
+
+
+def _deletions_at(names: Iterable[str], config: Config) -> list[ZoneDeletion]:
+    zones_with_secondaries = {name for name, zone in config.zones.items() if zone.secondaries}
+    affected_zones = {zone for name in names for zone in _enclosing_zones(name, zones_with_secondaries)}
+    return [ZoneDeletion(name=zone, after=config.revision) for zone in sorted(affected_zones)]
 
 
 def _enclosing_zones(name: str, zones: Collection[str]) -> list[str]:

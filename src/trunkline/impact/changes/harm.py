@@ -9,6 +9,7 @@ from trunkline.documents.config import Config
 from trunkline.impact.changes.forecast import Transition
 from trunkline.impact.changes.losses import Loss, Losses, find_losses, lines_to_name
 from trunkline.impact.changes.moved_names import is_edit, moved_keys
+from trunkline.impact.changes.other_version import bypassed_keys
 from trunkline.impact.changes.safeguards import Safeguards
 from trunkline.impact.changes.services import Service
 from trunkline.impact.load.counted import Counted
@@ -36,6 +37,8 @@ _EFFECTS: Mapping[Service, Effect] = {
     Service.DEAD_SERVER: "dead_server",
     Service.NO_HOST: "no_host",
     Service.OTHER_MEMBER: "other_member",
+    Service.NOT_STEERED: "not_steered",
+    Service.UNEVEN_IPV6: "uneven_ipv6",
 }
 """From the worst to the mildest. A name is listed only with its worst effect."""
 
@@ -45,6 +48,8 @@ _CODES: Mapping[Effect, tuple[str, str]] = {
     "dead_server": ("name_gets_dead_server", "names_get_dead_server"),
     "no_host": ("name_gets_unresolved_host", "names_get_unresolved_host"),
     "other_member": ("name_changes_member", "names_change_member"),
+    "not_steered": ("name_keeps_static_version", "names_keep_static_version"),
+    "uneven_ipv6": ("name_gets_uneven_ipv6", "names_get_uneven_ipv6"),
 }
 """For each effect, two reason codes: the sentence about one name, and the sentence about several names."""
 
@@ -88,6 +93,8 @@ def _losses_in(transition: Transition) -> Losses:
     losses = find_losses(before.state, after.state, keys, zones, indirect)
     for key in moved_keys(transition) if is_edit(transition) else ():
         losses.by_key.setdefault(key, Loss(Service.OTHER_MEMBER))
+    for key, service in bypassed_keys(transition):
+        losses.by_key.setdefault(key, Loss(service))
     return losses
 
 
@@ -95,7 +102,7 @@ def _groups_of_names(losses: Losses, before: Present, trial: Findings | None = N
     remaining = losses.by_key
     for service, effect in _EFFECTS.items():
         if worst := {key: loss for key, loss in remaining.items() if loss.service is service}:
-            lists_types = service is Service.NO_ANSWER and losses.keep_other_types
+            lists_types = service is Service.NOT_STEERED or (service is Service.NO_ANSWER and losses.keep_other_types)
             cause = trial.cause_of(service) if trial else {}
             yield _group(effect, worst, before.state, before.counted, cause, lists_types=lists_types)
             remaining = _without_names(remaining, names_of(worst))

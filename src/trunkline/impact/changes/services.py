@@ -14,6 +14,7 @@ from trunkline.documents.values.endpoint import endpoint_type
 from trunkline.documents.zones.hosts import MAX_CHAIN
 from trunkline.health.status import Health, Status
 from trunkline.health.verdict import UNKNOWN
+from trunkline.policies.rule import Rule
 from trunkline.snapshot.compile import Choices
 from trunkline.snapshot.sources import Sources
 from trunkline.snapshot.state import EngineState
@@ -25,11 +26,13 @@ class Service(IntEnum):
     """What clients get, from the best to the worst."""
 
     WORKS = 0
-    OTHER_MEMBER = 1
-    NO_HOST = 2
-    DEAD_SERVER = 3
-    NO_SERVER = 4
-    NO_ANSWER = 5
+    UNEVEN_IPV6 = 1
+    NOT_STEERED = 2
+    OTHER_MEMBER = 3
+    NO_HOST = 4
+    DEAD_SERVER = 5
+    NO_SERVER = 6
+    NO_ANSWER = 7
 
 
 class Outcome(NamedTuple):
@@ -117,7 +120,7 @@ class Services:
 
     def _servers_of(self, choice: Choice, type_: str, depth: int) -> set[Outcomes]:
         """The outcomes with each address of a choice."""
-        servers = set()
+        servers = {WORKING} if choice.rule == Rule.NO_IPV6 else set()
         for address in (address for pool in choice.pools for address in pool.addresses):
             is_cname = not address.is_flattened and endpoint_type(address.endpoint) == "domain"
             behind = self._of_target(address.endpoint, type_, depth) if is_cname else WORKING
@@ -155,7 +158,7 @@ class Services:
 
 
 def _service_of(choice: Choice) -> Service:
-    if choice.draw in WITHOUT_RECORDS:
+    if choice.draw in WITHOUT_RECORDS and choice.rule != Rule.NO_IPV6:
         return Service.NO_ANSWER
     return Service.NO_SERVER if choice.lacks_server else Service.WORKS
 

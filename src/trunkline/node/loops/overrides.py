@@ -118,9 +118,10 @@ class MaintenanceStarts(Loop):
         stored = with_room_for([*drains], config, clock)
         written: list[Override | Maintenance] = []
         deleted = []
+        is_readable = config.is_readable(Override.kind, "last_resort")
         for planned in starting:
             has_address = planned.name in config.addresses
-            if has_address and (drain := planned.drain(stored.get(planned.name), clock)):
+            if has_address and (drain := planned.drain(stored.get(planned.name), clock, with_last_resort=is_readable)):
                 written.append(drain)
             if has_address and (rest_of_series := planned.after(clock)):
                 written.append(rest_of_series)

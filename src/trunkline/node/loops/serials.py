@@ -1,14 +1,15 @@
 """Corrects the serials of zones where they would otherwise decrease.
 
 That can happen after a write that lacks its kept serials. It can also happen when writes are lost, because another
-node was promoted without them or the store was restored from a backup.
+node was promoted without them or the store was restored from a backup. And an override that ends takes its revision
+with it.
 """
 
 from dataclasses import replace
 from functools import partial
 
 from trunkline.documents.config import Config
-from trunkline.documents.zones.serial import corrections
+from trunkline.documents.zones.serial import corrections, noted_ends_of_overrides
 from trunkline.node.loops.loop import DerivedChange, Now, Outcome, StoreLoop, Trigger
 from trunkline.node.storage.store_session import StoreSession
 from trunkline.reasons.reason import Reason
@@ -43,6 +44,11 @@ class SerialCorrections(StoreLoop):
         after = self._documents.config
         zone_count = 0 if after.zones is before.zones else len(after.zones)
         put, deleted = await off_loop(partial(corrections, before, after), zone_count)
-        if not (put or deleted):
-            self._last_correct = after
-        return Outcome(DerivedChange(after, Reason("change_serials"), put, deleted))
+        reason = Reason("change_serials")
+        if put or deleted:
+            return Outcome(DerivedChange(after, reason, put, deleted))
+        notes = await off_loop(partial(noted_ends_of_overrides, before, after), len(before.overrides))
+        return Outcome(DerivedChange(after, reason, notes), on_written=partial(self._note_correct, after))
+
+    def _note_correct(self, config: Config) -> None:
+        self._last_correct = config

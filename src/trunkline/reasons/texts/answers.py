@@ -59,6 +59,10 @@ TEXTS = {
     "another_probably_works": Text("{cause}, while another server probably works", "{cause}，而另一台服务器很可能正常"),
     "no_page_among_up": Text("this name fails on the servers that are up", "此域名在正常的服务器上均访问失败"),
     "among_responding": Text("among the servers that still respond", "在仍有响应的服务器中选择"),
+    "among_in_maintenance": Text(
+        "among the servers in maintenance that pass their checks", "在处于维护中但检查通过的服务器中选择"
+    ),
+    "server_has_no_ipv6": Text("the client's server has no IPv6", "该用户的服务器没有 IPv6"),
     "given_records": Text("configured records", "指定的记录"),
     "servfail": Text("SERVFAIL", "SERVFAIL"),
     "empty_answer": Text("empty answer (NODATA)", "空应答（NODATA）"),

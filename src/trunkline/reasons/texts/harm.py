@@ -54,6 +54,22 @@ TEXTS = {
         "{name} will leave its active member for another server, which may lack the latest data" + _OF_ONE,
         "{name} 将" + _LINES + "离开当前成员，改用可能缺少最新数据的另一台服务器" + _TYPES + _RATE,
     ),
+    "name_keeps_static_version": Text(
+        "{name} will keep static records for the other IP version, whose users never fail over" + _OF_ONE,
+        "{name} 的另一 IP 版本将" + _LINES + "保留静态记录，其用户不会发生故障切换" + _TYPES + _RATE,
+    ),
+    "names_keep_static_version": Text(
+        "{count:,} names will keep static records for the other IP version, whose users never fail over" + _OF_MANY,
+        "{count:,} 个域名的另一 IP 版本将" + _LINES + "保留静态记录，其用户不会发生故障切换" + _TYPES + _PARTLY + _RATE,
+    ),
+    "name_gets_uneven_ipv6": Text(
+        "{name} will send all users of IPv6 to only some of its servers" + _OF_ONE,
+        "{name} 将" + _LINES + "把所有 IPv6 用户都解析到部分服务器上" + _TYPES + _RATE,
+    ),
+    "names_get_uneven_ipv6": Text(
+        "{count:,} names will send all users of IPv6 to only some of their servers" + _OF_MANY,
+        "{count:,} 个域名将" + _LINES + "把所有 IPv6 用户都解析到部分服务器上" + _TYPES + _PARTLY + _RATE,
+    ),
     "names_change_member": Text(
         "{count:,} names will leave their active member for another server, which may lack the latest data" + _OF_MANY,
         "{count:,} 个域名将" + _LINES + "离开当前成员，改用可能缺少最新数据的另一台服务器" + _TYPES + _PARTLY + _RATE,

@@ -195,18 +195,19 @@ TEXTS = {
         "{policy} ignores it | use the policy {policies: or }, or leave sequence_mode out",
         "策略 {policy} 不使用此项 | 请选择策略 {policies: 或 }，或删去 sequence_mode",
     ),
-    "sites_lack_version": Text(
-        "there is no {version} server at {names:; }, so nearby users who connect over {version} get a more distant "
-        "site | give its server such an address« with `trunkline server add SERVER IP --site SITE`»[, or disable "
-        "{type} for the names on these pools]",
-        "{names:、} 没有 {version} 服务器，附近通过 {version} 访问的用户会解析到更远的站点 | 请«用 `trunkline server "
-        "add SERVER IP --site SITE` »为其服务器补上地址[，或停用这些地址池上各域名的 {type}]",
+    "sites_lack_ipv4": Text(
+        "there is no IPv4 server at {names:; }, so nearby users without IPv6 get a more distant site | give its server "
+        "such an address« with `trunkline server add SERVER IP --site SITE`»",
+        "{names:、} 没有 IPv4 服务器，附近没有 IPv6 的用户会解析到更远的站点 | 请«用 `trunkline server add SERVER IP "
+        "--site SITE` »为其服务器补上地址",
     ),
-    "lines_without_ipv6": Text(
-        "only IPv4 has a pool for {lines:, }, so these users will prefer the IPv6 address of another line | "
-        "add an IPv6 server on these lines, or disable this access domain",
-        "{lines:、} 只有 IPv4 的地址池，这些用户会优先使用其他线路的 IPv6 地址 | "
-        "请在这些线路上添加 IPv6 服务器，或停用此接入域名",
+    "uneven_ipv6": Text(
+        "only some servers have IPv6, and they get all users who prefer it | give each server IPv6, or disable this "
+        "access domain. Unless weights or turns divide the users, it is enough to give both addresses of a server the "
+        "same `server`, with `all_down: empty` here",
+        "只有部分服务器有 IPv6，所有优先使用 IPv6 的用户都会解析到这些服务器 | 请为每台服务器添加 IPv6，"
+        "或停用此接入域名。若未按权重或轮询分配用户，只需为同一台服务器的两个地址填写相同的 `server`，"
+        "并在此处设置 `all_down: empty`",
     ),
     "all_down_records_ignored": Text(
         "they are not used, because all_down is {all_down} | use all_down records, or leave them out",
