@@ -34,3 +34,28 @@ def test_a_secondary_server_follows_each_change(tmp_path: Path, program: str, by
         client.delete("access_domain", f"{SHOP}/A")
         eventually(answer, set().__eq__)
         assert secondary.answer("host1999.example.com") == {"192.0.2.1"}
+
+
+def test_a_copy_leaves_out_a_drained_server_until_the_drain_ends(tmp_path: Path) -> None:
+    port = free_port()
+    zone = given.zone("example.com", secondaries=[f"127.0.0.1:{port}"], tsig=KEY)
+    pool = given.pool("Servers", ["first", "second"], policy="sequence")
+    with running_node(tmp_path / "state") as node, running_secondary("Knot DNS", port, node.dns) as secondary:
+        eventually(node.is_fresh)
+        node.client().apply([zone, *given.addresses("first", "second"), pool, given.domain(SHOP, ["Servers"], ttl=1)])
+        answer = partial(secondary.answer, SHOP)
+        drain = partial(node.run, "drain", "first", "--reason", "disks", "--browser-cache", "0s")
+        eventually(answer, {"192.0.2.1"}.__eq__)
+
+        drained = drain("--wait")
+        assert (drained.returncode, answer()) == (0, {"192.0.2.2"})
+        assert "no longer in any answer" in drained.stdout
+        assert node.run("undrain", "first").returncode == 0
+        eventually(answer, {"192.0.2.1"}.__eq__)
+
+        drain("--for", "3s")
+        eventually(answer, {"192.0.2.2"}.__eq__)
+        eventually(answer, {"192.0.2.1"}.__eq__)
+
+        secondary.stop()
+        assert "not all secondary servers of example.com have copied" in drain().stdout
