@@ -62,6 +62,7 @@ def after(snapshot: Snapshot, change: SnapshotChange) -> Snapshot:
         steered | dict(change.steered),
         change.server_options or snapshot.server_options,
         change.limits or snapshot.limits,
+        {key: ttl for key, ttl in {**snapshot.negative_ttls, **change.negative_ttls}.items() if ttl},
     )
 
 

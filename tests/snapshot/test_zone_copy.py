@@ -80,14 +80,18 @@ CASES: list[tuple[str, list[Document], dict[tuple[str, str], set[str]]]] = [
         {("gtm.example.com", "A"): {"192.0.2.2"}},
     ),
     (
-        "no overrides or active members",
+        "no active members",
         [
             domain(pools=["P"]),
             pool("P", ["a", "b"], policy="sequence", sequence_mode="non_preemptive"),
             active_member(pool("P"), "b"),
-            override("a", "down"),
         ],
         {("gtm.example.com", "A"): {"192.0.2.1"}},
+    ),
+    (
+        "no drained server",
+        [domain(pools=["P"]), pool("P", ["a", "b"]), override("a", "drain")],
+        {("gtm.example.com", "A"): {"192.0.2.2"}},
     ),
     (
         "one of several names",
@@ -137,7 +141,7 @@ def test_access_domains_of_a_zone_below_are_not_copied() -> None:
 
 @cases(situations())
 def test_copies_have_what_clients_on_no_line_get_while_all_is_up(situation: Situation) -> None:
-    state = [key for key in situation.config.documents if key[0] in ("override", "incumbent", "last_good")]
+    state = [key for key in situation.config.documents if key[0] in ("incumbent", "last_good")]
     plain = situation.config.changed([], state, 1)
     compiled = Compiler(TABLE).compile(plain, Situation(plain, frozenset()).availability)
     elsewhere = TABLE.find("203.0.113.1").client_class

@@ -43,7 +43,7 @@ def test_a_standby_that_alone_has_ipv6_gets_those_users_only_after_a_failover(no
         assert done.returncode == 0, done.stderr
         assert answers(node) == [{PRIMARY}, set()]
         assert "no problems" in node.run("status").stdout
-        assert "server has no IPv6" in node.run("explain", NAME, "8.8.8.8", "--type", "AAAA").stdout
+        assert "server has no IPv6" in node.run("explain", NAME, "--from", "8.8.8.8", "--type", "AAAA").stdout
 
         servers[0].close()
         eventually(lambda: answers(node), [{STANDBY}, {"::1"}].__eq__)
