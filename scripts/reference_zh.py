@@ -208,6 +208,12 @@ TEXTS = {
     "seconds since the epoch, when it ends. Default: never": "结束时间，Unix 时间戳（秒）。默认：永不结束",
     "send alerts about the address and its pools during a drain, as at other times; default: only if access domains have no working server": "摘除期间照常发送该地址及其地址池的告警；默认：仅在接入域名没有正常的服务器时发送",
     "only for a drain: it replaces only the drain with the same tag, and the others continue": "仅用于摘除：只替换标签相同的摘除，其他摘除继续有效",
+    "set by the node for planned maintenance. true: names without another working server keep the address while it "
+    "passes its checks; false: that harm was confirmed": (
+        "由节点为计划维护填写。true：只要该地址检查通过，没有其他可用服务器的域名就仍返回它；false：这项危害已经确认"
+    ),
+    "true: the address leaves the answers even if no other server works; set by `drain --at` and the console when that "
+    "harm is confirmed": "true：即使没有其他可用的服务器，也不再返回该地址；确认这项危害时由 `drain --at` 和控制台填写",
     "the drains with other tags, which end no later; set by the node": "带其他标签的摘除，其结束时间不会更晚；由节点填写",
     "drain": "摘除",
     "exported member": "导出的当前成员",

@@ -32,7 +32,9 @@ def test_the_server_in_maintenance_keeps_the_users_only_while_no_other_works(set
     wait_for_start(setup, "one")
     status = eventually(lambda: setup.node.run("status").stdout, lambda text: "critical" in text)
     assert setup.node.ask("8.8.8.8", "www.example.com") == {ONE}, status
-    assert "among the servers in maintenance" in setup.node.run("explain", "www.example.com", "--from", "8.8.8.8").stdout
+    assert (
+        "among the servers in maintenance" in setup.node.run("explain", "www.example.com", "--from", "8.8.8.8").stdout
+    )
 
     setup.restore("two")
     setup.get(TWO)

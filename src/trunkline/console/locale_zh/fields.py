@@ -35,6 +35,8 @@ FIELDS = {
     "alert": "期间仍发送告警",
     "tag": "标签",
     "for_site": "针对整个站点",
+    "harm_confirmed": "危害已确认",
+    "last_resort": "作为最后手段",
     "others": "其他摘除",
     # Lines, locations and contact groups
     "networks": "网段",
