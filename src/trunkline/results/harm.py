@@ -23,6 +23,8 @@ Effect = Literal[
     "no_sign_in",
     "no_by_line",
     "no_rate_limit",
+    "no_brake",
+    "no_history",
     "no_order",
 ]
 
@@ -53,8 +55,8 @@ class HarmedNames:
     uneven_ipv6  only some of their servers have IPv6, and these get all clients that prefer it
 
     The other effects are lost settings, and have no names: no_validation, no_location, no_updates, no_secondaries,
-    no_watch, no_alerts, no_sign_in, no_by_line, no_rate_limit, and no_order for a drain, planned maintenance or a
-    change by hand.
+    no_watch, no_alerts, no_sign_in, no_by_line, no_rate_limit, no_brake, no_history for a shorter retention, and
+    no_order for a drain, planned maintenance or a change by hand.
 
     The other fields:
 

@@ -63,6 +63,10 @@ def test_bad_assignments_are_refused_without_their_values(assignments: list[str]
         ({"rate_limit": {"responses_per_second": 5}}, {"rate_limit": {"all_per_second": 5}}, ["no_rate_limit"]),
         ({"rate_limit": {"all_per_second": 5}}, {"rate_limit": {"all_per_second": 9}}, []),
         ({"by_line": False}, {"sign_in": SIGN_IN}, []),
+        ({"brake": {"per_cent": 60}}, {}, ["no_brake"]),
+        ({"brake": {"per_cent": 60}}, {"brake": {"per_cent": 80}}, []),
+        ({}, {"retention": {"alert_days": 89, "log_megabytes": 499}}, ["no_history", "no_history"]),
+        ({}, {"retention": {"history_days": 366, "node_days": 1}}, []),
     ],
 )
 def test_lost_settings_are_harm(before: dict[str, Any], after: dict[str, Any], effects: list[str]) -> None:
@@ -89,6 +93,21 @@ def test_settings_are_set_undone_and_reset_one_by_one(run: Run, gtm: Client) -> 
 
     expected = {"dns": {"query_log": 10}, "rate_limit": {"responses_per_second": 100, "all_per_second": 2000}}
     assert gtm.get("settings", "global").body == Settings.model_validate(expected).model_dump(mode="json")
+
+
+def test_a_file_must_confirm_a_shorter_history_and_the_end_of_the_brake(run: Run, gtm: Client) -> None:
+    gtm.apply({"settings": [{"retention": {"history_days": 3650, "switch_days": 730}, "brake": {"per_cent": 60}}]})
+    stored = gtm.get("settings", "global").body
+    file = "settings: [{alerts: {time_zone: Asia/Shanghai}}]"
+    refused = run("apply", "-", typed=file)
+    assert (refused.exit_code, gtm.get("settings", "global").body) == (14, stored)
+    for loss in ("history_days falls from 3,650 to 365", "switch_days falls from 730 to 90", "the brake will be off"):
+        assert loss in refused.output
+
+    confirmation = "--accept-harm", refused.output.split()[-1]
+    assert run("apply", "-", *confirmation, typed="settings: [{retention: {history_days: 1}}]").exit_code == 14
+    assert run("apply", "-", *confirmation, typed=file).exit_code == 0
+    assert gtm.get("settings", "global").body["retention"]["history_days"] == 365
 
 
 def test_a_secret_stays_and_is_not_printed(run: Run, gtm: Client) -> None:

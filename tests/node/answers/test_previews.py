@@ -160,7 +160,9 @@ async def test_a_plan_shows_what_a_change_of_the_brake_releases(tmp_path: Path, 
             ("192.0.2.4",)
         }
         applied = await apply(harness.node, [settings])
-        assert (planned.harm, applied.harm) == (None, None), "the name with a single server was down before"
+        for harm in (planned.harm, applied.harm):  # the name with a single server was down before
+            effects = [group.effect for group in harm.groups] if harm else []
+            assert effects == ([] if per_cent else ["no_brake"])
         await harness.settled()
         assert harness.query("standby.example.com") == {"192.0.2.4"}
 

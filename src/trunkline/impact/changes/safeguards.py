@@ -115,6 +115,13 @@ def _of_settings(settings: Settings, after: Settings) -> _Listed:
     for rate in ("responses_per_second", "all_per_second"):
         if getattr(settings.rate_limit, rate):
             yield Safeguard("no_rate_limit", rate), Reason("rate_limit_lost", fields=(f"rate_limit.{rate}",))
+    if settings.brake.per_cent:
+        yield Safeguard("no_brake"), Reason("brake_lost")
+    for field in ("history_days", "alert_days", "switch_days", "log_megabytes"):
+        old, new = (getattr(version.retention, field) for version in (settings, after))
+        if new < old:
+            reason = Reason("retention_shortened", field=f"retention.{field}", old=old, new=new)
+            yield Safeguard("no_history", f"{field} {new}"), reason
 
 
 def _of_locations(reporting: Collection[str], config: Config, before: Config, own_location: str) -> _Listed:

@@ -115,6 +115,14 @@ TEXTS = {
         "a limit against floods will be off: {fields: and } will have no value",
         "抵御洪水攻击的限速将关闭：{fields:、} 将被清除",
     ),
+    "brake_lost": Text(
+        "the brake will be off, so failed checks may change all answers at once: brake.per_cent will have no value",
+        "切换保护将关闭，健康检查失败可能一次改变所有解析结果：brake.per_cent 将被清除",
+    ),
+    "retention_shortened": Text(
+        "older entries will be deleted for good: {field} falls from {old:,} to {new:,}",
+        "较早的记录将被永久删除：{field} 将从 {old:,} 降为 {new:,}",
+    ),
     "signing_lost": Text(
         "validating resolvers will answer SERVFAIL for all of {zone}: dnssec becomes false, and the parent has a DS "
         "record",
