@@ -3,12 +3,15 @@
 import json
 import shlex
 
+import dns.message
+import dns.query
 import pytest
 
 from tests.support import given
 from trunkline.client import sections_of
 from trunkline.client.harm import refusing_harm
 from trunkline.control.writes import hand_changes
+from trunkline.documents.node_documents import HandChange
 from trunkline.documents.team import Team
 from trunkline.errors import HarmRefused
 
@@ -28,6 +31,19 @@ def site(*, ttl=60, enabled=True, text="one", members=("a", "canary"), spare=Tru
     sections = sections_of([each for each in objects if spare or each.name != "spare"])
     sections["addresses"][1]["enabled"] = enabled
     return sections
+
+
+def with_texts(texts, prefix=""):
+    data = [prefix + text for text in texts.split()]
+    records = [{"name": "@", "type": "TXT", "data": data}] if data else []
+    zone = site()["zones"][0]
+    return {"zones": [zone | {"records": [*zone["records"], *records]}]}
+
+
+def answered_texts(node):
+    host, port = node.dns.split(":")
+    response = dns.query.tcp(dns.message.make_query("example.com", "TXT"), host, 30, int(port))
+    return sorted(record.strings[0].decode() for record in response.answer[0])
 
 
 @pytest.fixture
@@ -180,27 +196,56 @@ def test_a_change_is_protected_after_a_rename_and_after_its_undo(do, gtm, change
         ("a", "z", False, "z"),
         ("a c", "a b", True, "a c"),
         ("a c", "a z", False, "a z"),
+        ("a c", "a b z", True, "a c z"),
+        ("a c", "a b c", True, "a c"),
+        ("a c", "a c z", False, "a c z"),
+        ("a c", "a", True, "a c"),
+        ("a c, a d", "a b z", True, "a d z"),
+        ("a c, a d", "a z", False, "a z"),
+        ("", "b z", True, "z"),
+        ("", "z", False, "z"),
     ],
 )
-def test_records_that_join_or_leave_a_set_count_one_by_one(do, node, by_hand, in_file, is_refused, kept):
-    def with_texts(texts):
-        records = [{"name": "@", "type": "TXT", "data": texts.split()}] if texts else []
-        zone = site()["zones"][0]
-        return {"zones": [zone | {"records": [*zone["records"], *records]}]}
+@pytest.mark.parametrize("prefix", ["", "k" * 130], ids=["short", "alike for long"])
+def test_records_that_join_or_leave_a_set_count_one_by_one(do, gtm, node, prefix, by_hand, in_file, is_refused, kept):
+    do("apply -", with_texts("a b", prefix))
+    with node.client() as console:
+        console.act_by_hand()
+        for texts in by_hand.split(","):
+            console.apply(with_texts(texts, prefix))
+    file = with_texts(in_file, prefix)
+    assert (UNDONE in do("apply -", file, 14 if is_refused else 0)) == is_refused
+    for _ in range(2):
+        do("apply - --keep-hand-changes", file)
+        assert answered_texts(node) == [prefix + text for text in kept.split()]
 
+
+def test_a_replacement_that_was_kept_still_gives_way_to_a_new_value(do, node):
     do("apply -", with_texts("a b"))
     with node.client() as console:
         console.act_by_hand()
-        console.apply(with_texts(by_hand))
-    assert (UNDONE in do("apply -", with_texts(in_file), 14 if is_refused else 0)) == is_refused
-    do("apply - --keep-hand-changes", with_texts(in_file))
-    with node.client() as reader:
-        (texts,) = (
-            one["data"]
-            for one in reader.get("zone", "example.com").body["records"]
-            if one["name"] == "@" and one["type"] == "TXT"
-        )
-    assert sorted(texts) == kept.split()
+        console.apply(with_texts("a c"))
+    assert "zone example.com, example.com TXT = b, example.com TXT = c (" in do("apply -", with_texts("a b"), 14)
+    do("apply - --keep-hand-changes", with_texts("a b z"))
+    do("apply -", with_texts("a y z"))
+    assert answered_texts(node) == ["a", "y", "z"]
+
+
+@pytest.mark.parametrize(
+    ("former", "in_file", "is_refused"),
+    [
+        ({"example.com TXT": "3554d2b8a1e34099"}, ["a", "b"], True),
+        ({"example.com TXT": "3554d2b8a1e34099"}, ["a", "z"], False),
+        ({"example.com TXT = b": "yes"}, ["b", "z"], True),
+        ({"example.com TXT = a": "no"}, ["z"], True),
+        ({f"example.com TXT = {'k' * 120}…": "yes"}, ["z", "k" * 130], True),
+    ],
+)
+def test_what_the_previous_release_has_noted_keeps_its_meaning(former, in_file, is_refused):
+    note = HandChange(name="1", by="ann", at=0, former={"zone example.com": former})
+    stored, sent = (given.zone("example.com", given.records("@", "TXT", *texts)) for texts in (["a", "c"], in_file))
+    undone = hand_changes.undone_by_file(given.config(stored, note), given.config(sent), [("zone", "example.com")])
+    assert bool(undone) == is_refused
 
 
 def test_a_file_may_replace_what_a_file_has_written_or_taken_over(do):

@@ -4,8 +4,6 @@ A write by hand stores a `HandChange` with the values that it replaces. A file t
 setting. Once a file has been applied to an object, the object is the file's again, and its former values are forgotten.
 """
 
-import hashlib
-import json
 import re
 import time
 from collections.abc import Callable, Iterable, Iterator, Mapping
@@ -18,8 +16,8 @@ from uuid import uuid4
 from trunkline.control.change import ConfigChange, Draft
 from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
-from trunkline.documents.editing.differences import field_changes, record_set_name, value_text
-from trunkline.documents.editing.kept_values import with_values_of
+from trunkline.documents.editing.differences import field_changes, record_set_name
+from trunkline.documents.editing.kept_values import digest_of, entry_fields, with_values_of
 from trunkline.documents.field_change import FieldChange
 from trunkline.documents.node_documents import HandChange
 from trunkline.documents.settings import Settings
@@ -99,11 +97,30 @@ def _undone(before: Config, after: Config, keys: Iterable[Key]) -> Iterator[tupl
     def new_values(name: str) -> Values:
         return _changed_values(changed[name], before, after, _new_list)
 
+    @cache
+    def renewed_lists(name: str) -> set[str]:
+        return _renewed_lists(new_values(name), [note.former.get(name, {}) for note in before.hand_changes.values()])
+
     for note in sorted(before.hand_changes.values(), key=attrgetter("at"), reverse=True):
         names = sorted(note.former.keys() & changed.keys())
-        restored = {name: sorted(dict(note.former[name].items() & new_values(name).items())) for name in names}
+        restored = {name: _restored(note.former[name], new_values(name), renewed_lists(name)) for name in names}
         if undone := {changed[name]: fields for name, fields in restored.items() if fields}:
             yield note, undone
+
+
+def _renewed_lists(new: Values, formers: Iterable[Mapping[str, str]]) -> set[str]:
+    """The lists to which a file adds entries, none of which was removed by hand."""
+    added = {field for field, value in new.items() if value == "yes" and field != _list_of(field)}
+    returned = (field for former in formers for field, value in former.items() if value == "yes" and field in added)
+    return set(map(_list_of, added)).difference(map(_list_of, returned))
+
+
+def _restored(former: Mapping[str, str], new: Values, renewed_lists: set[str]) -> list[str]:
+    """The fields that get their former values. A new entry may take the place of one that has replaced another, as a
+    third value may in any field."""
+    replaced_again = renewed_lists.intersection(former)
+    same = dict(former.items() & new.items())
+    return sorted(field for field, value in same.items() if value != "no" or _list_of(field) not in replaced_again)
 
 
 def keeping_hand_changes(change: ConfigChange) -> ConfigChange:
@@ -142,7 +159,7 @@ def adopted_by_file(before: Config, draft: Draft, *, is_everything: bool) -> tup
     sent_zones = (document for document in draft.as_sent if isinstance(document, Zone))
     parts = {} if draft.has_whole_zones else {f"{zone.kind} {zone.name}": _sets_of(zone) for zone in sent_zones}
 
-    kept = {" ".join(key): fields for key, fields in draft.kept.items()}
+    kept = {" ".join(key): {*fields, *map(_list_of, fields)} for key, fields in draft.kept.items()}
 
     def remaining(name: str, values: Mapping[str, str]) -> Mapping[str, str]:
         return {**unmentioned(name, values), **{field: values[field] for field in values.keys() & kept.get(name, ())}}
@@ -173,6 +190,11 @@ def _set_of(field: str) -> str:
     return " ".join(field.split(" ")[:2])
 
 
+def _list_of(field: str) -> str:
+    """The list that an entry belongs to. Any other field is returned as it is."""
+    return field.partition(" = ")[0]
+
+
 def _changed_values(key: Key, start: Config, end: Config, of_list: Callable[[FieldChange], Values]) -> Values:
     """The values that the object has in `end`, and not in `start`."""
     old, new = (_version(key, config) for config in (start, end))
@@ -183,31 +205,34 @@ def _changed_values(key: Key, start: Config, end: Config, of_list: Callable[[Fie
         if isinstance(change.after, Mapping):  # a member returns, whatever its weight and its place
             values[change.field] = "yes"
             fields = (name for name in change.after if name != "serial")
-            values |= {f"{change.field}.{name}": _digest(change.after[name]) for name in fields}
+            values |= {f"{change.field}.{name}": digest_of(change.after[name]) for name in fields}
         elif all(isinstance(side, list | None) for side in (change.before, change.after)):
             values |= of_list(change)
         else:
-            values[change.field] = _digest(change.after)
+            values[change.field] = digest_of(change.after)
     return values
 
 
 def _former_list(change: FieldChange) -> Values:
-    """Entries that were only added, or only removed, count one by one. So a record that has joined a set is
-    protected also if the file changes the other records of that set."""
-    entries = _changed_entries(change)
+    """Each entry counts by itself, so it is protected also if a file changes the other entries. The list as a whole
+    is noted too, unless it has only grown or only shrunk."""
+    entries = _changed_entries(change, lambda entry: entry_fields(change.field, entry)[-1])
+    whole = {change.field: digest_of(change.after)}
+    if len(entries) > MAX_SINGLE_ENTRIES:
+        return whole
     is_one_way = len(set(entries.values())) == 1
-    if change.before and change.after and is_one_way and len(entries) <= MAX_SINGLE_ENTRIES:
-        return entries
-    return {change.field: _digest(change.after)}
+    return entries if change.before and change.after and is_one_way else entries | whole
 
 
 def _new_list(change: FieldChange) -> Values:
-    return _changed_entries(change) | {change.field: _digest(change.after)}
+    by_text = _changed_entries(change, lambda entry: entry_fields(change.field, entry)[0])
+    exact = _changed_entries(change, lambda entry: entry_fields(change.field, entry)[-1])
+    return by_text | exact | {change.field: digest_of(change.after)}
 
 
-def _changed_entries(change: FieldChange) -> Values:
-    old, new = (set(map(value_text, entries or ())) for entries in (change.before, change.after))
-    return {f"{change.field} = {entry}": "yes" if entry in new else "no" for entry in old ^ new}
+def _changed_entries(change: FieldChange, field_of: Callable[[object], str]) -> Values:
+    old, new = (set(map(field_of, entries or ())) for entries in (change.before, change.after))
+    return {field: "yes" if field in new else "no" for field in old ^ new}
 
 
 def _version(key: Key, config: Config) -> Document | None:
@@ -215,13 +240,10 @@ def _version(key: Key, config: Config) -> Document | None:
     return config.settings if key[0] == Settings.kind else config.documents.get(key)
 
 
-def _digest(value: object) -> str:
-    """All secrets are alike, because the differences hide them."""
-    return hashlib.sha256(json.dumps(value, sort_keys=True).encode()).hexdigest()[:16]
-
-
 def _describe(code: str, note: HandChange, undone: Mapping[Key, list[str]]) -> Reason:
     (kind, name), fields = next(iter(undone.items()))
+    whole_lists = set(fields).intersection(_list_of(field) for field in fields if field != _list_of(field))
+    fields = [field for field in fields if field not in whole_lists]  # their entries say more
     return Reason(
         code,
         document=Reason("document", kind=kind, name=name),

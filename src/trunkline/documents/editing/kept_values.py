@@ -3,13 +3,21 @@
 An entry of a list of plain values is named like `www.example.com A = 192.0.2.1`.
 """
 
+import hashlib
+import json
 from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 
 from pydantic_core import to_jsonable_python
 
 from trunkline.documents.document import Document, Part
-from trunkline.documents.editing.differences import by_name, record_set_name, serials_equal_positions, value_text
+from trunkline.documents.editing.differences import (
+    MAX_LENGTH,
+    by_name,
+    record_set_name,
+    serials_equal_positions,
+    value_text,
+)
 from trunkline.documents.kinds import KINDS
 from trunkline.documents.reading.read import read_document
 from trunkline.documents.reference import Share
@@ -26,6 +34,19 @@ def with_values_of(stored: Document, new: Document, fields: Collection[str]) -> 
         return with_records(kept, _record_sets(stored, kept, fields))
     read_document(KINDS[kept.kind], kept.model_dump(mode="json"), lambda path: f"{kept.kind} {kept.key}")
     return kept
+
+
+def entry_fields(path: str, entry: object) -> tuple[str, ...]:
+    """The names of an entry of a list: its text, and if that is cut off, also the text with a digest. Only the last
+    name tells two long entries with the same beginning apart."""
+    text = value_text(entry)
+    field = f"{path} = {text}"
+    return (field, f"{field} {digest_of(entry)}") if len(text) > MAX_LENGTH else (field,)
+
+
+def digest_of(value: object) -> str:
+    """What stands for a value of a difference. All secrets are alike, because the differences hide them."""
+    return hashlib.sha256(json.dumps(value, sort_keys=True).encode()).hexdigest()[:16]
 
 
 def _value(path: str, stored: Any, new: Any, fields: Collection[str]) -> Any:
@@ -67,7 +88,7 @@ def _members(path: str, stored: Sequence[Part], new: Sequence[Part], fields: Col
 
 def _plain_list[T](path: str, stored: Sequence[T], new: Sequence[T], fields: Collection[str]) -> tuple[T, ...]:
     def is_kept(entry: T) -> bool:
-        return f"{path} = {value_text(to_jsonable_python(entry))}" in fields
+        return any(field in fields for field in entry_fields(path, to_jsonable_python(entry)))
 
     return *(entry for entry in new if not is_kept(entry)), *filter(is_kept, stored)
 
@@ -78,10 +99,10 @@ def _record_sets(stored: Zone, new: Zone, fields: Collection[str]) -> list[Recor
     record_sets = [one for one in new.records if record_set_name(one, new.name) not in names]
     for name in sorted(names):
         old, sent = ([one for one in zone.records if record_set_name(one, zone.name) == name] for zone in (stored, new))
-        if not (old and sent):
+        if not sent:
             record_sets += old
             continue
         data = _value(name, tuple(*one.data for one in old), tuple(*one.data for one in sent), fields)
-        ttl = old[0].ttl if f"{name} ttl" in fields else sent[0].ttl
+        ttl = old[0].ttl if old and f"{name} ttl" in fields else sent[0].ttl
         record_sets += [sent[0].model_copy(update={"data": data, "ttl": ttl})] if data else []
     return record_sets
