@@ -125,18 +125,18 @@ def test_escaped_surrogate_pairs_are_accepted(http: httpx.Client) -> None:
         ("POST", "/v1/apply", '{"addresses": [{"name": "a", "endpoint": "192.0.2.1", "remark": "电信"}]}'),
     ],
 )
-def test_objects_may_be_in_gbk_with_a_warning(
+def test_objects_are_in_unicode_or_are_refused(
     http: httpx.Client, method: str, path: str, body: str, encoding: str
 ) -> None:
     assert http.put("/v1/addresses/a", json={"endpoint": "192.0.2.1"}).is_success
     response = http.request(method, path, content=body.encode(encoding))
-    assert http.get("/v1/addresses/a").json()["remark"] == "电信"
-    assert ("read as GB 18030" in response.text) == (encoding == "gbk")
+    assert http.get("/v1/addresses/a").json()["remark"] == ("" if encoding == "gbk" else "电信")
+    assert (response.status_code, "iconv" in response.text) == ((400, True) if encoding == "gbk" else (200, False))
 
 
 @pytest.mark.parametrize("encoding", ["gbk", "latin-1", "utf-16-le", "utf-32"])
 @pytest.mark.parametrize("path", ["/v1/tokens", "/v1/line_table/test"])
-def test_a_route_without_warnings_guesses_no_encoding(http: httpx.Client, path: str, encoding: str) -> None:
+def test_a_route_guesses_no_encoding(http: httpx.Client, path: str, encoding: str) -> None:
     refused = http.post(path, content='{"name": "München"}'.encode(encoding))
     assert (refused.status_code, "save it as UTF-8" in refused.text) == (400, True)
 

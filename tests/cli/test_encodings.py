@@ -1,10 +1,13 @@
 """Each kind of file gives the same result in each supported encoding, and is never misread in silence."""
 
 import codecs
+import subprocess
 from collections.abc import Callable
 from pathlib import Path
 from typing import NamedTuple
 
+import dns.message
+import dns.query
 import pytest
 from typer.testing import CliRunner
 
@@ -85,8 +88,8 @@ def test_unicode_gives_the_same_objects(kind: Kind, encoding: str, word: str, tm
 
 
 @pytest.mark.parametrize("word", ["电信", "主", "北京联通机房", "朱镕基"])
-@pytest.mark.parametrize("name", ["YAML", "CSV", "networks"])
-def test_gbk_gives_the_same_objects_and_a_warning(name: str, word: str, tmp_path: Path) -> None:
+@pytest.mark.parametrize("name", ["CSV", "networks"])
+def test_gbk_from_a_spreadsheet_gives_the_same_objects_and_a_warning(name: str, word: str, tmp_path: Path) -> None:
     kind = KINDS[name]
     text = kind.text.format(word)
     reading = kind.reading(tmp_path, text.encode("gbk"))
@@ -94,11 +97,38 @@ def test_gbk_gives_the_same_objects_and_a_warning(name: str, word: str, tmp_path
     assert "read as GB 18030" in reading.messages
 
 
-def test_gbk_in_a_zone_file_is_served_unchanged(tmp_path: Path) -> None:
-    kind = KINDS["zone"]
-    reading = kind.reading(tmp_path, f"; 电信\n{kind.text.format('电')}".encode("gbk"))
-    assert reading.objects == kind.reading(tmp_path, kind.text.format(r"\181\231").encode()).objects
-    assert "example.com.zone:6: the byte 0xb5" in reading.messages
+@pytest.mark.parametrize(("name", "line"), [("YAML", 3), ("zone", 5)])
+def test_gbk_in_a_value_is_refused_with_a_command_that_converts_it(name: str, line: int, tmp_path: Path) -> None:
+    kind = KINDS[name]
+    text = kind.text.format("电信")
+    refusal = kind.reading(tmp_path, text.encode("gbk"))
+    assert refusal.objects is None
+    assert f"{kind.name}:{line}: the byte 0xb5" in refusal.messages
+    command = refusal.messages.split("`")[1].replace("FILE", kind.name)
+    subprocess.run(command, shell=True, cwd=tmp_path, check=True)
+    assert kind.reading(tmp_path, (tmp_path / "NEW").read_bytes()) == kind.reading(tmp_path, text.encode())
+
+
+MIXED = {
+    "gtm.yaml": (
+        "zones:\n- name: example.org\n  records:\n  - {type: NS, data: ns1.example.net.}\n"
+        "  - {name: info, type: TXT, data: 欢迎光临}\n  - {name: 商城, type: A, data: 127.0.1.1}\n# "
+    ),
+    "example.org.zone": "$TTL 60\n@ NS ns1.example.net.\ninfo TXT 欢迎光临\nxn--czru2d A 127.0.1.1 ; ",
+}
+"""Files that end within a comment."""
+
+
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig"])
+@pytest.mark.parametrize("name", MIXED)
+def test_a_comment_in_gbk_changes_no_answer(run, gtm, node, name: str, encoding: str, tmp_path: Path) -> None:
+    (tmp_path / name).write_bytes(MIXED[name].encode(encoding) + "备注\n".encode("gbk"))
+    applied = run("apply", str(tmp_path / name))
+    assert (applied.exit_code, REMEDY in applied.output) == (0, False), applied.output
+    host, port = node.dns.split(":")
+    queries = dns.message.make_query("info.example.org", "TXT"), dns.message.make_query("商城.example.org", "A")
+    text, address = (dns.query.tcp(query, host, 30, int(port)).answer[0][0] for query in queries)
+    assert (text.strings[0].decode(), address.address) == ("欢迎光临", "127.0.1.1")
 
 
 @pytest.mark.parametrize("encoding", ["utf-8", "utf-16", "gbk"])

@@ -5,7 +5,7 @@ import codecs
 import pytest
 from hypothesis import example, given, strategies
 
-from trunkline.documents.reading.decode import decode, decode_text, guess_warning, normalize_lines
+from trunkline.documents.reading.decode import decode_export, decode_text, decoding_warnings, normalize_lines
 from trunkline.documents.reading.read import read_texts
 from trunkline.errors import DocumentError
 
@@ -14,10 +14,10 @@ TEXT = "# \u7535\u4fe1\npools:\n- name: \u5317\u4eac\n"
 
 @pytest.mark.parametrize("ends", ["\n", "\r\n", "\r"])
 @pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16", "gbk", "gb18030"])
-def test_text_in_any_encoding_is_decoded(encoding: str, ends: str) -> None:
-    decoded = decode(TEXT.replace("\n", ends).encode(encoding))
+def test_an_export_in_any_encoding_is_decoded(encoding: str, ends: str) -> None:
+    decoded = decode_export(TEXT.replace("\n", ends).encode(encoding))
     assert decoded.text == TEXT
-    assert len(guess_warning(decoded, "gtm.yaml")) == encoding.startswith("gb")
+    assert len(decoding_warnings(decoded, "gtm.yaml")) == encoding.startswith("gb")
 
 
 def test_byte_order_marks_and_ctrl_z_are_removed() -> None:
@@ -29,7 +29,8 @@ def test_byte_order_marks_and_ctrl_z_are_removed() -> None:
 @example("name: ÄÖÜäöü §§ ±±", "utf-8-sig")
 @example("# coding: gb18030\nremark: é", "utf-8")
 def test_valid_unicode_is_never_taken_for_another_encoding(text: str, encoding: str) -> None:
-    assert decode_text(text.encode(encoding)) == normalize_lines(text)
+    data = text.encode(encoding)
+    assert decode_text(data) == decode_export(data).text == normalize_lines(text)
 
 
 def test_an_invalid_byte_does_not_change_the_rest_of_the_text() -> None:
@@ -37,8 +38,12 @@ def test_an_invalid_byte_does_not_change_the_rest_of_the_text() -> None:
     assert text == "\u4e2d\u6587\u6d4b\u8bd5\udcff"
 
 
-def test_bytes_are_kept_on_request() -> None:
-    assert decode_text("\u7535".encode("gbk"), keep_bytes=True) == "\udcb5\udce7"
+def test_a_byte_order_mark_decides_in_an_export_too() -> None:
+    assert decode_export("a\u7535\u4fe1".encode("utf-8-sig") + b"\xb5\xe7").text == "a\u7535\u4fe1\udcb5\udce7"
+
+
+def test_gbk_is_not_guessed() -> None:
+    assert decode_text("\u7535".encode("gbk")) == "\udcb5\udce7"
 
 
 def read(text: str) -> list[tuple[str, str]]:
@@ -58,7 +63,7 @@ def test_invalid_bytes_are_refused_in_values(field: str) -> None:
 
 def test_an_undecodable_byte_is_reported_before_a_syntax_error() -> None:
     with pytest.raises(DocumentError, match=r"gtm\.yaml:2: the byte 0x96 in"):
-        read(decode_text(b'a:\n- "\x96\x5c;"\n', keep_bytes=True))
+        read(decode_text(b'a:\n- "\x96\x5c;"\n'))
 
 
 TYPED = {

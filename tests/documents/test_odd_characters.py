@@ -4,7 +4,7 @@ import pytest
 
 from tests.support.given import records, zone
 from trunkline.documents.config import Config
-from trunkline.documents.reading.decode import decode, guess_warning
+from trunkline.documents.reading.decode import decode, decoding_warnings
 from trunkline.documents.validation.warn import warn
 from trunkline.documents.zones.warnings import odd_character
 from trunkline.documents.zones.zone import Zone
@@ -96,9 +96,9 @@ def test_names_cause_warnings_too() -> None:
 def test_a_byte_order_mark_inside_a_line_is_removed_with_a_warning() -> None:
     found = decode("\ufeffa: 1\n\ufeffb: 2\nc: x\ufeffy\n".encode())
     assert found.text == "a: 1\nb: 2\nc: xy\n"
-    (warning,) = guess_warning(found, "gtm.yaml")
+    (warning,) = decoding_warnings(found, "gtm.yaml")
     assert str(warning).startswith("gtm.yaml:3: an invisible byte-order mark (U+FEFF) is ignored")
-    assert guess_warning(decode("\ufeffa: 1\n\ufeffb: 2\n".encode()), "gtm.yaml") == []
+    assert decoding_warnings(decode("\ufeffa: 1\n\ufeffb: 2\n".encode()), "gtm.yaml") == []
 
 
 def test_chinese_names_and_targets_cause_no_warning() -> None:

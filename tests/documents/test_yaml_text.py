@@ -58,7 +58,7 @@ def test_empty_texts(text: str) -> None:
         ("a: !!binary aGk=\n", ":1", "unknown tag"),
         ("a: {<<: 1}\n", ":1", "<< needs a mapping"),
         ("a: 1\nb: \x01\n", ":2", "the control character U+0001 is not allowed"),
-        ("a: 1\nb: \udcfc\n", ":2", "the byte 0xfc in '\ufffd' is not UTF-8 text (save it as UTF-8)"),
+        ("a: 1\nb: \udcfc\n", ":2", "the byte 0xfc in '\ufffd' is not UTF-8 text (save it as UTF-8: type"),
         ("a: 1\nb: \ud800\n", ":2", "surrogates not allowed"),
     ],
 )

@@ -94,7 +94,7 @@ READ = [
      {"a.example.com. TXT": (9, f'"{"x" * 255}" "{"x" * 45}"')}),
     ("unquoted words are separate strings", "$TTL 9\n" + TOP + "a TXT v=spf1 -all\n",
      {"a.example.com. TXT": (9, '"v=spf1" "-all"')}),
-    ("bytes of any encoding", "$TTL 9\n" + TOP + 'a TXT "M\udcfcnchen"\n',
+    ("any byte as an escape", "$TTL 9\n" + TOP + 'a TXT "M\\252nchen" ; M\udcfcnchen\n',
      {"a.example.com. TXT": (9, '"M\\252nchen"')}),
     ("Chinese text, typed or as escaped bytes",
      "$TTL 9\n" + TOP + r'a TXT "中\230\150\135" "\\228\184\173\226\128\139"' + "\n",

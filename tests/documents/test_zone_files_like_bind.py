@@ -71,7 +71,7 @@ def _by_bind(file: Path) -> tuple[Sets | None, str]:
 def _by_trunkline(file: Path) -> Sets | str:
     """The sets of the zone document, or why it is refused."""
     try:
-        zone = read_zone_file(decode_text(file.read_bytes(), keep_bytes=True), "example.com", file.name).zone
+        zone = read_zone_file(decode_text(file.read_bytes()), "example.com", file.name).zone
     except DocumentError as error:
         return str(error)
     return str(zone.contents.problems) if zone.contents.problems else _sets(zone)

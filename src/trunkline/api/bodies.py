@@ -16,7 +16,7 @@ from pydantic import TypeAdapter
 from starlette.exceptions import HTTPException
 
 from trunkline.documents.document import Document
-from trunkline.documents.reading.decode import decode, decode_text, guess_warning, undecoded_problem
+from trunkline.documents.reading.decode import decode, decode_text, decoding_warnings, undecoded_problem
 from trunkline.documents.reading.json_errors import json_mistake
 from trunkline.documents.reading.json_text import DECODER, has_escaped_surrogate
 from trunkline.documents.reading.text_length import MAX_BODY
@@ -95,7 +95,7 @@ async def read_json(request: Request) -> Any:
 
 
 async def read_object(request: Request) -> tuple[Any, list[Problem]]:
-    """Like `read_json`, for a route that responds with warnings. So the body may also be in GB 18030."""
+    """Like `read_json`, for a route that responds with warnings."""
     return await read_parsed(request, _parse_object)
 
 
@@ -119,7 +119,7 @@ def is_zone_file(request: Request) -> bool:
 async def zone_from_file(request: Request, documents: StoreSession, name: str) -> tuple[Document, tuple[Problem, ...]]:
     """Parses the zone file in the body. Returns the zone and warnings. If the zone exists already, the fields that a
     zone file cannot express keep their current values."""
-    text = await asyncio.to_thread(decode_text, await read_bytes(request), keep_bytes=True)
+    text = await asyncio.to_thread(decode_text, await read_bytes(request))
     parsed = await asyncio.to_thread(read_zone_file, text, name, "zone file")
     stored_zone = documents.config.zones.get(name)
     zone = await asyncio.to_thread(keep_fields, parsed.zone, stored_zone) if stored_zone else parsed.zone
@@ -163,13 +163,13 @@ def _syntax_error(error: json.JSONDecodeError) -> Reason:
 
 def text_of(body: bytes) -> str:
     """The text of a body in UTF-8 or UTF-16; BadRequest names the line of an invalid byte."""
-    return _valid(decode_text(body, keep_bytes=True))
+    return _valid(decode_text(body))
 
 
 def text_with_warnings(body: bytes) -> tuple[str, list[Problem]]:
-    """Like `text_of`, but reads GB 18030 too, with a warning that the response must contain."""
+    """Like `text_of`, with a warning if a byte-order mark was removed from a value."""
     decoded = decode(body)
-    return _valid(decoded.text), guess_warning(decoded, "body")
+    return _valid(decoded.text), decoding_warnings(decoded, "body")
 
 
 def _valid(text: str) -> str:

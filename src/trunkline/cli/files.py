@@ -15,7 +15,7 @@ from trunkline.documents.config import Key
 from trunkline.documents.document import Document
 from trunkline.documents.field_problem import problems_of, run_rule
 from trunkline.documents.kinds import SECTIONS
-from trunkline.documents.reading.decode import Decoded, decode, guess_warning, is_packed
+from trunkline.documents.reading.decode import Decoded, decode, decoding_warnings, is_packed
 from trunkline.documents.reading.read import ParsedDocument, duplicate, read_texts
 from trunkline.documents.zones.file_names import zones_of_views
 from trunkline.documents.zones.secondary_zone import zone_problems
@@ -49,11 +49,11 @@ def read_paths(
     parsed = list(_read_yaml(yaml_files, problems, newer))
     views = {} if origin else zones_of_views(path.stem for path in zone_files)
     for path in zone_files:
-        if decoded := _decode_file(path, problems, keep_bytes=True):
+        if decoded := _decode_file(path, problems):
             view_warnings = _view_warnings(path, views, decoded.text)
             try:
                 zone = read_zone(path, origin or path.stem, decoded.text)
-                parsed += _with_warnings((zone,), [*view_warnings, *guess_warning(decoded, name_of(path))])
+                parsed += _with_warnings((zone,), [*view_warnings, *decoding_warnings(decoded, name_of(path))])
             except Exception as error:
                 problems += [*view_warnings, *problems_of(error, name_of(path))]
     if zone_files:
@@ -80,7 +80,7 @@ def with_source_lines(problems: Iterable[Problem], parsed: Iterable[ParsedDocume
 
 
 def reading_warnings(parsed: Iterable[ParsedDocument]) -> list[Problem]:
-    """Warnings about the files themselves: skipped records, a guessed encoding."""
+    """Warnings about the files themselves: skipped records, an ignored byte-order mark."""
     return [*item.warnings for item in parsed]
 
 
@@ -121,7 +121,7 @@ def _read_yaml(
         if decoded is None:
             continue
         name = name_of(path)
-        warnings += guess_warning(decoded, name)
+        warnings += decoding_warnings(decoded, name)
         # JSON is valid YAML, except that it allows tabs between tokens. Replacing all tabs is safe, because JSON
         # strings cannot contain literal tabs (RFC 8259, section 7).
         content = decoded.text.replace("\t", " ") if suffix_of(path) == ".json" else decoded.text
@@ -135,7 +135,7 @@ def _read_yaml(
     try:
         return _with_warnings(_parse_texts(texts, newer), warnings)
     except DocumentError as error:
-        problems += [*warnings, *error.problems]  # a wrong guess of the encoding may be their cause
+        problems += [*warnings, *error.problems]
         return ()
 
 
@@ -150,7 +150,7 @@ def _parse_texts(texts: Sequence[tuple[str, str]], newer: NewerObjects | None) -
         return newer.take_from(texts, refusal)
 
 
-def _decode_file(path: Path, problems: list[Problem], *, keep_bytes: bool = False) -> Decoded | None:
+def _decode_file(path: Path, problems: list[Problem]) -> Decoded | None:
     try:
         data = read_limited(path)
     except DocumentError as error:
@@ -163,7 +163,7 @@ def _decode_file(path: Path, problems: list[Problem], *, keep_bytes: bool = Fals
         remedy = "unpack it, or save it as text"
         problems.append(Problem(name_of(path), "", text("an Excel workbook, an archive or a compressed file", remedy)))
         return None
-    return decode(data, keep_bytes=keep_bytes)
+    return decode(data)
 
 
 def _looks_like_zone_file(text: str) -> bool:

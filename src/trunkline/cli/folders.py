@@ -185,4 +185,4 @@ def _is_list_of_objects(section: str, value: object) -> bool:
 
 def _start_of(path: Path, size: int) -> str:
     with path.open("rb") as file:
-        return decode_text(file.read(size), keep_bytes=True)
+        return decode_text(file.read(size))

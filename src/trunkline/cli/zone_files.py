@@ -124,7 +124,7 @@ def _read_included(folder: Path, name: str) -> tuple[str, str]:
     if not path.resolve().is_relative_to(folder.resolve()):
         raise ValueError(f"$INCLUDE {name} is outside the folder of the zone file: move it into that folder")
     try:
-        return str(path), decode_text(read_limited(path), keep_bytes=True)
+        return str(path), decode_text(read_limited(path))
     except OSError as error:
         raise ValueError(f"$INCLUDE {name} cannot be read: {error.strerror}") from None
 

@@ -70,7 +70,7 @@ def _read(files: Sequence[ExportFile], source: str, zone: str) -> Exported:
 
 
 def _zone_file(file: ExportFile, zone: str) -> Iterator[Seen]:
-    content = decode_text(file.data, keep_bytes=True)
+    content = decode_text(file.data)
     document = read_zone(Path(file.name), zone, content).document
     assert isinstance(document, Zone)
     return seen_in_zone(document)

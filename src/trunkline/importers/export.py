@@ -10,7 +10,8 @@ from typing import Any
 from trunkline.documents.reading.decode import (
     Decoded,
     decode,
-    guess_warning,
+    decode_export,
+    decoding_warnings,
     is_packed,
     refuse_zero_bytes,
     undecoded_problem,
@@ -47,11 +48,12 @@ class ExportFile:
         if is_packed(self.data) or "\0" in self._decoded.text:  # a workbook, or refused as text
             return []
         invalid_byte = undecoded_problem(self._decoded.text, self.name)
-        return [invalid_byte] if invalid_byte else guess_warning(self._decoded, self.name)
+        return [invalid_byte] if invalid_byte else decoding_warnings(self._decoded, self.name)
 
     @cached_property
     def _decoded(self) -> Decoded:
-        return decode(self.data)
+        is_yaml = self.name.endswith((".yaml", ".yml"))  # people edit it, and no spreadsheet saves it
+        return decode(self.data) if is_yaml else decode_export(self.data)
 
 
 @dataclass(frozen=True, slots=True)

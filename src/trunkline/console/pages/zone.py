@@ -402,7 +402,7 @@ class _ZonePage:
     async def _import(self, event: events.UploadEventArguments) -> None:
         """Shows the preview of the draft together with an uploaded zone file."""
         file = event.file
-        text = decode_text(await file.read(), keep_bytes=True)
+        text = decode_text(await file.read())
         is_whole = await ask_whether_whole(self._t, file.name) if self._may_write else False
         if is_whole is None:
             return

@@ -173,10 +173,8 @@ class ZoneReader:
         if octal:
             self._location = f"{file}:{octal.line}"
             self._warn(Reason("octal_escapes", name=octal.word))
-        if SURROGATE.search(text):  # undecodable bytes arrive as surrogates; as escapes, they are served unchanged
-            if problem := undecoded_problem(_COMMENT.sub(r"\1", text), file):
-                self._warnings.append(problem)
-            text = SURROGATE.sub(lambda byte: f"\\{ord(byte[0]) - 0xDC00:03}", text)
+        if SURROGATE.search(text) and (problem := undecoded_problem(_COMMENT.sub(r"\1", text), file)):
+            raise DocumentError([problem])
 
         def note(error: lexer.LexerError) -> None:
             self._add_problem(Problem(f"{file}:{error.line}", "", reason_of(error)))

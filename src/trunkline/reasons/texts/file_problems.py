@@ -337,8 +337,10 @@ TEXTS = {
         "已忽略不可见的字节顺序标记（U+FEFF） | 请删除",
     ),
     "not_utf8": Text(
-        "the byte {byte} in {given} is not UTF-8 text | save it as UTF-8",
-        "{given} 中的字节 {byte} 不是 UTF-8 文本 | 请保存为 UTF-8",
+        "the byte {byte} in {given} is not UTF-8 text | save it as UTF-8: type that text again, or if the whole file "
+        "is in GBK, run `iconv -f GB18030 -t UTF-8 FILE > NEW`",
+        "{given} 中的字节 {byte} 不是 UTF-8 文本 | 请保存为 UTF-8：重新输入这段文字；如果整个文件都是 GBK 编码，"
+        "请运行 `iconv -f GB18030 -t UTF-8 FILE > NEW`",
     ),
     "not_readable": Text(
         "not readable as text: {error} | save it as UTF-8",
