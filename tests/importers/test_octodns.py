@@ -1,6 +1,7 @@
 """octoDNS itself plans and applies to a running node; the second plan is empty."""
 
 import json
+import socket
 import urllib.request
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
@@ -20,6 +21,7 @@ from tests.support.scripted_dns import scripted_dns
 from tests.support.waiting import eventually
 from trunkline.client import Client
 from trunkline.documents.zones.zone import Zone as ZoneDocument
+from trunkline.results.harm import MAX_NAMES
 
 NEAR = "127.44.1.1"
 FAR = "127.44.1.2"
@@ -196,6 +198,7 @@ def test_the_last_resort_is_the_values_and_never_the_pool_of_other_clients(node,
 def test_the_older_geo_is_steered(node, tmp_path):
     _sync(node, tmp_path, {"www": PLAIN | {"geo": {"EU": [FAR], "EU-DE": [NEAR]}}}, "geo.test")
     assert [_addresses(node, client, "www.geo.test") for client in (GERMANY, USA)] == [{NEAR}, {LAST_RESORT}]
+    _sync(node, tmp_path, {}, "geo.test")  # or its checks would find down the servers of other tests
 
 
 class _StatusFromPath(BaseHTTPRequestHandler):
@@ -325,22 +328,87 @@ def test_wildcards_long_names_and_records_for_other_targets_are_accepted(node, t
     assert _objects(node, "unusual.test") + _objects(node, "a" * 60) == []
 
 
-def test_a_new_zone_needs_name_servers(node, tmp_path):
-    (tmp_path / "new.test.yaml").write_text(json.dumps({"www": PLAIN}))
-    source = {"class": "octodns.provider.yaml.YamlProvider", "directory": str(tmp_path), "escaped_semicolons": False}
+def test_a_new_zone_needs_name_servers(node, octodns_sync):
+    with pytest.raises(ProviderException, match="give the provider the option nameservers"):
+        octodns_sync("new.test", {"www": PLAIN}, dry_run=True)
+    assert octodns_sync("new.test", {"www": PLAIN}, nameservers=["ns1.example.net"]) == 1
+    assert _addresses(node, USA, "www.new.test") == {LAST_RESORT}
+    assert octodns_sync("new.test", {"www": PLAIN}) == 0
+
+
+@pytest.fixture
+def octodns_sync(node, tmp_path):
+    """Runs octoDNS from its configuration file, for one zone."""
+    source = {"class": "octodns.provider.yaml.YamlProvider", "directory": str(tmp_path), "enforce_order": False}
     target = {"class": "octodns_trunkline.TrunklineProvider", "url": node[0], "token": node[1]}
 
-    def sync(*, dry_run, **options):
-        zones = {"new.test.": {"sources": ["config"], "targets": ["trunkline"]}}
-        config = {"providers": {"config": source, "trunkline": target | options}, "zones": zones}
+    def sync(zone, records, *, dry_run=False, **options):
+        (tmp_path / f"{zone}.yaml").write_text(json.dumps(records))
+        providers = {"config": source | {"escaped_semicolons": False}, "trunkline": target | options}
+        config = {"providers": providers, "zones": {f"{zone}.": {"sources": ["config"], "targets": ["trunkline"]}}}
         (tmp_path / "config.yaml").write_text(json.dumps(config))
-        return Manager(str(tmp_path / "config.yaml")).sync(dry_run=dry_run)
+        return Manager(str(tmp_path / "config.yaml")).sync(dry_run=dry_run, force=True)
 
-    with pytest.raises(ProviderException, match="give the provider the option nameservers"):
-        sync(dry_run=True)
-    assert sync(dry_run=False, nameservers=["ns1.example.net"]) == 1
-    assert _addresses(node, USA, "www.new.test") == {LAST_RESORT}
-    assert sync(dry_run=False) == 0
+    return sync
+
+
+APEX = {"": {"type": "NS", "value": "ns1.example.net."}}
+
+
+def _checked(address, port):
+    dynamic = {"pools": {"web": {"values": [{"value": address}]}}, "rules": [{"pool": "web"}]}
+    settings = {"healthcheck": {"protocol": "TCP", "port": port}}
+    return {"type": "A", "value": address, "dynamic": dynamic, "octodns": settings}
+
+
+@pytest.mark.parametrize("deleted", [[], [{"type": "TXT", "value": "old"}]], ids=["alone", "beside a deletion"])
+def test_a_dead_server_fails_the_dry_run_and_the_sync(node, octodns_sync, deleted):
+    zone = f"dead{len(deleted)}.test"
+    with socket.create_server((NEAR, 0)) as server:
+        port = server.getsockname()[1]
+        octodns_sync(zone, APEX | {"www": [_checked(NEAR, port), *deleted]})
+        moved = APEX | {"www": _checked(FAR, port)}
+        for dry_run in (True, False):
+            with pytest.raises(ProviderException, match=rf"(?s){FAR}.*www\.{zone} will .*refuse_harm: false"):
+                octodns_sync(zone, moved, dry_run=dry_run)
+        assert _addresses(node, USA, f"www.{zone}") == {NEAR}
+        octodns_sync(zone, moved, refuse_harm=False)
+        assert _addresses(node, USA, f"www.{zone}") == {FAR}
+        octodns_sync(zone, APEX)
+
+
+@pytest.mark.parametrize("kind", ["plain", "dynamic"])
+def test_only_the_names_that_the_plan_deletes_may_stop_resolving(node, octodns_sync, kind):
+    zone = f"{kind}.test"
+    alias = {"shop": {"type": "CNAME", "value": f"www.{zone}."}}
+    record = PLAIN if kind == "plain" else _dynamic()
+    octodns_sync(zone, APEX | alias | dict.fromkeys(["www", "*.any", "bücher"], record))
+    for dry_run in (True, False):
+        with pytest.raises(ProviderException, match=rf"does not delete them: shop\.{zone}\n"):
+            octodns_sync(zone, APEX | alias, dry_run=dry_run)
+    assert _addresses(node, USA, f"www.{zone}")
+    assert octodns_sync(zone, APEX) == 4
+    assert not _addresses(node, USA, f"www.{zone}")
+
+
+@pytest.mark.slow
+def test_a_plan_may_delete_more_names_than_the_node_lists(octodns_sync):
+    octodns_sync("many.test", APEX | {f"host{number}": PLAIN for number in range(MAX_NAMES + 1)})
+    assert octodns_sync("many.test", APEX) == MAX_NAMES + 1
+
+
+def test_a_sync_does_not_undo_a_change_by_hand(node, octodns_sync):
+    records = APEX | {"www": _dynamic()}
+    octodns_sync("repaired.test", records)
+    with Client(*node) as client:
+        client.patch("address", f"www.repaired.test A far {FAR}", {"endpoint": NEAR})
+    with pytest.raises(ProviderException, match="changed by hand"):
+        octodns_sync("repaired.test", records, dry_run=True)
+
+
+def test_the_way_out_is_true_or_false(node):
+    with pytest.raises(ProviderException, match="write true or false"):
+        TrunklineProvider("trunkline", *node, refuse_harm="no")
 
 
 def test_a_wrong_token_or_url_is_explained(node):
