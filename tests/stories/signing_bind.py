@@ -19,6 +19,9 @@ from tests.support.waiting import eventually
 
 NAMED = PROGRAMS["BIND"].path
 
+UNSHARE = ("unshare", "--net", "--pid", "--fork", "--kill-child")
+"""With its own process ids, no server outlives the program."""
+
 OPTIONS = """
 options {{
   directory "{folder}"; pid-file none; session-keyfile "session"; lock-file none; notify no; empty-zones-enable no;
@@ -101,7 +104,7 @@ def running_bind(folder: Path, address: str) -> Iterator[Bind]:
     """Runs an authoritative server without zones in a new `folder`."""
     folder.mkdir()
     (folder / "zones.conf").touch()
-    with _running(folder, address, "recursion no; dnssec-validation no;", ['include "zones.conf";']) as process:
+    with running_named(folder, address, "recursion no; dnssec-validation no;", ['include "zones.conf";']) as process:
         yield Bind(folder, address, process)
 
 
@@ -117,12 +120,14 @@ def running_bind_resolver(folder: Path, address: str, server: str, ds: str) -> I
         f'trust-anchors {{ {zone} static-ds {tag} {algorithm} {digest_type} "{digest}"; }};',
     ]
     options = "dnssec-validation yes; trust-anchor-telemetry no; allow-recursion { 127.0.0.0/8; };"
-    with _running(folder, address, options, statements):
+    with running_named(folder, address, options, statements):
         yield
 
 
 @contextmanager
-def _running(folder: Path, address: str, options: str, statements: Sequence[str]) -> Iterator[subprocess.Popen[bytes]]:
+def running_named(
+    folder: Path, address: str, options: str, statements: Sequence[str]
+) -> Iterator[subprocess.Popen[bytes]]:
     assert NAMED
     text = OPTIONS.format(folder=folder, address=address, more=options) + "\n".join(statements)
     (folder / "named.conf").write_text(text)

@@ -10,11 +10,8 @@ from typing import Any
 
 import pytest
 
-from tests.stories.signing_bind import NAMED
+from tests.stories.signing_bind import NAMED, UNSHARE
 from tests.support.unbound_process import UNBOUND
-
-UNSHARE = ("unshare", "--net", "--pid", "--fork", "--kill-child")
-"""With its own process ids, no server outlives the program."""
 
 STEPS = ["move_add_keys", "move_give_key", "move_add_ds", "move_wait_for_keys", "move_change_ns", "move_wait_for_old"]
 VALIDATED = {"provider", "node", "missing"}

@@ -32,7 +32,7 @@ PAGES = {
 """The path of a page, and the codes of the gaps that are closed there."""
 
 SUBJECTS = {
-    "zone": ("no_delegation", "faulty_delegation", "no_ipv4_name_server", "ns_records_differ"),
+    "zone": ("no_delegation", "partial_delegation", "faulty_delegation", "no_ipv4_name_server", "ns_records_differ"),
     "address": ("address_without_monitor",),
     "monitor": ("check_passes_3xx", "check_passes_4xx"),
 }

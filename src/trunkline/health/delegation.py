@@ -62,6 +62,8 @@ class Observation:
     """Whether the parent has answered the query for NS records. If so, only the DS records can be unknown."""
     addresses: Mapping[str, tuple[str, ...]] = frozendict()
     """The addresses of each name server."""
+    parts: tuple[str, ...] = ()
+    """The names below the zone that are delegated to its servers, if the zone itself is not."""
 
     @property
     def in_order(self) -> bool:

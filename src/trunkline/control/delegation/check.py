@@ -18,6 +18,7 @@ import dns.rdataset
 from dns.rdatatype import RdataType
 
 from trunkline.control.delegation import parent_zone
+from trunkline.control.delegation.parts import referrals_below
 from trunkline.control.dns_client import Lookup
 from trunkline.documents.config import Config
 from trunkline.documents.values.dns_name import to_text
@@ -50,6 +51,10 @@ class _AtParent:
     """The addresses in the parent's referral. A name server inside the zone is listed even if it has none."""
     leads_to_zone: bool = True
     """False if it is certain that these records lead to none of the zone's own working servers."""
+    denied_by: str = ""
+    """The address of the parent's server which has said that the zone is not delegated."""
+    parts: tuple[str, ...] = ()
+    """The names below the zone that are delegated to its servers, if the zone itself is not."""
 
 
 async def check_delegation(config: Config, zone: Zone, lookup: Lookup) -> Delegation:
@@ -97,7 +102,29 @@ async def _query_all(config: Config, zone: Zone, lookup: Lookup) -> tuple[_AtPar
     servers = await asyncio.gather(*(_check_server(zone, server, lookup) for server in server_names))
     if at_parent.nameservers and not zone.move:
         at_parent = replace(at_parent, leads_to_zone=await _leads_to_zone(zone, at_parent, servers, lookup))
+    if not zone.move and (at_parent.denied_by or not at_parent.leads_to_zone):
+        at_parent = replace(at_parent, parts=await _delegated_parts(config, zone, at_parent, servers, lookup))
     return at_parent, servers
+
+
+async def _delegated_parts(
+    config: Config, zone: Zone, at_parent: _AtParent, servers: Sequence[NameServer], lookup: Lookup
+) -> tuple[str, ...]:
+    """The names below the zone that those who answer for it delegate to its own name servers."""
+    listed = listed_nameservers(zone)
+    own_addresses = {*server.addresses for server in servers if server.name in listed}
+    answering = (server for server in servers if server.name in at_parent.nameservers and server.serial is not None)
+    providers = [at_parent.denied_by] if at_parent.denied_by else [*server.addresses for server in answering]
+    addresses: dict[str, Sequence[str]] = {}
+    parts = []
+    for cut, referral in (await referrals_below(config, zone, providers, lookup)).items():
+        delegated = nameservers_in(referral, dns.name.from_text(cut))
+        glue = _glue_in(referral, zone, delegated)
+        for server in delegated.difference(listed, addresses):  # the provider may call the nodes by other names
+            addresses[server] = glue.get(server) or await lookup.addresses(dns.name.from_text(server))
+        if any(server in listed or own_addresses.intersection(addresses[server]) for server in delegated):
+            parts.append(cut)
+    return tuple(sorted(parts))
 
 
 async def _leads_to_zone(zone: Zone, at_parent: _AtParent, servers: Sequence[NameServer], lookup: Lookup) -> bool:
@@ -134,6 +161,9 @@ def _judge(zone: Zone, at_parent: _AtParent, servers: Sequence[NameServer]) -> O
     ]
     all_reasons = [at_parent.obstacle, *problems] if at_parent.obstacle else problems
     reason = several(all_reasons) if all_reasons else _without_faults(zone_ns, servers)
+    if at_parent.parts:
+        reason = Reason("partly_delegated", zone=zone.name, names=at_parent.parts)
+        reason = reason.with_remedy(Reason("host_delegated_names", zone=zone.name, names=at_parent.parts))
 
     own_servers = set(zone_ns).difference(zone.move.nameservers if zone.move else ())
     is_served_here = bool(own_servers & at_parent.nameservers)  # otherwise the DS records are for other keys
@@ -146,7 +176,7 @@ def _judge(zone: Zone, at_parent: _AtParent, servers: Sequence[NameServer]) -> O
         faults.append(Fault(BROKEN, Reason("parent_leads_elsewhere")))
     has_nameservers = bool(at_parent.nameservers) or at_parent.obstacle is None
     addresses = {server.name: server.addresses for server in servers}
-    return Observation(reason, faults, at_parent.obstacle, has_nameservers, addresses)
+    return Observation(reason, faults, at_parent.obstacle, has_nameservers, addresses, at_parent.parts)
 
 
 def _fails_at_all_addresses(server: NameServer) -> bool:
@@ -183,7 +213,7 @@ async def _query_parent(zone: Zone, keys: ZoneKeys | None, lookup: Lookup) -> _A
             return _AtParent(delegated, [*_ds_problems(zone, keys, ds_records), *glue_problems], glue=glue)
         is_authoritative = response.flags & dns.flags.AA  # a lame server refers to other servers
         if is_authoritative and response.rcode() in (dns.rcode.NXDOMAIN, dns.rcode.NOERROR):
-            return _AtParent(problems=[Reason("parent_without_ns", name=zone.name)])
+            return _AtParent(problems=[Reason("parent_without_ns", name=zone.name)], denied_by=address)
     return _AtParent(obstacle=Reason("parent_silent"))
 
 

@@ -244,12 +244,24 @@ def no_delegation(installation: Installation) -> Findings:
         if observation is None:
             yield Unknown(Reason("unchecked_delegation_not_queried", zone=zone.name), zone.name)
             continue
+        if observation.parts:  # to delegate the whole zone would end all names that the provider has
+            continue
         if _is_broken(observation):
             yield _delegation_finding(zone, observation, installation)
         elif observation.obstacle:
             yield Unknown(Reason("unchecked_delegation", zone=zone.name, cause=observation.obstacle), zone.name)
         elif not observation.faults and "nameserver_skipped" in observation.reason.codes:
             yield Unknown(Reason("located", where=zone.name, cause=observation.reason), zone.name)
+
+
+def partial_delegation(installation: Installation) -> Findings:
+    """Zones of which only some names are delegated to the nodes."""
+    for zone in _zones(installation):
+        observation = installation.delegations.get(zone.name)
+        if observation and observation.parts:
+            summary = Reason("partly_delegated", zone=zone.name, names=observation.parts)
+            remedy = Reason("host_delegated_names", zone=zone.name, names=observation.parts)
+            yield Finding(zone.name, summary, remedy, [f"trunkline show zone {shell_arguments(zone.name)}"])
 
 
 def faulty_delegation(installation: Installation) -> Findings:

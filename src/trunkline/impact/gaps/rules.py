@@ -15,6 +15,7 @@ from trunkline.results.doctor import Acceptance, Checkup, FieldChange, Gap, Need
 
 RULES: Mapping[str, Callable[[Installation], Findings]] = {
     "no_delegation": name_servers.no_delegation,
+    "partial_delegation": name_servers.partial_delegation,
     "name_not_steered": aliases.name_not_steered,
     "one_name_server": name_servers.one_name_server,
     "no_ipv4_name_server": name_servers.no_ipv4_name_server,

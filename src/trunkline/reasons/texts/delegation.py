@@ -60,6 +60,16 @@ TEXTS = {
         "the parent's records lead to none of the zone's own working name servers",
         "父域的记录没有指向该区域自己任何一台正常的 NS 服务器",
     ),
+    "partly_delegated": Text(
+        "the nodes host the zone {zone}, but its provider delegates only {names:, } to them",
+        "节点托管的区域是 {zone}，但其 DNS 服务商只把 {names:、} 委派给了节点",
+    ),
+    "host_delegated_names": Text(
+        "leave the provider's records as they are; create a zone for each delegated name ({names:, }), with the NS "
+        "records that the provider has for it, move its other records there, and then delete the zone {zone} here",
+        "请保持服务商处的记录不变；为每个被委派的名称（{names:、}）创建同名区域，NS 记录与服务商处的相同，"
+        "把该名称的其他记录移入其中，然后在这里删除区域 {zone}",
+    ),
     "delegation_broken": Text(
         "the delegation of {zone} is broken‹: ›{cause}[; {ended}]",
         "{zone} 的委派已失效‹：›{cause}[；{ended}]",
