@@ -234,7 +234,7 @@ async def test_the_log_says_which_name_loses_the_addresses_of_a_wildcard(tool: T
     await tool.apply(given.domain("*.example.com", ["A"]))
     assert tool.answers("shop", "A") == {"203.0.113.80"}
     with other_lines() as lines:
-        assert await tool.send(lambda update: update.add("_owner.shop", 60, "TXT", "x")) == "NOERROR"
+        assert await tool.send(lambda update: update.add("mail.shop", 60, "TXT", "x"), key=ANY) == "NOERROR"
     assert tool.answers("shop", "A") == set()
     (line,) = (line["event"] for line in lines if line["log_level"] == "warning")
     assert "*.example.com/A does not match shop.example.com" in line
