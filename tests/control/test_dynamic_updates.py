@@ -244,7 +244,7 @@ async def test_the_log_says_which_name_loses_the_addresses_of_a_wildcard(tool: T
     )
     assert warning in line
     for name in ("shop.example.com", "www.shop.example.com"):
-        why = "*.example.com/A does not apply, because _acme-challenge.shop.example.com exists"
+        why = "*.example.com/A does not apply, because mail.shop.example.com exists"
         assert explain(tool.node, name, "192.0.2.99").because.startswith(why)
     assert explain(tool.node, "other.example.com", "192.0.2.99").answer == ("203.0.113.80",)
 
