@@ -27,7 +27,7 @@ from trunkline.results.security import Holder
 
 SECRET = "s3cret-of-a-robot"
 GROUP = ContactGroup.model_validate({"name": "on-call", "channels": [{"url": f"json://127.0.0.1:1/{SECRET}"}]})
-MONITOR = monitor("web", protocol="http", headers={"Authorization": SECRET, "X-Probe": "trunkline"})
+MONITOR = monitor("web", protocol="http", headers={"Authorization": SECRET, "User-Agent": "trunkline"})
 SETTINGS = Settings(alert_groups=("on-call",))
 
 
@@ -230,7 +230,7 @@ def test_credentials_of_monitors_are_hidden_from_viewers(
     assert [SECRET in text for text in found[Role.VIEWER]] == [False] * 5
     assert [SECRET in text for text in found[Role.OPERATOR]] == [True] * 4 + [False]
     seen = viewer.get("monitor", "web").body
-    assert seen["headers"] == {"Authorization": "(hidden)", "X-Probe": "trunkline"}
+    assert seen["headers"] == {"Authorization": "(hidden)", "User-Agent": "trunkline"}
     unchanged = MONITOR.model_validate(seen)
     assert viewer.plan([unchanged]).documents == ()
     assert operator.put(unchanged).documents == ()

@@ -47,9 +47,11 @@ def test_every_text_field_of_a_monitor_has_a_mark(protocol):
     ("protocol", "fields", "readers"),
     [
         ("http", {"path": "/token"}, "viewers errors trial"),
-        ("http", {"path": "/?page=1"}, "viewers errors"),
+        ("http", {"path": "/?sig=1"}, "errors"),
         ("http", {"path": "/?token=1"}, "errors"),
         ("http", {"headers": {"Accept": "*/*"}}, "viewers"),
+        ("http", {"headers": {"user-agent": "ours"}}, "viewers"),
+        ("http", {"headers": {"X-Origin-Verify": "1"}}, ""),
         ("http", {"headers": {"Cookie": "1"}}, ""),
         ("http", {"header_env": {"Cookie": "TRUNKLINE_HEADER_A"}}, "viewers"),
         ("http", {"request_body": "ping", "method": "POST"}, "viewers"),

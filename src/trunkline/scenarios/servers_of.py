@@ -22,6 +22,9 @@ def with_servers(scenario: ServerScenario, given: str, config: Config) -> Server
     domains = model_domains(given, config)
     plans = {domain.type: list(_plans(domain, config)) for domain in domains}
     plans = {record_type: pools for record_type, pools in plans.items() if pools}
+    paths = (monitor.path for monitor in config.monitors_of(domains) if isinstance(monitor, WebMonitor))
+    takes_path = scenario.protocol in ("http", "https") and not (scenario.path or scenario.check)
+    path = next(paths, None) if takes_path else None
     other_policies = {domain.policy for domain in domains} - {scenario.policy}
     if not plans:
         reason = Reason("name_without_servers", name=given)
@@ -31,9 +34,10 @@ def with_servers(scenario: ServerScenario, given: str, config: Config) -> Server
         reason = Reason("servers_of_non_preemptive", name=given)
     elif names := sorted({name for domain in domains for name in _taken_out(domain, config)}):
         reason = Reason("servers_of_out_of_service", names=tuple(names))
+    elif path and "?" in path:  # whoever may not read the query would find it in the copy
+        reason = Reason("servers_of_secret_query", name=given)
     else:
-        paths = (monitor.path for monitor in config.monitors_of(domains) if isinstance(monitor, WebMonitor))
-        return scenario.following(domains, config).fitted(copied_pools=plans, copied_path=next(paths, None))
+        return scenario.following(domains, config).fitted(copied_pools=plans, copied_path=path)
     raise DocumentError([scenario.problem("servers_of", reason)])
 
 

@@ -16,7 +16,7 @@ from pydantic_core import to_jsonable_python
 from trunkline.documents.document import Document, Part
 from trunkline.documents.field_change import FieldChange
 from trunkline.documents.kinds import KINDS
-from trunkline.documents.reading.secrecy import HIDDEN, is_secret_header
+from trunkline.documents.reading.secrecy import HIDDEN
 from trunkline.documents.reference import Share
 from trunkline.documents.secrets import is_secret_field, redact_field
 from trunkline.documents.zones.zone import RECORD_FIELDS, RecordSet, Zone, changed_records
@@ -170,24 +170,20 @@ def _part_changes(prefix: str, before: Part, after: Part) -> Iterator[FieldChang
 
 
 def _value_changes(field: str, old: Any, new: Any) -> Iterator[FieldChange]:
+    name = field.rpartition(".")[2]
     if isinstance(old, Part) and isinstance(new, Part):
         yield from _part_changes(f"{field}.", old, new)
     elif isinstance(old, tuple) and isinstance(new, tuple) and isinstance((old or new)[0], Part):
         yield from _member_changes(field, old, new)
     elif isinstance(old, Mapping) and isinstance(new, Mapping):
-        for name in {**old, **new}:
-            if old.get(name) != new.get(name):
-                yield FieldChange(f"{field}.{name}", _shown_header(name, old), _shown_header(name, new))
+        shown_old, shown_new = redact_field(name, old), redact_field(name, new)
+        for key in {**old, **new}:
+            if old.get(key) != new.get(key):
+                yield FieldChange(f"{field}.{key}", shown_old.get(key), shown_new.get(key))
     else:
-        name = field.rpartition(".")[2]
         before = redact_field(name, to_jsonable_python(old))
         after = redact_field(name, to_jsonable_python(new))
         yield FieldChange(field, before, after)
-
-
-def _shown_header(name: str, headers: Mapping[str, str]) -> str | None:
-    value = headers.get(name)
-    return HIDDEN if value and is_secret_header(name) else value
 
 
 def _member_changes(field: str, old: Sequence[Part], new: Sequence[Part]) -> Iterator[FieldChange]:

@@ -104,11 +104,11 @@ class WebMonitor(PatternMonitor):
         None, description="the Host header; default: the address's endpoint; at most 500 characters"
     )
     path: Annotated[str, ADDRESS, SECRET_BY_QUERY] = Field(
-        "/", pattern=PATH, description="path of the request; at most 16,000 characters"
+        "/", pattern=PATH, description="path of the request, whose query is a secret; at most 16,000 characters"
     )
     method: Literal["GET", "HEAD", "POST", "PUT", "OPTIONS"] = Field("GET", description="HTTP method")
     headers: Annotated[Mapping[HeaderName, HeaderValue], SECRET_BY_HEADER] = Field(
-        {}, description="additional request headers; viewers do not see the values of those that contain credentials"
+        {}, description="additional request headers; their values are secrets, except for plain ones such as Accept"
     )
     header_env: Annotated[Mapping[HeaderName, HeaderVariable], NAMES_SECRET] = Field(
         {},

@@ -9,7 +9,20 @@ HIDDEN = "(hidden)"
 """What is shown instead of a secret."""
 
 CREDENTIAL_WORDS = re.compile("auth|cookie|token|secret|pass|key|session|credential|signature", re.IGNORECASE)
-"""Matches words that suggest credentials. It is searched for in header names and in requests."""
+"""Matches words that suggest credentials. It is searched for in what requests send, and in the names of responses'
+headers."""
+
+PLAIN_HEADERS = (
+    "Accept",
+    "Accept-Encoding",
+    "Accept-Language",
+    "Cache-Control",
+    "Content-Type",
+    "Range",
+    "User-Agent",
+    "X-Forwarded-Proto",
+)
+"""The only request headers whose values are no secrets. A server may take a header of any name as proof of identity."""
 
 HIDDEN_QUERY = f"?{HIDDEN}"
 """The end of a path whose query is secret. The rest stays, so that the path is still valid."""
@@ -28,8 +41,8 @@ class Secrecy:
 
 
 def is_secret_header(name: str) -> bool:
-    """Whether the value of a header is a secret, as for Authorization, Cookie or X-Api-Key."""
-    return CREDENTIAL_WORDS.search(name) is not None
+    """Whether the value of a request header is a secret."""
+    return name.title() not in PLAIN_HEADERS
 
 
 def _redact_text(value: Any) -> Any:
@@ -39,14 +52,14 @@ def _redact_text(value: Any) -> Any:
 def _redact_headers(value: Any) -> Any:
     if not isinstance(value, Mapping):
         return value
-    return {header: HIDDEN if is_secret_header(header) else text for header, text in value.items()}
+    return {header: HIDDEN if text and is_secret_header(header) else text for header, text in value.items()}
 
 
 def _redact_query(value: Any) -> Any:
     if not isinstance(value, str):
         return value
     path, _, query = value.partition("?")
-    return path + HIDDEN_QUERY if CREDENTIAL_WORDS.search(query) else value
+    return path + HIDDEN_QUERY if query else value
 
 
 SECRET = Secrecy(lambda value: HIDDEN if value else value)

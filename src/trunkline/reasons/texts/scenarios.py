@@ -131,6 +131,10 @@ TEXTS = {
         "active-standby",
         "端口 {port} 是数据库的端口，而此场景会把客户端切回原主库 | 请使用 active-standby",
     ),
+    "servers_of_secret_query": Text(
+        "the check of {name} has a query, which is a secret and is not copied | give the new check its URL or path",
+        "{name} 的检查带有查询参数，这属于敏感信息，不会被复制 | 请为新的检查指定 URL 或路径",
+    ),
     "servers_of_non_preemptive": Text(
         "{name} keeps an active member, which a new name would not follow« | use --pools-of»",
         "{name} 会保持当前成员，而新域名不会跟随该成员« | 请改用 --pools-of»",
