@@ -102,7 +102,7 @@ TEXTS = {
     "a record, in zone file format, that the answer must contain; at most 65,536 characters": "应答须包含的记录，采用区域文件的格式；最多 65,536 个字符",
     "ask for recursion (RD flag)": "请求递归解析（RD 标志）",
     "One call of grpc.health.v1.Health/Check.": "调用一次 grpc.health.v1.Health/Check。",
-    "fail if the TLS certificate is not trusted or is for another name": "TLS 证书不受信任或名称不符时判为失败",
+    "fail if the TLS certificate is not trusted or is for another name. The default is true if the monitor sends credentials": "TLS 证书不受信任或名称不符时判为失败。监控发送凭据时，默认为 true",
     "the name that is sent in the TLS handshake (SNI) and verified; default: the host, or else the endpoint": "TLS 握手时发送（SNI）并验证的名称；默认：host，未设置时为 endpoint",
     "with verify: the certificates of the only trusted CAs, in PEM; default: the system's": "用于 verify：只信任这些证书颁发机构的证书，PEM 格式；默认：系统信任的机构",
     "the certificate that the check presents, followed by intermediate ones, in PEM": "检查时出示的客户端证书，其后是中间证书，PEM 格式",

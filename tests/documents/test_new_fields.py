@@ -24,7 +24,7 @@ def test_new_field_is_serialized_only_when_it_is_used(zones: tuple[str, ...], ex
     assert "capacity" not in body
 
 
-@pytest.mark.parametrize(("protocol", "is_serialized"), [("https", True), ("grpc", True), ("tcp", False)])
+@pytest.mark.parametrize(("protocol", "is_serialized"), [("https", True), ("grpc", True), ("redis", False)])
 def test_inherited_field_is_new_only_in_the_classes_that_lacked_it(protocol: str, is_serialized: bool) -> None:
     assert ("verify" in given.monitor(protocol=protocol).model_dump()) is is_serialized
 

@@ -24,6 +24,7 @@ def first_check(result):
 
 
 CONVERTED = {
+    "https m { username a password b }": {"protocol": "https", "verify": False, "sni": False},
     'http m { recv "200 OK" }': {"pattern": "(?is)200 OK", "status_codes": ["100-599"], "port": 8080},
     r'http m { recv "HTTP/1\\.[01] (2|3)" }': {"pattern": r"(?is)HTTP/1\.[01] (2|3)"},
     "http m { recv down reverse enabled }": {"pattern": None, "absent_pattern": "(?is)down"},

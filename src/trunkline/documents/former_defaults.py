@@ -11,7 +11,8 @@ from typing import Any
 FORMER_DEFAULTS: Mapping[str, Mapping[str, Any]] = {
     "Monitor": {"interval": 60, "evaluation_count": 2, "retry_interval": None, "avoid_unsteady": False},
     "WebMonitor": {"follow_redirects": False, "same_host_only": False},
-    "TcpMonitor": {"send": "hex:"},
+    "HttpsMonitor": {"verify": False},
+    "TcpMonitor": {"send": "hex:", "verify": False},
     "Address": {"judgement": "any_ok"},
     "SteeringSettings": {"parent_lines": False, "all_down": "all_addresses", "fail_over_alone": False},
     "Settings": {"by_line": False, "alert_groups": []},

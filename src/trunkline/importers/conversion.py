@@ -10,6 +10,7 @@ from ipaddress import ip_address
 from typing import Any, NamedTuple
 
 from trunkline.documents.monitors.monitor import Monitor
+from trunkline.documents.monitors.tls import must_verify
 from trunkline.documents.reading.read import read_data
 from trunkline.documents.values.dns_name import normalize_hosted_name, with_parents
 from trunkline.documents.values.endpoint import is_one_host, normalize_endpoint
@@ -275,12 +276,17 @@ def _with_absolute_names(type: str, data: str) -> str:
     return " ".join(fields)
 
 
+def as_at_providers(monitor: Body) -> Body:
+    """The fields with which a provider's check needs no other choice: it sends credentials to any certificate."""
+    return {"verify": False} if "verify" not in monitor and must_verify(monitor) else {}
+
+
 @lru_cache(1024)
 def _problem_of_monitor(monitor_json: str) -> str:
     """Why a monitor with these fields would be refused; empty if it is valid."""
     body: Any = json.loads(monitor_json)
     try:
-        (parsed,) = read_data({"monitors": [body]})
+        (parsed,) = read_data({"monitors": [body | as_at_providers(body)]})
     except DocumentError as error:
         return f"{error.problems[0].field}: {error.problems[0].message}"
     assert isinstance(parsed.document, Monitor)

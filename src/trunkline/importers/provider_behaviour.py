@@ -8,7 +8,7 @@ from collections.abc import Mapping, Sequence
 from trunkline.documents.monitors.known_ports import MYSQL_PORT
 from trunkline.documents.monitors.payload import NO_BYTES
 from trunkline.importers.answers import Body, Check
-from trunkline.importers.conversion import Conversion
+from trunkline.importers.conversion import Conversion, as_at_providers
 
 TIMING: Body = {"interval": 60, "evaluation_count": 2, "retry_interval": None, "avoid_unsteady": False}
 """For a check whose export states its timing. Providers count consecutive failures, at a steady interval."""
@@ -25,6 +25,7 @@ def write_out(sections: Mapping[str, Sequence[Body]], conversion: Conversion) ->
     references = (ref for address in addresses for ref in address["monitors"] if not isinstance(ref, str))
     sent_to_mysql = {ref["monitor"] for ref in references if ref.get("port") == MYSQL_PORT}
     for monitor in monitors:
+        _complete(monitor, as_at_providers(monitor))
         if monitor["protocol"] == "tcp" and (monitor.get("port") == MYSQL_PORT or monitor["name"] in sent_to_mysql):
             monitor["send"] = monitor.get("send") or NO_BYTES
         if monitor.keys() & {"interval", "evaluation_count"}:

@@ -8,7 +8,7 @@ from nicegui import ui
 from trunkline.client import Json
 from trunkline.console.forms.escapes import with_escapes, without_escapes
 from trunkline.console.forms.members import MemberTable
-from trunkline.console.forms.related import FormContent, failover_time
+from trunkline.console.forms.related import FormContent, applicable, failover_time
 from trunkline.console.labels.layout import LAYOUTS, SITE, TEAM, Field, can_stick
 from trunkline.console.parts.choice import typed_choice
 from trunkline.console.parts.fields import Fields, Schema, input_text
@@ -18,6 +18,7 @@ from trunkline.console.sites.site_input import suggest_sites
 from trunkline.console.teams import team_choices
 from trunkline.documents.kinds import KINDS
 from trunkline.documents.monitors.monitor import Location
+from trunkline.documents.monitors.tls import must_verify
 from trunkline.errors import TrunklineError
 
 
@@ -148,6 +149,7 @@ class Controls:
 
     def _set(self, name: str, value: Json) -> None:
         """Stores the value of an input. An empty value removes the field, so that its default applies."""
+        had_credentials = self._has_credentials
         if value in ("", None) and name == "retry_interval":
             self._values[name] = None  # no retries, which is not the default
         elif value in ("", None):
@@ -160,7 +162,18 @@ class Controls:
                 self.draw()  # the switch is hidden now, and must be off when it appears again
         if name == "protocol":
             self.draw()
+        if self._has_credentials and not had_credentials:
+            self._switch_on("verify")
         self._changed()
+
+    @property
+    def _has_credentials(self) -> bool:
+        return must_verify(applicable(self._kind, self._values))
+
+    def _switch_on(self, name: str) -> None:
+        for field, element in self._drawn:
+            if field.name == name and isinstance(element, ui.switch):
+                element.set_value(True)
 
     def _changed(self) -> None:
         self._show_applicable()

@@ -3,13 +3,17 @@
 from collections.abc import Mapping
 from typing import Any
 
+from trunkline.documents.monitors.tls import must_verify
+
 
 def merge_monitor_patch(monitor: Mapping[str, Any], patch: Mapping[str, Any]) -> Any:
-    """Like `merge_patch`, with the rules of two fields."""
+    """Like `merge_patch`, with the rules of three fields."""
     replaced = {"status_threshold": None} if patch.get("status_codes") else {}
     merged = merge_patch(monitor, {**replaced, **patch})
     if "retry_interval" in patch:
         merged["retry_interval"] = patch["retry_interval"]  # null is a value here, and not the default
+    if "verify" not in patch and must_verify(merged) and not must_verify(monitor):
+        merged.pop("verify", None)  # its value was chosen for a monitor without credentials
     return merged
 
 

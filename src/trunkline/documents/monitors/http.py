@@ -379,7 +379,8 @@ class HttpsMonitor(TlsMonitor, WebMonitor):
     @model_validator(mode="after")
     def _check_tls_options(self) -> Self:
         if self.verify and not self.sni:
-            raise ValueError(Reason("verify_needs_sni"))
+            is_stated = "verify" in self.model_fields_set
+            raise ValueError(Reason("verify_needs_sni" if is_stated else "credentials_need_sni"))
         if self.tls_name and not self.sni:
             raise ValueError(Reason("setting_needs", field="tls_name", other="sni: true"))
         if self.certificate_fails and self.certificate_days is None:

@@ -1,6 +1,7 @@
 """The settings that all monitors with TLS share: the server's name, the trusted CAs, and a client certificate."""
 
-from typing import Annotated, Self
+from collections.abc import Mapping
+from typing import Annotated, Any, Self
 
 from pydantic import AfterValidator, Field, model_validator
 lazy from cryptography import x509
@@ -9,7 +10,7 @@ lazy from cryptography.hazmat.primitives.serialization import load_pem_private_k
 
 from trunkline.documents.field_problem import FieldProblem, FieldProblems
 from trunkline.documents.monitors.host import server_name
-from trunkline.documents.monitors.monitor import PortMonitor
+from trunkline.documents.monitors.monitor import GUARDED_FIELDS, PortMonitor
 from trunkline.documents.monitors.requests import TlsOptions
 from trunkline.documents.reading.secrecy import HARMLESS, HIDDEN, SECRET
 from trunkline.reasons.reason import Reason
@@ -30,10 +31,26 @@ Certificates = Annotated[str, Field(min_length=1, max_length=MAX_PEM_LENGTH), Af
 ServerName = Annotated[str, Field(max_length=500), AfterValidator(server_name)]
 
 
+def must_verify(fields: Mapping[str, Any]) -> bool:
+    """Whether a monitor with these fields sends credentials over TLS, so that `verify` is true unless it is stated.
+
+    The key of a client certificate is never sent, and monitors of databases always verify by default.
+    """
+    if not (fields.get("protocol") == "https" or fields.get("tls")):
+        return False
+    sent = (fields.keys() & GUARDED_FIELDS.keys()) - {"client_key", "password"}
+    has_secret = any(HIDDEN in str(GUARDED_FIELDS[name].redact(fields[name])) for name in sent)
+    return has_secret or bool(fields.get("header_env"))
+
+
 class TlsMonitor(PortMonitor):
     """A monitor that can use TLS."""
 
-    verify: bool = Field(False, description="fail if the TLS certificate is not trusted or is for another name")
+    verify: bool = Field(
+        False,
+        description="fail if the TLS certificate is not trusted or is for another name. The default is true if the "
+        "monitor sends credentials",
+    )
     tls_name: Annotated[ServerName | None, HARMLESS] = Field(
         None,
         description="the name that is sent in the TLS handshake (SNI) and verified; default: the host, or else the "
@@ -52,6 +69,13 @@ class TlsMonitor(PortMonitor):
         repr=False,
         description="the private key of client_certificate, in PEM and without a password; always shown as (hidden)",
     )
+
+    def without_defaults(self) -> dict[str, Any]:
+        """See Part.without_defaults."""
+        data = super().without_defaults()
+        if must_verify(vars(self)):
+            data["verify"] = self.verify
+        return data
 
     def tls_options(self, *, sni: bool = True) -> TlsOptions:
         """The options for a connection with these settings."""
@@ -80,6 +104,12 @@ class TlsMonitor(PortMonitor):
             yield FieldProblem("ca_certificate", Reason("not_pem_certificate"))
         if self.client_certificate and self.client_key:
             yield from _client_problems(self.client_certificate, self.client_key)
+
+    @model_validator(mode="after")
+    def _credentials_need_verified_server(self) -> Self:
+        if "verify" not in self.model_fields_set and must_verify(vars(self)):
+            self.__dict__["verify"] = True
+        return self
 
     @model_validator(mode="after")
     def _settings_are_complete(self) -> Self:

@@ -263,6 +263,11 @@ TEXTS = {
         "verify needs sni, because it compares the certificate with the name that sni sends",
         "校验证书时需要发送 SNI，请保持 sni 开启",
     ),
+    "credentials_need_sni": Text(
+        "a monitor with credentials verifies the certificate, which needs sni | "
+        "switch sni on, or write verify: false to send them to a server with any certificate",
+        "带凭据的监控会校验证书，这需要发送 SNI | 请开启 sni；或写明 verify: false，不论证书如何都发送凭据",
+    ),
     "certificate_fails_needs_days": Text(
         "certificate_fails needs certificate_days, the number of days before it expires",
         "启用 certificate_fails 时，请填写 certificate_days（到期前多少天）",
