@@ -68,7 +68,7 @@ TEXTS = {
     "the secret in Base64; at most 500 characters, hidden from viewers": "Base64 编码的密钥内容；最多 500 个字符，对 viewer 角色隐藏",
     "A key for dynamic updates, and what its holder may change.": "用于动态更新的密钥，以及其持有者可以修改的范围。",
     "the key that signs the updates": "为更新请求签名的密钥",
-    "these names and all below them; `_acme-challenge.*` is that label at every name; default: the whole zone": "这些名称及其下的所有名称；`_acme-challenge.*` 表示任意名称下的该标签；默认：整个区域",
+    "required: these names and all below them; `_acme-challenge.*` is that label at every name, and `@` the whole zone": "必填：这些名称及其下的所有名称；`_acme-challenge.*` 表示任意名称下的该标签，`@` 表示整个区域",
     "record types; default: all except NS, DS and DNAME": "记录类型；默认：除 NS、DS 和 DNAME 以外的所有类型",
     # monitors
     "Describes how to check a server. A monitor and an address that uses it form a health check task.": "描述如何检查服务器。一个监控与使用该监控的一个地址构成一项检查任务。",
@@ -142,7 +142,8 @@ TEXTS = {
     "sent after a good or bad reply, to end the conversation: text, or `hex:`": "收到回复后（无论是否符合期望）发送，用来结束会话：文本，或 `hex:`",
     "Sends one datagram, and compares the beginning of the reply.": "发送一个数据报，并比较回复的开头。",
     "content of the datagram: text, or `hex: 00 ff`": "数据报的内容：文本，或 `hex: 00 ff`",
-    "how the reply must begin; empty: no reply is needed, only a refused port fails": "回复须以此开头；留空：不要求回复，只有端口拒绝访问才算失败",
+    "how the reply must begin, or `hex:` for any; required without accept_silence": "回复须以此开头，`hex:` 表示任意回复；未设置 accept_silence 时必填",
+    "in place of expect: only a refused port fails, so a server that is off passes": "代替 expect：只有端口拒绝访问才算失败，因此已关机的服务器也会通过",
     # addresses
     "An IP address or domain name, its monitors, and whether health checks decide if it is used.": "一个 IP 地址或域名、其监控，以及是否由健康检查决定其使用。",
     "an IPv4 or IPv6 address, or a domain name, which is answered as a CNAME record unless flattened": "IPv4 地址、IPv6 地址或域名；域名未展平时以 CNAME 记录返回",

@@ -60,7 +60,7 @@ def zone_with(records: int) -> Zone:
     names = (f"host-{chance.getrandbits(32):x}" for _ in range(records))
     hosts = [{"name": name, "type": "A", "data": f"192.0.2.{chance.randrange(256)}"} for name in names]
     name_server = {"name": "@", "type": "NS", "data": "ns.example.net."}
-    updates = [{"key": {"name": "bench", "secret": SECRET}}]
+    updates = [{"key": {"name": "bench", "secret": SECRET}, "names": ["@"]}]
     return Zone.model_validate({"name": ZONE, "records": [name_server, *hosts], "updates": updates})
 
 

@@ -99,7 +99,11 @@ class Routine:
             await self._do(new_team, f"GET /history?kind=zone&key={name}")
 
     async def _set_key(self, token: str, zone_name: str, secret: str) -> None:
-        await self._do(token, f"PATCH /zones/{zone_name}", {"updates": [{"key": {"name": "acme", "secret": secret}}]})
+        await self._do(
+            token,
+            f"PATCH /zones/{zone_name}",
+            {"updates": [{"key": {"name": "acme", "secret": secret}, "names": ["@"]}]},
+        )
 
     async def check_alerts(self, sent: list[Alert]) -> None:
         """Lets servers fail and be overloaded. Each alert must be sent to the server's owner.

@@ -129,7 +129,7 @@ def test_every_kind_of_write_reports_its_harm(gtm: Client) -> None:
 
 
 def test_a_deleted_zone_and_dynamic_records_count_without_a_rate(gtm: Client) -> None:
-    updates = [{"key": {"name": "dhcp", "secret": "c2VjcmV0"}}]
+    updates = [{"key": {"name": "dhcp", "secret": "c2VjcmV0"}, "names": ["@"]}]
     gtm.put(zone("example.com", WWW_A, WWW_TXT, updates=updates, dynamic_records=[records("pc", "A", "192.0.2.8")]))
     harm = gtm.plan_deletion("zone", "example.com").harm
     assert harm

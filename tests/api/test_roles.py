@@ -157,7 +157,7 @@ PARAMETERS: Mapping[str, dict[str, str]] = {
 
 
 def test_channel_urls_are_only_visible_to_admins(gtm: Client, clients: Mapping[Role, httpx.Client]) -> None:
-    updates = [{"key": {"name": "dhcp", "secret": "c2VjcmV0"}}]
+    updates = [{"key": {"name": "dhcp", "secret": "c2VjcmV0"}, "names": ["@"]}]
     updated = zone("example.org", updates=updates, dynamic_records=[records("pc", "A", "192.0.2.8")])
     gtm.apply([GROUP, SETTINGS, address("a"), updated, domain("www.example.org", enabled=False)])
     gtm.apply({"pools": [{"name": "p", "site": "frankfurt", "addresses": ["a"]}]})

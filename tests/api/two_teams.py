@@ -43,7 +43,7 @@ def objects_of(name: str, team: str | None, number: int) -> dict[str, list[dict[
 
 
 def configuration() -> dict[str, list[dict[str, Any]]]:
-    updates = [{"key": {"name": "certbot", "secret": SECRET}}]
+    updates = [{"key": {"name": "certbot", "secret": SECRET}, "names": ["@"]}]
     dynamic = [records("_acme.shop", "TXT", "of-b"), records("_acme.www", "TXT", "of-a")]
     sections: dict[str, list[dict[str, Any]]] = {
         "teams": [

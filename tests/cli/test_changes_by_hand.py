@@ -106,7 +106,7 @@ def test_only_the_value_from_before_is_refused(do, commands, file, is_refused):
         f"set domain {WWW} ttl=30",
         "set pool P addresses=[canary]",
         "set pool P 'addresses=[a, {address: canary, weight: 5}]'",
-        "set monitor spare 'protocol=udp'",
+        "set monitor spare protocol=udp expect=pong",
         "delete monitor spare",
         "server add b 192.0.2.3 --beside a",
         "rename address canary bird",

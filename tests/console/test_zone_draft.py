@@ -41,7 +41,7 @@ def test_invalid_numbers_remain_text_for_the_node_to_refuse(typed: str, read: in
 
 
 def test_a_draft_keeps_the_fields_that_have_no_inputs() -> None:
-    updates = [{"key": {"name": "certbot", "secret": "c2VjcmV0"}}]
+    updates = [{"key": {"name": "certbot", "secret": "c2VjcmV0"}, "names": ["@"]}]
     with_updates = Zone.model_validate({**body(), "updates": updates, "ttl": 60})
     draft = ZoneDraft.of(with_updates, 7)
     assert Zone.model_validate(draft.document()).updates == with_updates.updates

@@ -164,7 +164,7 @@ def test_records_of_dynamic_updates_are_shown_and_deleted(open_page: Open, conso
     key = {"name": "certbot", "secret": "c2VjcmV0"}
     challenge = records("_acme-challenge.www", "TXT", "token", ttl=60)
     with console.tutorial.node.client() as client:
-        client.put(zone("tools.example", updates=[{"key": key}], dynamic_records=[challenge]))
+        client.put(zone("tools.example", updates=[{"key": key, "names": ["@"]}], dynamic_records=[challenge]))
         page = open_page("/zones/tools.example")
         expect(page.get_by_text("Tools write them with these keys: certbot")).to_be_visible()
         page.get_by_label("Remark").fill("typed meanwhile")

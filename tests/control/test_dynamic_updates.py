@@ -35,7 +35,7 @@ CHALLENGE = "_acme-challenge.gtm"
 ANY = TsigKey(name="any", secret="YW55")
 UPDATES = [
     {"key": KEY.model_dump(), "names": ["_acme-challenge.*"], "types": ["TXT"]},
-    {"key": ANY.model_dump()},
+    {"key": ANY.model_dump(), "names": ["@"]},
 ]
 
 Edit = Callable[[UpdateMessage], Any]

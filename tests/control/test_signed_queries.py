@@ -103,7 +103,7 @@ async def test_the_signature_fits_into_the_response(tmp_path: Path) -> None:
         given.records(f"n{count}", "TXT", *[f'"{"x" * 40}{number}"' for number in range(count)])
         for count in range(1, 9)
     ]
-    async with served(tmp_path, given.zone("example.com", *sets, updates=[{"key": UPDATES}])) as server:
+    async with served(tmp_path, given.zone("example.com", *sets, updates=[{"key": UPDATES, "names": ["@"]}])) as server:
         truncated = list[bool]()
         for count in range(1, 9):
             query = dns.message.make_query(f"n{count}.example.com", "TXT")

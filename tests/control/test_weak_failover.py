@@ -14,7 +14,6 @@ from trunkline.documents.document import Document
 from trunkline.results.documents import DocumentChange
 
 CODES = {
-    "silence_passes",
     "refused_certificate_passes",
     "only_checked_host_name",
     "certificate_not_for_clients",
@@ -42,8 +41,6 @@ def with_certificate(**fields: Any) -> Document:
 @pytest.mark.parametrize(
     ("document", "expected"),
     [
-        (given.monitor("m", protocol="udp", port=53), ["silence_passes"]),
-        (given.monitor("m", protocol="udp", port=53, expect="ok"), []),
         (with_certificate(), ["refused_certificate_passes"]),
         (with_certificate(expect="220"), []),
         (given.address("a", "a.example.net", monitors=["web"]), ["only_checked_host_name"]),

@@ -238,7 +238,7 @@ PERMISSIONS: list[tuple[list[dict[str, object]], set[str]]] = [
     ([{"names": [f"{DNS01}.*"]}], {f"{DNS01} TXT", f"{DNS01}.www TXT", f"{DNS01}.www CAA"}),
     ([{"names": ["lab"]}], {"a.lab A"}),
     ([{"names": ["lab"], "types": ["NS"]}, {"names": ["www"], "types": ["A"]}], {"lab NS", "www A"}),
-    ([{"types": ["A"]}], {"a.lab A", "www A", "gtm A"}),
+    ([{"names": ["@"], "types": ["A"]}], {"a.lab A", "www A", "gtm A"}),
     (
         [{"names": ["@"]}],
         {"www A", "www TXT", "a.lab A", "gtm A"} | {f"{DNS01}{suffix}" for suffix in (" TXT", ".www TXT", ".www CAA")},
@@ -268,8 +268,10 @@ async def test_a_limited_key_gets_what_it_may_change(
         assert whole.serial == limited.serial
 
 
-async def test_a_key_without_limits_gets_the_whole_zone(tmp_path: Path) -> None:
-    async with node_with(tmp_path, given.zone("example.com", *RECORDS, updates=[{"key": CERTBOT}])) as harness:
+async def test_a_stored_key_without_limits_gets_the_whole_zone(tmp_path: Path) -> None:
+    async with node_with(tmp_path, given.zone("example.com", *RECORDS)) as harness:
+        await harness.put(given.zone("example.com", *RECORDS, updates=[{"key": CERTBOT}]))
+        await write(harness, given.monitor())  # a write waits until all is published
         secondary = Secondary(harness, STRANGER, CERTBOT)
         await secondary.transfer()
         assert {"@ NS", "lab NS", "www A"} < secondary.types()

@@ -46,7 +46,7 @@ CONVERTED = {
     "https m { cert none key none }": {"protocol": "https", "sni": False},
     "https m { sni-server-name a.example.com }": {"tls_name": "a.example.com"},
     r'tcp m { send "PING\r\n" recv PONG }': {"send": "PING\r\n", "pattern": "(?is)PONG"},
-    r"udp m { send \x00\xff\101 }": {"protocol": "udp", "send": "hex: 00ff41"},
+    r"udp m { send \x00\xff\101 }": {"protocol": "udp", "send": "hex: 00ff41", "accept_silence": True},
     "tcp-half-open m { }": {"protocol": "tcp"},
     "gateway-icmp m { probe-attempts 2 }": {"protocol": "ping", "packets": 2, "port": None},
 }

@@ -73,7 +73,7 @@ def _upgrade_under_load(nodes: Sequence[Node], records: int) -> None:
 def _zone(records: int) -> Zone:
     hosts = [{"name": f"h{number}", "type": "A", "data": ADDRESS} for number in range(records)]
     name_server = {"type": "NS", "data": "ns1.example.net."}
-    updates = [{"key": {"name": "test", "secret": SECRET}}]
+    updates = [{"key": {"name": "test", "secret": SECRET}, "names": ["@"]}]
     return Zone.model_validate({"name": ZONE, "records": [name_server, *hosts], "updates": updates})
 
 

@@ -242,7 +242,7 @@ class Operator:
 
     def switch_updates(self) -> str:
         name, fields = self._zone()
-        self._client.patch("zone", name, {"updates": [] if fields["updates"] else [{"key": TOOL}]})
+        self._client.patch("zone", name, {"updates": [] if fields["updates"] else [{"key": TOOL, "names": ["@"]}]})
         return f"{'refuse' if fields['updates'] else 'allow'} dynamic updates of {name}"
 
     def switch_signing(self) -> str:

@@ -40,7 +40,12 @@ DOMAINS = ("gtm.example.com", "gtm.shop.example.com", "buy.shop.example.com", "g
 
 def zone(name: str, secondaries: Sequence[str]) -> dict[str, Any]:
     """A new one, with its usual key."""
-    fields = {"name": name, "records": [*RECORDS], "secondaries": [*secondaries], "updates": [{"key": TOOL}]}
+    fields = {
+        "name": name,
+        "records": [*RECORDS],
+        "secondaries": [*secondaries],
+        "updates": [{"key": TOOL, "names": ["@"]}],
+    }
     key = COPIED[name].key
     return fields | {"tsig": key} if key else fields
 

@@ -74,7 +74,7 @@ def test_a_dynamic_update_replaces_an_alias_and_cannot_make_a_loop(node):
         return dns.query.tcp(update, node.host, TIMEOUT, node.dns).rcode()
 
     with node.client() as client:
-        client.apply([given.zone("update.test", updates=[{"key": KEY, "types": ["ANAME"]}])])
+        client.apply([given.zone("update.test", updates=[{"key": KEY, "names": ["@"], "types": ["ANAME"]}])])
     for host, ip in (("a.example.net.", "192.0.2.1"), ("b.example.net.", "192.0.2.2")):
         assert add(host) == dns.rcode.NOERROR
         answer_becomes(node, "shop.update.test", ip)

@@ -47,6 +47,7 @@ zones:
     secondaries: ["{EAST}:PEER_PORT"]
     updates:
       - key: {{name: certbot, secret: {SECRET}}}
+        names: ['@']
   - name: example.net
     primaries: ["{WEST}:PEER_PORT"]
 addresses:

@@ -125,7 +125,7 @@ def test_what_python_answers_is_logged_once_as_it_is_sent(folder: Path) -> None:
     notify.set_opcode(dns.opcode.NOTIFY)
     expected = []
     with running_node(folder / "state", "--dnstap", f"file:{folder}/log", *NO_RESOLVER) as node:
-        apply(node, tsig=key, secondaries=["127.0.0.1:9"], updates=[{"key": key}])
+        apply(node, tsig=key, secondaries=["127.0.0.1:9"], updates=[{"key": key, "names": ["@"]}])
         with node.client() as api:
             api.json(
                 "POST",

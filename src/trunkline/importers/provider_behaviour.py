@@ -28,6 +28,8 @@ def write_out(sections: Mapping[str, Sequence[Body]], conversion: Conversion) ->
         _complete(monitor, as_at_providers(monitor))
         if monitor["protocol"] == "tcp" and (monitor.get("port") == MYSQL_PORT or monitor["name"] in sent_to_mysql):
             monitor["send"] = monitor.get("send") or NO_BYTES
+        if monitor["protocol"] == "udp" and not monitor.get("expect"):
+            monitor["accept_silence"] = True
         if monitor.keys() & {"interval", "evaluation_count"}:
             _complete(monitor, TIMING)
         if monitor["protocol"] in ("http", "https"):

@@ -18,6 +18,7 @@ from trunkline.documents.reading.secrecy import HIDDEN
 from trunkline.documents.validation.check import check, refused_names
 from trunkline.documents.validation.databases import missing_modes, punished_checks
 from trunkline.documents.validation.single_writer import second_writers
+from trunkline.documents.validation.unstated import unstated_fields
 from trunkline.documents.validation.warn import warn
 from trunkline.documents.zones.secondary_zone import has_only_settings
 from trunkline.errors import DocumentError, Problem
@@ -50,6 +51,7 @@ def check_paths(
     problems = problems or [
         *punished_checks(Config.of(()), config, config.documents),
         *missing_modes(documents, config),
+        *unstated_fields(documents),
     ]
     problems = problems or second_writers(Config.of(()), config, config.documents)
     if not problems:

@@ -204,7 +204,7 @@ WORDS = {
     "Key of the client certificate": "客户端证书的私钥",
     "PEM, without a password; never shown again": "PEM 格式，不带密码；保存后不再显示",
     "Expected beginning of the reply": "回复应以此开头",
-    "empty: any reply or none, unless the port is refused": "留空：不检查回复，只有端口拒绝才算失败",
+    "Pass without a reply, even if the server is off": "没有回复也算通过，即使服务器已关机",
     "Interval": "检查间隔",
     "from one check to the next": "两次检查之间的时间",
     "Timeout": "超时时间",

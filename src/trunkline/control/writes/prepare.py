@@ -43,6 +43,7 @@ from trunkline.documents.role import Role
 from trunkline.documents.secrets import ignoring_new_secrets, without_secrets
 from trunkline.documents.validation.databases import missing_modes, punished_checks
 from trunkline.documents.validation.single_writer import second_writers
+from trunkline.documents.validation.unstated import unstated_fields
 from trunkline.documents.zones.serial import kept_serials, noted_deletions
 from trunkline.errors import Conflict, DocumentError, Problem
 from trunkline.impact.changes.safeguards import Safeguards, warn_of_fewer_partners
@@ -127,6 +128,7 @@ def prepare(
     keys_to_check = None if change.covers_all else changed_keys  # None checks all objects
     problems = find_new_problems(present, after, keys_to_check, draft.put)
     problems += _channel_problems(draft.put)
+    problems += unstated_fields(draft.as_sent, present.documents)
     if not (problems or draft.is_renaming):
         problems += punished_checks(present, after, changed_keys)
     problems = problems or [*missing_modes(draft.as_sent, after), *second_writers(present, after, changed_keys)]

@@ -10,7 +10,6 @@ from trunkline.documents.config import Config
 from trunkline.documents.field_problem import FieldProblem, FieldProblems
 from trunkline.documents.monitors.tcp import TcpMonitor
 from trunkline.documents.monitors.tls import TlsMonitor, excludes_clients
-from trunkline.documents.monitors.udp import UdpMonitor
 from trunkline.documents.pool import Address
 from trunkline.documents.values.endpoint import endpoint_type
 from trunkline.errors import Problem
@@ -32,8 +31,6 @@ def warn_of_weak_failover(config: Config, changes: Collection[DocumentChange]) -
             continue
         warnings: list[FieldProblem] = []
         match document := config.documents.get((change.kind, change.key)):
-            case UdpMonitor() if not document.expect:
-                warnings.append(FieldProblem("expect", Reason("silence_passes")))
             case TlsMonitor() if excludes_clients(document.client_certificate):
                 warnings.append(FieldProblem("client_certificate", Reason("certificate_not_for_clients")))
             case TcpMonitor() if document.client_certificate and not document.at_port(document.port).needs_reply:

@@ -1,11 +1,12 @@
 """The udp monitor: sends a datagram.
 
-If the monitor expects no reply, only a refused port counts as down, because many UDP services send no reply.
+Without `expect`, only a refused port counts as down. Users must choose that with `accept_silence`, because a server
+that is off is silent too. Stored monitors and assignments may lack that field, so checks do not read it.
 """
 
-from typing import Annotated, Literal
+from typing import Annotated, Literal, Self
 
-from pydantic import Field
+from pydantic import Field, model_validator
 
 from trunkline.documents.monitors.monitor import PortMonitor
 from trunkline.documents.monitors.payload import SECRET_BY_PAYLOAD, Payload, payload_bytes
@@ -22,10 +23,19 @@ class UdpMonitor(PortMonitor):
         "", max_length=2048, description="content of the datagram: text, or `hex: 00 ff`"
     )
     expect: Annotated[Payload, HARMLESS] = Field(
-        "",
-        max_length=2048,
-        description="how the reply must begin; empty: no reply is needed, only a refused port fails",
+        "", max_length=2048, description="how the reply must begin, or `hex:` for any; required without accept_silence"
     )
+    accept_silence: bool = Field(
+        False,
+        strict=True,
+        description="in place of expect: only a refused port fails, so a server that is off passes",
+    )
+
+    @model_validator(mode="after")
+    def _silence_has_one_meaning(self) -> Self:
+        if self.expect and self.accept_silence:
+            raise ValueError(Reason("expect_with_silence"))
+        return self
 
     def request(self, token: int) -> UdpRequest:
         """The datagram."""

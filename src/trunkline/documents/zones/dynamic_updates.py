@@ -41,8 +41,8 @@ class UpdatePermission(Part):
     key: TsigKey = Field(description="the key that signs the updates")
     names: tuple[str, ...] = Field(
         (),
-        description="these names and all below them; `_acme-challenge.*` is that label at every name; default: the "
-        "whole zone",
+        description="required: these names and all below them; `_acme-challenge.*` is that label at every name, and "
+        "`@` the whole zone",
     )
     types: tuple[Annotated[str, AfterValidator(_normalize_type)], ...] = Field(
         (), description="record types; default: all except NS, DS and DNAME"

@@ -35,9 +35,14 @@ TEXTS = {
         "多个团队用 {given} 指代不同的服务器 | 请写成 {names: 或 }",
     ),
     "silence_passes": Text(
-        "no reply counts as up, so a server that hangs or is powered off stays in answers | "
-        "set send and expect, or use another protocol",
-        "没有回复也算正常，因此卡死或断电的服务器仍在解析结果中 | 请设置 send 和 expect，或改用其他协议",
+        "missing, so a server that hangs or is powered off would pass | "
+        "set send and expect, or accept_silence: true for a service that never replies",
+        "未填写，因此卡死或断电的服务器也会通过检查 | "
+        "请设置 send 和 expect；如果服务从不回复，请设置 accept_silence: true",
+    ),
+    "expect_with_silence": Text(
+        "expect needs a reply, and accept_silence needs none | remove one of them",
+        "expect 要求回复，而 accept_silence 不要求回复 | 请删除其中一项",
     ),
     "certificate_not_for_clients": Text(
         "lacks the purpose clientAuth, so servers that verify it refuse every check | "

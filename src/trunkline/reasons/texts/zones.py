@@ -249,6 +249,12 @@ TEXTS = {
         "send updates to a primary server, and leave updates out",
         "该区域的记录来自主服务器 | 请向主服务器发送动态更新，并删去 updates",
     ),
+    "key_needs_names": Text(
+        "missing, so the key {name} could change the whole zone, also its mail servers | "
+        'list what it needs, such as _acme-challenge.* for certificates, or "@" for the whole zone',
+        "未填写，因此密钥 {name} 可以修改整个区域，包括邮件服务器 | "
+        '请列出它需要的名称，例如申请证书用 _acme-challenge.*，整个区域用 "@"',
+    ),
     "key_differs": Text(
         "another TSIG key of this zone is named {name} too | "
         "write the same algorithm and secret, or choose another name",
