@@ -63,6 +63,13 @@ async def test_a_name_with_a_denied_address_is_not_checked(addresses: list[str])
         await check("www.example.com", 9)
 
 
+async def test_a_name_does_not_lead_the_check_of_a_team_to_the_loopback(addresses: list[str]) -> None:
+    addresses.append(ALLOWED)
+    async with serve(responding("200 OK")) as port:
+        with pytest.raises(CannotProbe, match="the checks of a team may not connect"):
+            await check("www.example.com", port, team="shop")
+
+
 async def test_a_redirect_to_a_denied_address_is_not_followed() -> None:
     requests: list[bytes] = []
 

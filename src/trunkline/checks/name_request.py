@@ -74,7 +74,7 @@ async def _ask(prober: Prober, check: NameCheck, monitor: Monitor, endpoint: str
 
 def _monitor_for(check: NameCheck, shared: Monitor, method: str) -> Monitor:
     """Copies only fields that hold no secret. Every status passes, so that the certificate is always judged."""
-    fields = shared.model_dump(include={"protocol", "ip_version", "certificate_days"})
+    fields = shared.model_dump(include={"protocol", "ip_version", "certificate_days", "team"})
     host = host_for(check.name)
     if host and isinstance(shared, WebMonitor):
         host += port_suffix(shared.host)

@@ -64,6 +64,8 @@ class Target:
         permitted = [address for address in addresses if not denying_network(address)]
         if not permitted:
             first = addresses[0]
+            if self.destinations.denies_only_teams(first):
+                raise CannotProbe(Reason("loopback_denied", address=first))
             raise CannotProbe(Reason("destination_denied", address=first, network=str(denying_network(first))))
         return permitted[:MAX_ADDRESSES]
 

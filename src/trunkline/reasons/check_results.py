@@ -61,7 +61,7 @@ _CODES = {
         may_not_ping no_descriptors no_descriptors_here no_buffers no_memory no_threads no_free_port no_free_udp_port
         no_address_family not_permitted no_route destination_denied reports_after_pause process_paused resolver_busy
         resolver_silent resolver_failed reference_silent nothing_responds references_silent expected_service
-        host_blocked login_refused awaits_active_member standby
+        loopback_denied host_blocked login_refused awaits_active_member standby
     """,
 }
 
@@ -88,5 +88,5 @@ OF_OTHER_NAME = ("certificate_of_other_name", "certificate_for_another_name")
 DEPENDS_ON_LOCATION = ("certificate_of_unknown_authority", "certificate_expired", "certificate_not_yet_valid")
 """Missing root certificates or a wrong clock cause these refusals of a good certificate."""
 
-UNSUITABLE_LOCATION = ("no_route", "destination_denied")
+UNSUITABLE_LOCATION = ("no_route", "destination_denied", "loopback_denied")
 """With these obstacles, a location can never check a server."""

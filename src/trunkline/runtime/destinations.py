@@ -9,7 +9,7 @@ This module also recognises URLs that lead to this machine, to which tokens may 
 
 import re
 from collections.abc import Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import lru_cache
 from ipaddress import IPv4Address, IPv4Network, IPv6Address, IPv6Network, ip_address, ip_network
 from urllib.parse import urlsplit
@@ -33,6 +33,9 @@ GROUPS = {
 """Names for groups of networks. 0.0.0.0 and :: count as loopback, because Linux connects them to this machine."""
 
 _DENIED_NETWORKS = tuple(map(ip_network, DENIED_BY_DEFAULT))
+_DENIED_TO_TEAMS = (*_DENIED_NETWORKS, *map(ip_network, GROUPS["loopback"]))
+"""Services on the loopback interface often trust every client."""
+
 _NAT64 = ip_network("64:ff9b::/96")
 
 
@@ -52,6 +55,16 @@ class Destinations:
 
     allowed: tuple[Network, ...] = ()
     denied: tuple[Network, ...] = ()
+    of_team: bool = False
+
+    def for_teams(self) -> Destinations:
+        """The rules for the objects of teams, to which this machine is denied by default."""
+        return replace(self, of_team=True)
+
+    def denies_only_teams(self, address: str) -> bool:
+        """Whether an IP address is denied, but would be allowed to objects without a team."""
+        for_all = replace(self, of_team=False)
+        return bool(self.network_that_denies(address)) and not for_all.network_that_denies(address)
 
     def network_that_denies(self, address: str) -> Network | None:
         """The network that forbids connections to that IP address; None if they are allowed."""
@@ -75,7 +88,8 @@ def _denying_network(destinations: Destinations, address: IPv4Address | IPv6Addr
 
     If the same network is in several lists, `denied` overrides `allowed`, and `allowed` overrides the defaults.
     """
-    rules = (_DENIED_NETWORKS, True), (destinations.allowed, False), (destinations.denied, True)
+    defaults = _DENIED_TO_TEAMS if destinations.of_team else _DENIED_NETWORKS
+    rules = (defaults, True), (destinations.allowed, False), (destinations.denied, True)
     longest_prefix = 0
     denial = None
     for networks, denies in rules:

@@ -78,7 +78,7 @@ class WorkerPool:
         self._settings.pop(monitor, None)
 
     async def check(self, monitor: Monitor, target: Target, seconds: float) -> Outcome:
-        """Like `check_address`. All targets must have the same destinations."""
+        """Like `check_address`. All targets of a monitor must have the same destinations."""
         max_waiting = STARTED_WITHOUT_CPU if self.lacks_cpu else MAX_WAITING
         with_room = [worker for worker in self._workers if worker.has_room(max_waiting)]
         if not with_room:

@@ -37,7 +37,7 @@ def only_connecting(monitor: Monitor) -> Monitor:
         raise CannotProbe(Reason("trial_credentials", monitor=monitor.name))
     connecting = TcpMonitor(
         name=monitor.name, protocol="tcp", send=NO_BYTES, timeout=monitor.timeout, ip_version=monitor.ip_version
-    )
+    ).run_for(monitor.team)
     match monitor:
         case TcpMonitor(tls=True, client_key=None):
             name = monitor.tls_name

@@ -128,6 +128,10 @@ class Monitor(TeamObject):
         """The monitor as it runs on this port, with the fields that follow from the port."""
         return self
 
+    def run_for(self, team: str | None) -> Self:
+        """The monitor as it checks an address of this team. The team chooses what even a shared monitor connects to."""
+        return self.model_copy(update={"team": team}) if team and not self.team else self
+
     def problems(self) -> FieldProblems:
         """Problems that are refused in new and changed monitors only.
 

@@ -6,6 +6,7 @@ from operator import attrgetter
 
 from trunkline.documents.monitors.http import GATE_STATUSES, WebMonitor
 from trunkline.health.address_status import checked_endpoints
+from trunkline.health.assignment import monitor_of
 from trunkline.health.observation import Report, Task
 from trunkline.health.web.response import Response
 from trunkline.impact.present import Present
@@ -33,7 +34,7 @@ class Checks:
         return self._requests[address]
 
     def _request(self, task: Task, endpoint: str) -> Request:
-        monitor = self.config.monitors[task.monitor]
+        monitor = monitor_of(task, self.config)
         if task.monitor not in self._check_keys:
             self._check_keys[task.monitor] = monitor.check_key
         return Request(endpoint, (task.ip, task.port, monitor.timeout, self._check_keys[task.monitor]), task, monitor)

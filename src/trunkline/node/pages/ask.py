@@ -14,7 +14,7 @@ from trunkline.checks.name_request import NameReply, ask_for_name
 from trunkline.checks.prober import Prober
 from trunkline.checks.scheduler import LIMITED_SECONDS
 from trunkline.errors import CannotProbe
-from trunkline.health.assignment import runs_at
+from trunkline.health.assignment import monitor_of, runs_at
 from trunkline.health.demand import Counts
 from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Report, Task
@@ -32,6 +32,7 @@ from trunkline.node.pages.count import Repeat
 from trunkline.node.pages.queue import PageQueue
 from trunkline.node.pages.record import PageRecord
 from trunkline.node.pages.wording import address_warning
+from trunkline.reasons.check_results import UNSUITABLE_LOCATION
 from trunkline.reasons.reason import Reason, reason_of
 from trunkline.results.checks import TaskState
 from trunkline.results.problem_types import SHARED_NAME_FAILS, ProblemType
@@ -201,7 +202,7 @@ class PageRequests(Loop):
         limit = len(self.running) + MAX_STARTS
         for queue in sorted(self._queues.values(), key=lambda queue: queue.free_at):
             if len(self.running) < limit and (visit := queue.take(now, slowdown, can_ask)):
-                monitor = self._record.config.monitors[visit.task.monitor]
+                monitor = monitor_of(visit.task, self._record.config)
                 needs_get = self._needs_get.get(visit, False)
                 has_failed = self.counts.has_just_failed(visit)
                 request = ask_for_name(
@@ -223,7 +224,7 @@ class PageRequests(Loop):
         except CannotProbe as error:
             faults.note_obstacle(visit, reason_of(error))
             self.counts.interrupt(visit)
-            if reason_of(error).code in ("destination_denied", "no_route"):
+            if reason_of(error).code in UNSUITABLE_LOCATION:
                 faults.give_up(visit, now)
             return
         if visit not in faults.server_of:

@@ -414,6 +414,11 @@ TEXTS = {
         "this process may not connect to {address}: {network} is denied by its start options",
         "本进程不得连接 {address}：启动选项禁止访问 {network}",
     ),
+    "loopback_denied": Text(
+        "the checks of a team may not connect to {address}, which is this machine | "
+        "check another address, or have an admin permit it with the start option --allow-destination",
+        "团队的健康检查不得连接本机地址 {address} | 请检查其他地址，或请管理员用启动选项 --allow-destination 放行",
+    ),
     "reports_after_pause": Text(
         "the node was paused, so these reports may be old: send the current ones in a second",
         "节点刚才曾停顿，这些报告可能已过时：请在一秒后发送最新的报告",
