@@ -53,6 +53,18 @@ def test_line_ends_spaces_and_the_key_survive_the_form(open_page: Open, console:
     assert "PRIVATE KEY" not in page.content()
 
 
+def test_the_first_credentials_switch_verification_on(open_page: Open, console: TutorialConsole) -> None:
+    with console.tutorial.node.client() as client:
+        client.put(monitor("origin", protocol="https"))
+        page = open_page("/monitors/origin")
+        page.get_by_role("button", name="Edit").click()
+        page.get_by_role("dialog").get_by_text("More", exact=True).click()
+        page.get_by_label("Headers", exact=True).fill("X-Origin-Verify: 1")
+        expect(page.get_by_role("switch", name="Fail if the certificate is not trusted")).to_be_checked()
+        save(page)
+        assert client.get("monitor", "origin").body["verify"]
+
+
 def test_an_address_gets_another_address_to_check(open_page: Open, console: TutorialConsole) -> None:
     with console.tutorial.node.client() as client:
         client.put(address("office", "127.0.0.7", monitors=["web"]))
