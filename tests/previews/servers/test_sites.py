@@ -89,12 +89,12 @@ def test_a_standby_from_another_site_stays_last_and_does_not_keep_the_site(compa
 
 
 @pytest.mark.slow
-def test_later_ipv6_is_paired_by_site_and_the_site_without_it_is_named(company):
+def test_later_ipv6_is_paired_by_site_and_the_users_of_a_site_without_it_get_ipv4(company):
     command = f"{SET_UP} --type AAAA --site singapore={IP6}3 --site eu-central-1={IP6}1"
     for line in (f"{command} --dry-run", command):
         output = company.do(line)
-        assert output.count("no IPv6 server at New York") == 1
         assert output.count("'eu-central-1' is Frankfurt, Germany") == 1
+    assert company.answers(version=6).split(" ") == ["1", "", "3", "3"]
     company.do("drain new-york-1 --reason work")
     assert "over IPv4" not in company.do(f"server add new-york-1 {IP6}2 --site 纽约")
     assert company.answers(version=6) == "1 1 3 3"
