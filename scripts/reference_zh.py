@@ -79,7 +79,7 @@ TEXTS = {
     "seconds from one check to the next. The default grows with a longer timeout or retry_interval": "两次检查的间隔秒数。timeout 或 retry_interval 更长时，默认值随之增大",
     "seconds; a later reply counts as a failure": "超时秒数；晚于此时间的回复算作失败",
     "consecutive failures after which a server is down": "连续失败多少次后，服务器判为异常",
-    "seconds from a failed check to the next, until the server is down; null: the usual interval": "检查失败后到下一次检查的秒数，在服务器判为异常之前使用。null：与平时的检查间隔相同",
+    "seconds from a failed check's start to the next, until the server is down; null: interval": "从失败的检查开始到下一次检查的秒数，在服务器判为异常之前使用。null：与平时的检查间隔相同",
     "users also leave a server that fails many checks, but too few consecutive ones": "服务器的检查频繁失败但连续失败次数不足时，也切走用户",
     "consecutive successes after which it is up again": "连续成功多少次后，服务器恢复正常",
     "seconds of successful checks before it is up again": "检查须持续成功多少秒，服务器才恢复正常",

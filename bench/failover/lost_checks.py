@@ -107,12 +107,11 @@ def _changes(monitor: Monitor, path: _Path, chance: random.Random) -> Iterator[T
             due += monitor.interval
         tick = Tick(due, due)
         observation = LOST
-        ended = due
+        began = ended = due
         starts = [due - monitor.interval]
         while due < DAY:
-            began = max(ended, tick.begins)
             starts.append(began)
-            ended = began + (0.0 if observation.ok else monitor.timeout)
+            ended = max(ended, began + (0.0 if observation.ok else monitor.timeout))
             before = tally
             tally = tally.add(observation, rules, ended)
             if _outline(tally) != _outline(before):
@@ -120,11 +119,13 @@ def _changes(monitor: Monitor, path: _Path, chance: random.Random) -> Iterator[T
             tick = tick.next(monitor.interval, monitor.interval, ended, chance.random())
             if not tally.steadiness.first_failed or ended > DAY:
                 break
-            if tally.state is TaskState.OK and not observation.ok and monitor.retry_interval:
-                tick = tick.no_later_than(ended + monitor.retry_interval)
+            is_retried = tally.state is TaskState.OK and not observation.ok
+            retry_begins = began + monitor.retry_pause if is_retried and monitor.retry_pause else inf
+            tick = tick.no_later_than(max(ended, retry_begins))
             if tally.steadiness.needs_more_checks:
                 tick = tick.no_later_than(next_quick_check(monitor, starts, tally.steadiness.strikes))
-            observation = LOST if path.loses(max(ended, tick.begins)) else PASSED
+            began = min(max(ended, tick.begins), retry_begins)
+            observation = LOST if path.loses(began) else PASSED
         due = tick.due
 
 

@@ -63,8 +63,8 @@ def test_a_promise_that_cannot_be_kept_is_refused(parameters: dict[str, Any], me
     [
         ({}, (10, 5, 3, 1, 60)),
         ({"retry_interval": 2.0}, (10, 5, 3, 2, 60)),
-        ({"within": "10s"}, (1, 1, 3, None, 4)),
-        ({"within": "29s"}, (1, 1, 3, None, 4)),
+        ({"within": "10s"}, (1, 1, 3, 0.25, 4)),
+        ({"within": "29s"}, (1, 1, 3, 0.25, 4)),
         ({"within": "30s"}, (5, 2, 3, 1, 15)),
         ({"within": "1m"}, (5, 2, 3, 1, 15)),
         ({"within": "90s"}, (10, 5, 3, 1, 60)),

@@ -39,7 +39,7 @@ class Timing:
 
 
 TIMINGS: Mapping[int, Timing] = {
-    10: Timing(interval=1, timeout=1, evaluation_count=3, retry_interval=None, ttl=4),
+    10: Timing(interval=1, timeout=1, evaluation_count=3, retry_interval=0.25, ttl=4),
     30: Timing(interval=5, timeout=2, evaluation_count=3, retry_interval=1, ttl=15),
     90: Timing(interval=10, timeout=5, evaluation_count=3, retry_interval=1, ttl=60),
 }

@@ -16,8 +16,6 @@ from trunkline.snapshot.answers import endpoint_to_wire
 from trunkline.snapshot.compile import Compiled
 from trunkline.snapshot.snapshot import Answer, Steered
 
-MIN_SHORT_TTL = 2
-
 MAX_QUERY_FACTOR = 8
 """A busy resolver queries at most so many times as often. Slow checks leave a server in doubt for minutes."""
 
@@ -59,7 +57,7 @@ def short_ttls(
         records = records_in(domain.settings.pool_names) if domain else {}
         if not (domain and records and (zone := config.zone_of(domain.name))):
             return None
-        ttl = max(ceil(domain.ttl / MAX_QUERY_FACTOR), MIN_SHORT_TTL, zone.min_ttl)
+        ttl = max(ceil(domain.ttl / MAX_QUERY_FACTOR), zone.min_ttl)
         return ShortTtl(key, ttl, records) if ttl < domain.ttl else None
 
     return ((key, short_ttl(key)) for key in keys)

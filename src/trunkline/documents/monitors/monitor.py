@@ -65,7 +65,7 @@ class Monitor(TeamObject):
         strict=True,
         ge=0.1,
         le=86_400,
-        description="seconds from a failed check to the next, until the server is down; null: the usual interval",
+        description="seconds from a failed check's start to the next, until the server is down; null: interval",
     )
     recovery_count: int = Field(
         1, strict=True, ge=1, le=100, description="consecutive successes after which it is up again"
