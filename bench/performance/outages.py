@@ -4,7 +4,7 @@ import time
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
-from statistics import fmean
+from statistics import fmean, median
 
 from benchmarks import ROOT
 
@@ -57,6 +57,11 @@ class Summary:
         return max(float(run["longest"]) for run in self.runs)
 
     @property
+    def median(self) -> float:
+        """The median time without service, among the affected users of all runs."""
+        return median(float(seconds) for run in self.runs for seconds in str(run["seconds"]).split())
+
+    @property
     def is_unfinished(self) -> bool:
         """Whether a user was still without service at the end of a run."""
         return any(run["is_unfinished"] for run in self.runs)
@@ -79,15 +84,14 @@ class Summary:
 class Outages:
     """The runs of all SERVERS. Their figures have a row, a promise and a seed as their key, as in `off 30 1`.
 
-    The longest time grows with the number of seeds, so comparisons use only the `seeds` that all servers have in all
-    rows that they share.
+    The longest time grows with the number of seeds, so a comparison uses only the seeds that all servers have in its
+    row. `seeds` are those of the row that has the fewest.
     """
 
     def __init__(self, runs: Mapping[str, Run]) -> None:
         self.runs = runs
         self._shared_cases = set.intersection(*(set(map(_case_of, runs[server].figures)) for server in SERVERS))
-        seeds = [self._seeds_of(server, case) for server in SERVERS for case in self._shared_cases]
-        self.seeds = sorted(set.intersection(*seeds))
+        self.seeds = min(map(self._shared_seeds, self._shared_cases), key=len, default=[])
         if not self.seeds:
             raise ValueError("no seed is saved for all name servers: run `make outages SAVE=1` with each PROGRAM")
 
@@ -110,8 +114,11 @@ class Outages:
         """The runs of each of the SERVERS in this row; empty until all have some."""
         if f"{row} {within}" not in self._shared_cases:
             return []
-        keys = [f"{row} {within} {seed}" for seed in self.seeds]
+        keys = [f"{row} {within} {seed}" for seed in self._shared_seeds(f"{row} {within}")]
         return [Summary([self.runs[server].figures[key] for key in keys]) for server in SERVERS]
+
+    def _shared_seeds(self, case: str) -> list[int]:
+        return sorted(set.intersection(*(self._seeds_of(server, case) for server in SERVERS)))
 
     def _seeds_of(self, server: str, case: str) -> set[int]:
         parts = (key.rpartition(" ") for key in self.runs[server].figures)

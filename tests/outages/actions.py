@@ -20,6 +20,11 @@ HALF_DEAD_SECONDS = 240
 CRASH_SECONDS = 20
 """For how long a server that crashes in a loop is dead, and then well."""
 
+PAUSE_SECONDS = 3
+PAUSES = 8
+PAUSE_PERIOD = 31
+"""No multiple of an interval, so that the pauses meet the checks at different moments."""
+
 
 def stop(*machines):
     def act(world, _):
@@ -43,6 +48,15 @@ def hang(*machines):
             world.programs[machine].process.send_signal(signal.SIGSTOP)
 
     return act
+
+
+def pause_now_and_then(world, _):
+    server = world.programs["server-mobile"].process
+    for _ in range(PAUSES):
+        server.send_signal(signal.SIGSTOP)
+        time.sleep(PAUSE_SECONDS)
+        server.send_signal(signal.SIGCONT)
+        time.sleep(PAUSE_PERIOD - PAUSE_SECONDS)
 
 
 def answer_502(world, _):

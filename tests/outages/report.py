@@ -56,6 +56,8 @@ def save_figures(server, results):
 
 def _figures(outcome):
     figures = {"longest": round(max(outcome.seconds, default=0), 1), "is_unfinished": int(outcome.is_unfinished)}
+    if outcome.seconds:
+        figures["seconds"] = " ".join(f"{seconds:.1f}" for seconds in outcome.seconds)
     if outcome.failed:
         figures["failed"] = round(fmean(outcome.failed), 4)
         figures["failed_late"] = round(fmean(outcome.failed_late), 4)

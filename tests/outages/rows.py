@@ -16,6 +16,8 @@ from network import NAME, SERVERS
 from tests.outages.actions import (
     ALL_SERVERS,
     HALF_DEAD_SECONDS,
+    PAUSE_PERIOD,
+    PAUSES,
     answer_404,
     answer_502,
     break_name,
@@ -31,6 +33,7 @@ from tests.outages.actions import (
     lose_back_end,
     lose_check,
     lose_ipv6,
+    pause_now_and_then,
     power_off,
     repair,
     restart_agent,
@@ -453,6 +456,10 @@ ROWS = {
         "all servers work, but 5 % of the checks fail",
         Step(fail_some_checks, None, is_planned=True, seconds=CALM_SECONDS, counts_moves=True),
     ),
+    "pauses": at_30_seconds(
+        "a server pauses for 3 s, twice a minute",
+        Step(pause_now_and_then, None, is_promised=False, seconds=PAUSES * PAUSE_PERIOD, counts_moves=True),
+    ),
     "restart": at_30_seconds("a server restarts, without a drain", without_drains({0: "mobile"})),
     "deployment": at_30_seconds("all servers restart in turn, without drains", without_drains(SLOW_DEPLOYMENT)),
     "rollback": at_30_seconds(
@@ -486,7 +493,7 @@ PEER_GROUPS = {
     "errors": ("redirect", "half-502"),
     "unsteady": ("half-loss", "crash-loop"),
     "restarts": ("restart", "deployment"),
-    "calm": ("calm",),
+    "calm": ("calm", "pauses"),
 }
 PEER_ROWS = [row for group in PEER_GROUPS.values() for row in group]
 """The rows for other name servers, unless others are chosen."""
