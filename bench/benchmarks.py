@@ -82,6 +82,10 @@ BENCHMARKS = {
         "needless failovers in a simulated day with 1 % of the checks lost; fails above 10 at --within 30s",
         "python -m failover.lost_checks",
     ),
+    "memory": Benchmark(
+        "the peak memory of an empty node and of an agent; fails if that of --old …/bin/trunkline is lower",
+        "python -m startup.memory",
+    ),
     "moving": Benchmark(
         "from the export of 1,000 names to a comparison with PowerDNS; fails unless it finds just what was planted",
         "python -m changes.moving",

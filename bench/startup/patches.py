@@ -71,7 +71,7 @@ class Patch(NamedTuple):
 PATCHES = {
     "plain-values": Patch(status, "cli/plain_values.py", "parameter.get_runtime_param = PlainValues"),
     "httpx-main": Patch(status, "__main__.py", 'sys.modules.setdefault("httpx._main", None)'),
-    "rich": Patch(start, "serve/process.py", 'import_without("rich", "structlog")'),
+    "rich": Patch(start, "serve/process.py", 'import_lean("structlog", "uvicorn")'),
     "defer-build": Patch(start, "serve/process.py", 'BaseModel.model_config["defer_build"] = True'),
     "late-routes": Patch(
         start, "api/router.py", 'extra.get("x-teams", False)', 'extra.get("x-teams", False); self.app'

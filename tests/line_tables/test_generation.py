@@ -1,7 +1,6 @@
 """Line tables on disk: reading back, damaged files, deletion."""
 
 import os
-import weakref
 from pathlib import Path
 
 import pytest
@@ -21,7 +20,7 @@ from trunkline.line_tables.generation import (
     write_generation,
 )
 from trunkline.line_tables.jobs import JobRequest
-from trunkline.line_tables.tables import LineTables
+from trunkline.line_tables.tables import LineTables, begin_with_provinces
 from trunkline.lines.embedded import embedded
 from trunkline.lines.layer import Facts, Layer, build_layer
 from trunkline.lines.networks import parse_network
@@ -219,9 +218,6 @@ def test_a_layer_imported_again_keeps_its_position() -> None:
 @pytest.mark.slow
 def test_a_node_with_provinces_keeps_no_other_table_in_memory(tmp_path: Path) -> None:
     embedded.cache_clear()
-    tables = LineTables(tmp_path)
-    first = weakref.ref(tables.current.table)
-    tables.begin_with_provinces()
-    assert first() is None
+    begin_with_provinces(tmp_path)
     assert LineTables(tmp_path).current.table.sources.keys() == {"asn", "country", "province", "western_us"}
     assert embedded.cache_info().currsize == 0

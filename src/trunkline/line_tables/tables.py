@@ -64,6 +64,20 @@ class LoadedTable:
         return self.info is not None and has_other_base(self.info)
 
 
+def begin_with_provinces(path: Path) -> None:
+    """Gives a new installation the embedded layer of provinces. In an existing one, the operator decides."""
+    folder = Folder(path)
+    number = folder.next_number()
+    table = with_provinces()
+    layers = (provinces(),)
+    info = new_info(act="first start", by="trunkline", reason="", at=time.time(), table=table, layers=layers)
+    try:
+        write_generation(folder.of(number), info, table, layers, before=None)
+        folder.use(InUse(current=number, previous=EMBEDDED))
+    except OSError as error:
+        log.warning(f"provinces are not known yet: {error}; `trunkline lines rebuild` adds them")
+
+
 class LineTables:
     """The current line table and the jobs on it. Only one job runs at a time.
 
@@ -194,18 +208,6 @@ class LineTables:
         number = self._folder.next_number()
         unpack_table(archive, self._folder.of(number))
         return self._load(number)
-
-    def begin_with_provinces(self) -> None:
-        """Adds the embedded layer of provinces to a new installation. In an existing one, the operator decides."""
-        number = self._folder.next_number()
-        table = with_provinces()
-        layers = (provinces(),)
-        info = new_info(act="first start", by="trunkline", reason="", at=time.time(), table=table, layers=layers)
-        try:
-            write_generation(self._folder.of(number), info, table, layers, before=None)
-            self.use(self._load(number))
-        except OSError as error:
-            log.warning(f"provinces are not known yet: {error}; `trunkline lines rebuild` adds them")
 
     @property
     def has_chosen_embedded(self) -> bool:

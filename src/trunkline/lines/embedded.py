@@ -37,7 +37,6 @@ def embedded_sources() -> Mapping[str, Source]:
     return {ASN: asn, COUNTRY: country, WESTERN_US: western_us}
 
 
-@cache
 def provinces() -> Layer:
     """The embedded layer of provinces.
 

@@ -77,22 +77,24 @@ class LineTable:
     def representatives(self, *, family: int = 4) -> Mapping[str, str]:
         """An example address for each line that is the best match of any address.
 
-        The address is taken from the largest range with this line, preferring public addresses. `family` is 4 or 6.
+        The address is taken from the largest range with this line, preferring public addresses. Lines with larger
+        ranges come first. `family` is 4 or 6.
         """
         ranges = self.client_classes.v4 if family == 4 else self.client_classes.v6
-        sizes = list(ranges.lengths())
-        public_examples: dict[str, str] = {}
-        other_examples: dict[str, str] = {}
-        for position in sorted(range(len(ranges)), key=sizes.__getitem__, reverse=True):
-            best_line = self.classes[ranges.classes[position]][0]
-            if best_line in public_examples:
+        best_lines = [lines[0] for lines in self.classes]
+        ranks: dict[str, tuple[bool, int]] = {}
+        positions: dict[str, int] = {}
+        for position, (number, size) in enumerate(zip(ranges.classes, ranges.lengths(), strict=True)):
+            line = best_lines[number]
+            rank_to_beat = ranks.get(line, (False, 0))
+            if (True, size) <= rank_to_beat:
                 continue
-            address = _example_in(ranges, position)
-            if _is_public(address):
-                public_examples[best_line] = str(address)
-            else:
-                other_examples.setdefault(best_line, str(address))
-        return other_examples | public_examples
+            rank = _is_public(_example_in(ranges, position)), size
+            if rank > rank_to_beat:
+                ranks[line] = rank
+                positions[line] = position
+        largest_first = sorted(ranks, key=lambda line: (-ranks[line][1], positions[line]))
+        return {line: str(_example_in(ranges, positions[line])) for line in largest_first}
 
     @cached_property
     def class_sizes(self) -> Sequence[int]:

@@ -29,7 +29,7 @@ from trunkline.control.transfers.follow import SecondaryZones
 from trunkline.control.transfers.sources import known_addresses
 from trunkline.documents.values.ip_text import join_host_port
 from trunkline.engine import Engine
-from trunkline.line_tables.tables import LineTables
+from trunkline.line_tables.tables import LineTables, begin_with_provinces
 from trunkline.node.answers.former_table import keep_former_table
 from trunkline.node.answers.state_file import is_backup
 from trunkline.node.backups.backup import take_lines_of_backup
@@ -144,10 +144,10 @@ def _create_node(settings: Settings, engine: Engine, network: Network, *, takes_
     has_backup = is_backup(settings.state / STORE)
     if has_backup:
         take_lines_of_backup(settings.state)
-    tables = LineTables(settings.state / "lines")
     is_alone = not (settings.follow or settings.store)  # a node that joins other nodes gets their line table
     if is_alone and not (settings.state / STORE).exists() and not (settings.state / "lines").exists():
-        tables.begin_with_provinces()
+        begin_with_provinces(settings.state / "lines")
+    tables = LineTables(settings.state / "lines")
     keep_former_table(tables, settings.state / SNAPSHOT)
     prober = NetworkProber(settings.references, settings.destinations)
     folder_token = FolderToken()

@@ -6,10 +6,8 @@ import os
 import signal
 import socket
 import sqlite3
-import sys
 from collections.abc import Callable, Iterator
 from contextlib import closing, contextmanager
-from importlib import import_module
 from pathlib import Path
 
 lazy from pydantic import BaseModel
@@ -17,6 +15,7 @@ lazy from pydantic import BaseModel
 from trunkline.checks.local_cause import raise_descriptor_limit
 from trunkline.engine import DnstapDestination, Engine
 from trunkline.node.storage.journal import Journal
+from trunkline.runtime.lean_imports import import_lean
 from trunkline.runtime.memory import return_large_blocks
 from trunkline.serve.listening import (
     BACKLOG,
@@ -169,21 +168,9 @@ def load_node() -> Callable[..., None]:
     The garbage collector is off until `run` calls `tune_gc`. Otherwise it would scan the new modules again and again.
     """
     gc.disable()
-    import_without("rich", "structlog")  # structlog imports Rich for tracebacks that are not used
+    import_lean("structlog", "uvicorn")
     BaseModel.model_config["defer_build"] = True  # each model gets its validator when it is first used
     return run  # this first use imports all the rest
-
-
-def import_without(optional: str, module: str) -> None:
-    """Imports a module as if the package `optional` were not installed. The package can still be imported later."""
-    loaded_package = sys.modules.get(optional)
-    sys.modules[optional] = None  # type: ignore[assignment]  # `import` raises ImportError for it
-    try:
-        import_module(module)
-    finally:
-        del sys.modules[optional]
-        if loaded_package:
-            sys.modules[optional] = loaded_package
 
 
 def _revision(state: Path) -> int:
