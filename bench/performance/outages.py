@@ -91,7 +91,7 @@ class Outages:
     def __init__(self, runs: Mapping[str, Run]) -> None:
         self.runs = runs
         self._shared_cases = set.intersection(*(set(map(_case_of, runs[server].figures)) for server in SERVERS))
-        self.seeds = min(map(self._shared_seeds, self._shared_cases), key=len, default=[])
+        self.seeds = min(map(self.shared_seeds, self._shared_cases), key=len, default=[])
         if not self.seeds:
             raise ValueError("no seed is saved for all name servers: run `make outages SAVE=1` with each PROGRAM")
 
@@ -114,10 +114,11 @@ class Outages:
         """The runs of each of the SERVERS in this row; empty until all have some."""
         if f"{row} {within}" not in self._shared_cases:
             return []
-        keys = [f"{row} {within} {seed}" for seed in self._shared_seeds(f"{row} {within}")]
+        keys = [f"{row} {within} {seed}" for seed in self.shared_seeds(f"{row} {within}")]
         return [Summary([self.runs[server].figures[key] for key in keys]) for server in SERVERS]
 
-    def _shared_seeds(self, case: str) -> list[int]:
+    def shared_seeds(self, case: str) -> list[int]:
+        """The seeds that all SERVERS have for a row and a promise, as in `off 30`."""
         return sorted(set.intersection(*(self._seeds_of(server, case) for server in SERVERS)))
 
     def _seeds_of(self, server: str, case: str) -> set[int]:
