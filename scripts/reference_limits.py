@@ -88,6 +88,7 @@ def _tables() -> dict[str, dict[str, float | str]]:
             "characters of an object's name": TypeAdapter(Name).json_schema()["maxLength"],
             "characters of a value without a limit of its own": text_length.MAX_VALUE,
             "levels of lists and mappings in YAML": yaml_text.MAX_DEPTH,
+            "fields of one mapping in YAML": yaml_text.MAX_FIELDS,
             "values that aliases repeat in one YAML file": yaml_text.MAX_REPEATED,
             "problems after which reading stops": read.MAX_PROBLEMS,
             "pools of an access domain, or addresses of a pool, whatever the settings allow": MAX_LIST_LENGTH,

@@ -24,6 +24,8 @@ from trunkline.errors import DocumentError
 ADDRESS_SPACE = 2 << 30
 MAX_CPU_SECONDS = 3.0
 MAX_WEBHOOK_MIB = 10.0
+MAX_MISTAKES_MIB = 100.0
+MAX_MESSAGE_BYTES = 50_000
 STOP_AFTER = 200_000_000
 """The bytes after which the webhook gives up, so that a node without a limit does not fill the machine."""
 
@@ -49,9 +51,9 @@ def main() -> None:
     """Prints a row for each input, and fails if one misses its target."""
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--program", default=shlex.join(TRUNKLINE), help="the command that runs trunkline")
-    parser.add_argument("--only", choices=["refusals", "large", "webhook"], help="measure only this part")
+    parser.add_argument("--only", choices=["refusals", "mistakes", "large", "webhook"], help="measure only this part")
     options = parser.parse_args()
-    parts = {"webhook": _webhook, "refusals": _refusals, "large": _large_files}
+    parts = {"webhook": _webhook, "mistakes": _many_mistakes, "refusals": _refusals, "large": _large_files}
     chosen = [parts[options.only]] if options.only else parts.values()
     with new_node(["prlimit", f"--as={ADDRESS_SPACE}", *shlex.split(options.program)]) as node:
         verdicts = [is_right for part in chosen for is_right in part(node)]
@@ -65,6 +67,11 @@ def _oversized_files() -> Iterator[Oversized]:
     generated = f'{ZONE_TOP}$GENERATE 1-900000 a$ TXT "{"x" * 10_000}"\n'
     yield Oversized("900,000 generated of 10 kB", ZONE, generated, (f"{ZONE}:3:", "64 MiB"))
     yield Oversized("a TXT value of 60 MB", ZONE, f"{ZONE_TOP}a TXT {'x' * 60_000_000}\n", (f"{ZONE}:3:", "300,000"))
+    fields = "".join(f"  x{number}: 1\n" for number in range(2_000_000))
+    yield Oversized("2,000,000 unknown fields", "gtm.yaml", f"monitors:\n- name: m\n{fields}", (":2:", "100,000"))
+    headers = {f"h{number}": [] for number in range(200_000)}
+    monitors = json.dumps({"monitors": [{"name": "m", "protocol": "http", "headers": headers}]})
+    yield Oversized("200,000 headers with lists", "gtm.json", monitors, ("gtm.json:1:", "after 100 problems"))
     empty = json.dumps(EMPTY_ADDRESSES, indent=0)
     yield Oversized("100,000 empty addresses", "gtm.json", empty, ("gtm.json:53:", "after 100 problems"))
 
@@ -87,6 +94,39 @@ def _refusals(node: Node) -> Iterator[bool]:
     seconds = node.worked() - before
     print_row("POST /v1/plan: 100,000 empty addresses", f"{seconds:.1f} s: {message}")
     yield message.startswith("body.addresses.50") and "after 100 problems" in message and seconds <= MAX_CPU_SECONDS
+
+
+def _many_mistakes(node: Node) -> Iterator[bool]:
+    """What the same mistake in very many places costs: the node's memory, or the length of the messages."""
+    address = {"name": "a", "endpoint": "192.0.2.1"}
+    before = _reset_peak(node)
+    with node.client() as client:
+        with suppress(DocumentError):
+            client.plan({"addresses": [address | {f"x{number}": 1 for number in range(400_000)}]})
+        growth = node.memory("VmHWM") - before
+        print_row("POST /v1/plan: 400,000 unknown fields", f"{growth:.1f} MiB at the peak")
+        yield growth <= MAX_MISTAKES_MIB
+        needless = [address | {"name": f"a{number}", "manual_status": "unavailable"} for number in range(10_000)]
+        response = client.request("POST", "/v1/apply", json={"addresses": needless})
+    warnings = json.dumps(response.json()["warnings"])
+    print_row("POST /v1/apply: 10,000 equal warnings", f"{len(warnings):,} of {len(response.content):,} bytes")
+    yield len(warnings) <= MAX_MESSAGE_BYTES
+    aliases = "".join(f"a{number} CNAME gone\nb{number} CNAME 192.0.2.1\n" for number in range(10_000))
+    checked, _ = _run(node, "check", ZONE, ZONE_TOP + aliases, cpu_limit=60)
+    wide_ips = (f"gtm wideip a n{number}.example.com {{ pools {{ p{number} {{ }} }} }}\n" for number in range(25_000))
+    command = [*node.command, "import", "f5", "-"]
+    imported = subprocess.run(command, input="".join(wide_ips), capture_output=True, text=True, check=True)
+    texts = {"check: 20,000 faulty records": checked.stdout, "import: 25,000 missing pools": imported.stderr}
+    for title, text in texts.items():
+        print_row(title, f"{len(text.splitlines()):,} lines, {len(text):,} bytes")
+        yield len(text) <= MAX_MESSAGE_BYTES
+
+
+def _reset_peak(node: Node) -> float:
+    """Resets VmHWM, and returns the node's present memory."""
+    assert node.process
+    Path(f"/proc/{node.process.pid}/clear_refs").write_text("5")
+    return node.resident()
 
 
 def _large_files(node: Node) -> Iterator[bool]:
@@ -138,9 +178,7 @@ def _run(
 def _webhook(node: Node) -> Iterator[bool]:
     """The first alert loads the libraries for alerts, so it goes to a webhook that ends its response."""
     _alert(node, body_bytes=0)
-    before = node.resident()
-    assert node.process
-    Path(f"/proc/{node.process.pid}/clear_refs").write_text("5")  # resets VmHWM
+    before = _reset_peak(node)
     sent_bytes = _alert(node, STOP_AFTER)
     growth = node.memory("VmHWM") - before
     ending = "the node closed the connection" if sent_bytes < STOP_AFTER else "the node read all"

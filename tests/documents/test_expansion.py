@@ -119,3 +119,47 @@ def test_a_few_mistakes_are_found_in_the_whole_of_a_long_list():
     del records[1]["type"], records[10_400]["type"]
     problems = refusal_of(read_data, {"zones": [{"name": "example.com", "records": records}]}).problems
     assert [problem.field for problem in problems] == ["records.1.type", "records.10400.type"]
+
+
+def unknown(count):
+    return {f"x{number}": 1 for number in range(count)}
+
+
+def headers(count, value):
+    return {f"h{number}": value for number in range(count)}
+
+
+MANY_MISTAKES = {
+    "unknown fields before the known": lambda count: {
+        "addresses": [{**unknown(count), "name": "a", "endpoint": "192.0.2.1"}]
+    },
+    "headers": lambda count: {"monitors": [{"name": "m", "protocol": "http", "headers": headers(count, [])}]},
+    "in a part": lambda count: {"settings": [{"brake": unknown(count)}]},
+    "in one member": lambda count: {"pools": [{"name": "p", "addresses": ["a", {**unknown(count), "address": "b"}]}]},
+    "a few in each member": lambda count: {
+        "pools": [{"name": "p", "addresses": [{"address": "a", **unknown(50)}] * (count // 50)}]
+    },
+}
+
+
+@pytest.mark.parametrize("case", MANY_MISTAKES)
+def test_very_many_faulty_fields_take_little_memory_and_give_the_same_problems_as_a_few(case):
+    expected = refusal_of(read_data, MANY_MISTAKES[case](300)).problems
+    data = MANY_MISTAKES[case](50_000)
+    tracemalloc.start()
+    try:
+        problems = refusal_of(read_data, data).problems
+        _, peak = tracemalloc.get_traced_memory()
+    finally:
+        tracemalloc.stop()
+    assert (len(problems), problems, peak < 10 << 20) == (101, expected, True)
+
+
+def test_a_large_valid_mapping_is_read_whole():
+    (parsed,) = read_data({"monitors": [{"name": "m", "protocol": "http", "headers": headers(11_000, "x")}]})
+    assert len(parsed.document.headers) == 11_000
+
+
+def test_yaml_is_read_only_up_to_too_many_fields_of_a_mapping():
+    text = "monitors:\n- name: m\n" + "".join(f"  x{number}: 1\n" for number in range(100_000)) + "broken: ["
+    assert str(refusal_of(read_yaml, "f", text)).startswith("f:2: a mapping with more than 100,000 fields")

@@ -3,7 +3,7 @@
 import asyncio
 import json
 from collections.abc import Callable, Iterable, Iterator
-from dataclasses import fields
+from dataclasses import fields, replace
 from functools import cache
 from http import HTTPStatus
 from io import BytesIO
@@ -20,11 +20,12 @@ from trunkline.documents.reading.decode import decode, decode_text, decoding_war
 from trunkline.documents.reading.json_errors import json_mistake
 from trunkline.documents.reading.json_text import DECODER, has_escaped_surrogate
 from trunkline.documents.reading.text_length import MAX_BODY
+from trunkline.documents.validation.repeats import join_repeats
 from trunkline.documents.zones.zone_file import keep_fields, read_zone_file
 from trunkline.errors import BadRequest, Problem
 from trunkline.node.storage.store_session import StoreSession
 from trunkline.reasons.reason import Reason
-from trunkline.results.documents import Plan
+from trunkline.results.documents import ApplyResult, Plan
 
 MAX_BYTES_IN_LOOP = 8192
 """A body of up to this size is parsed in the event loop, because handing it to a thread would take longer."""
@@ -181,7 +182,12 @@ def _valid(text: str) -> str:
 def respond(value: Any, *, status: int = 200, etag: int | str | None = None, shape: Any = None) -> Response:
     """A response with `value` as JSON, for routes that set the status or the ETag. `shape` is the type of the value. It
     is only needed if the class does not say enough, as for `tuple[Write, ...]`."""
+    value = _with_joined_warnings(value)
     return json_response(encode(value, type(value) if shape is None else shape), etag, status)
+
+
+def _with_joined_warnings(value: Any) -> Any:
+    return replace(value, warnings=join_repeats(value.warnings)) if isinstance(value, Plan | ApplyResult) else value
 
 
 def json_response(body: bytes | memoryview, etag: int | str | None = None, status: int = 200) -> Response:
@@ -198,6 +204,7 @@ async def respond_in_parts(value: Any, *, etag: int | None = None) -> Response:
 
 def encode_in_parts(value: Any) -> bytes:
     """A dataclass as JSON, with its tuples encoded in batches."""
+    value = _with_joined_warnings(value)
     body = BytesIO()  # joining the parts would need room for several copies
     body.write(b"{")
     for number, field in enumerate(fields(value)):

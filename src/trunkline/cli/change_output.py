@@ -17,6 +17,7 @@ from trunkline.cli.session import Session
 from trunkline.cli.titles import name_of, sentence
 from trunkline.cli.traffic import render_loads
 from trunkline.client.answer_groups import AnswerGroup, answer_text, group_answers
+from trunkline.documents.validation.repeats import JOINED, count_of, kind_of
 from trunkline.errors import Problem, TrunklineError
 lazy from trunkline.documents.editing.differences import difference_lines
 lazy from trunkline.results.answers import AnswerChange
@@ -173,17 +174,19 @@ def render_moves(plan: Plan, *, is_large: bool = False) -> Output:
 def brief_warnings(warnings: Iterable[Problem], *, is_large: bool = False) -> Iterator[Text]:
     """The warnings, without those that only repeat another for a further name or address."""
     by_kind: dict[str, list[Problem]] = {}
+    kind = ""
     for warning in warnings:
-        is_plain_text = warning.reason.code == "text"  # its code does not say what it is about
-        kind = warning.message if is_plain_text else warning.reason.code
+        if warning.reason.code != JOINED:
+            kind = kind_of(warning)
         by_kind.setdefault(kind, []).append(warning)
     for similar in by_kind.values():
+        total = count_of(similar)
         if is_large:
-            yield Text(f"warning: {with_count(similar)}", "yellow")
+            yield Text(f"warning: {with_count(similar, total)}", "yellow")
             continue
-        shown = similar[:1] if len(similar) > MAX_SIMILAR else similar
+        shown = similar[:1] if total > MAX_SIMILAR else similar
         yield from _warnings(shown, list)
-        yield from more(len(similar) - len(shown), "warnings of this kind")
+        yield from more(total - count_of(shown), "warnings of this kind")
 
 
 def changed_answers(
@@ -268,7 +271,7 @@ def _warnings(warnings: Sequence[Problem], locate: Locate) -> Iterator[Text]:
         kind, space, key = warning.place.partition(" ")
         titled = replace(warning, place=kind + space + name_of(kind, key))
         yield Text(f"warning: {titled}", "yellow")
-    yield from more(len(warnings) - MAX_ROWS, "warnings")
+    yield from more(count_of(warnings[MAX_ROWS:]), "warnings")
 
 
 def _wait_for_nodes(session: Session, revision: int, *, is_override: bool) -> bool:

@@ -197,9 +197,10 @@ def first_names(names: Sequence[str], limit: int = 1) -> str:
     return f"{listed} and {left_out:,} more" if left_out > 0 else listed
 
 
-def with_count(similar: Sequence[object]) -> str:
-    """The first of similar messages, and how many others there are."""
-    return f"{similar[0]} (and {len(similar) - 1:,} more of this kind)" if similar[1:] else str(similar[0])
+def with_count(similar: Sequence[object], total: int = 0) -> str:
+    """The first of similar messages, and how many others there are. `total` counts also those that are left out."""
+    others = (total or len(similar)) - 1
+    return f"{similar[0]} (and {others:,} more of this kind)" if others else str(similar[0])
 
 
 def singular(section: str) -> str:

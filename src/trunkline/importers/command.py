@@ -21,7 +21,7 @@ from trunkline.importers import providers
 from trunkline.importers.answers import Check
 from trunkline.importers.conversion import Conversion
 from trunkline.importers.export import ExportFile, refused
-from trunkline.importers.result import result_of
+from trunkline.importers.result import MAX_LISTED, result_of
 from trunkline.reasons.reason import Reason
 from trunkline.runtime.memory import gc_paused
 
@@ -65,11 +65,23 @@ def import_export(
         print_warnings(exports)
         conversion = read_export(source.value, exports, zones, check)
         result = result_of(conversion, name_servers)
-    print_data(documents_to_yaml(result.config.documents.values()))
-    for line in result.messages():
+    configuration = documents_to_yaml(result.config.documents.values())
+    messages = list(result.messages(MAX_LISTED))
+    all_messages = list(result.messages())
+    if messages != all_messages:
+        configuration += "".join(map(_comment, all_messages))
+        messages.append("the whole listing is in the comments at the end of the configuration")
+    print_data(configuration)
+    for line in messages:
         print(escape(line), file=sys.stderr)
     if strict and conversion.differences:
         raise typer.Exit(TEST_FAILED)
+
+
+def _comment(line: str) -> str:
+    """A line of YAML. Names in an export may have characters that would end a comment, or that YAML forbids."""
+    printable = line if line.isprintable() else line.encode("unicode_escape").decode()
+    return f"# {printable}\n"
 
 
 def export_files(paths: Iterable[Path]) -> list[ExportFile]:

@@ -21,10 +21,14 @@ class Listing:
 
     differences: dict[str, list[str]] = field(default_factory=dict)
     notes: dict[str, list[str]] = field(default_factory=dict)
+    remedies: dict[str, str] = field(default_factory=dict)
+    """The remedy in each text of `differences`."""
 
     def differs(self, subject: str, difference: str, remedy: str) -> None:
         """Lists what differs for clients, and what to do about it."""
-        _add_once(self.differences.setdefault(subject, []), f"{difference}; {remedy}")
+        text = f"{difference}; {remedy}"
+        self.remedies[text] = remedy
+        _add_once(self.differences.setdefault(subject, []), text)
 
     def note(self, subject: str, text: str) -> None:
         """Lists something that does not change answers, such as a disabled record that was left out."""

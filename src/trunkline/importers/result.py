@@ -6,7 +6,7 @@ What a node would refuse is left out and listed, so that one name never stops th
 import re
 import sys
 import textwrap
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
@@ -42,6 +42,9 @@ KINDS = {
 MAX_REPEATS = 5
 """A text that concerns more subjects than this is printed once, followed by all its subjects."""
 
+MAX_LISTED = 100
+"""The short listing has at most so many texts with the same remedy, and so many subjects of one text."""
+
 MESSAGE_WIDTH = 120
 
 _SOURCE = "result"
@@ -59,8 +62,8 @@ class Result:
     config: Config
     conversion: Conversion
 
-    def messages(self) -> Iterator[str]:
-        """The summary, the differences and the notes, a line at a time."""
+    def messages(self, limit: int = sys.maxsize) -> Iterator[str]:
+        """The summary, the differences and the notes, a line at a time. For the `limit`, see MAX_LISTED."""
         conversion = self.conversion
         names = {seen.name for seen in conversion.seen}
         differing_count = len(names & conversion.differences.keys())
@@ -70,7 +73,7 @@ class Result:
         for title, texts_by_subject in (("differences", conversion.differences), ("notes", conversion.notes)):
             if texts_by_subject:
                 yield f"{title}:"
-            yield from _listed(texts_by_subject)
+            yield from _listed(texts_by_subject, conversion.remedies, limit)
 
     def _contents(self) -> str:
         record_set_count = sum(len(zone.records) for zone in self.config.zones.values())
@@ -254,16 +257,34 @@ def _references(body: Body) -> Iterator[str]:
             yield from (f"line {line}" for line in fields.get("lines", ()))
 
 
-def _listed(texts_by_subject: Mapping[str, Sequence[str]]) -> Iterator[str]:
+def _listed(texts_by_subject: Mapping[str, Sequence[str]], remedies: Mapping[str, str], limit: int) -> Iterator[str]:
     """A line for each text of each subject. Frequent texts come last, so that they do not hide the others."""
     subjects_by_text: dict[str, list[str]] = defaultdict(list)
     for subject, texts in texts_by_subject.items():
         for text in texts:
             subjects_by_text[text].append(subject)
     frequent = {text: subjects for text, subjects in subjects_by_text.items() if len(subjects) > MAX_REPEATS}
+    counts: Counter[str] = Counter()
+
+    def has_room(text: str) -> bool:
+        remedy = remedies.get(text, "")
+        counts[remedy] += 1
+        return counts[remedy] <= limit
+
     for subject, texts in texts_by_subject.items():
-        yield from (f"  {subject}  {text}" for text in texts if text not in frequent)
-    for text, subjects in frequent.items():
+        yield from (f"  {subject}  {text}" for text in texts if text not in frequent and has_room(text))
+    yield from _left_out(counts, limit)
+    counts.clear()
+    for text in filter(has_room, frequent):
+        subjects = frequent[text]
         yield f"  {len(subjects):,} times  {text}:"
-        lines = textwrap.wrap(", ".join(subjects), MESSAGE_WIDTH, break_long_words=False, break_on_hyphens=False)
+        names = ", ".join(subjects[:limit]) + (", ..." if len(subjects) > limit else "")
+        lines = textwrap.wrap(names, MESSAGE_WIDTH, break_long_words=False, break_on_hyphens=False)
         yield from (f"    {line}" for line in lines)
+    yield from _left_out(counts, limit)
+
+
+def _left_out(counts: Mapping[str, int], limit: int) -> Iterator[str]:
+    for remedy, total in counts.items():
+        if total > limit:
+            yield f"  and {total - limit:,} more" + (f"; {remedy}" if remedy else "")

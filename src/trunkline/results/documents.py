@@ -121,6 +121,7 @@ class Plan(_Warned):
     `digest` identifies the changes and the versions that they replace, for the parameter `previewed` of a write.
 
     `warnings` report valid but unusual settings in the changed objects. `warning_reasons` has these warnings as data.
+    A frequent kind has only its first different warnings. One with the code `more_of_kind` then counts the rest.
     """
 
     revision: int
@@ -161,6 +162,7 @@ class ApplyResult(_Warned):
     `sets_active_member` is true for a failback or the like, which `documents` does not show.
 
     `warnings` report valid but unusual settings in the changed objects. `warning_reasons` has these warnings as data.
+    A frequent kind has only its first different warnings. One with the code `more_of_kind` then counts the rest.
     """
 
     revision: int

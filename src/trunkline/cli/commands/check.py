@@ -17,6 +17,7 @@ from trunkline.documents.reading.read import MAX_PROBLEMS
 from trunkline.documents.reading.secrecy import HIDDEN
 from trunkline.documents.validation.check import check, refused_names
 from trunkline.documents.validation.databases import missing_modes, punished_checks
+from trunkline.documents.validation.repeats import join_repeats
 from trunkline.documents.validation.single_writer import second_writers
 from trunkline.documents.validation.unstated import unstated_fields
 from trunkline.documents.validation.warn import warn
@@ -65,10 +66,11 @@ def check_paths(
         raise DocumentError(with_source_lines(listed_problems, parsed))
     config_warnings = [*missing_records_warnings, *warn(config), *warn_of_lines(config)]
     warnings = reading_warnings(parsed) + with_source_lines(config_warnings, parsed)
+    listed = join_repeats(warnings)
     if as_json:
-        print_json({"documents": len(parsed), "warnings": [asdict(warning.texts) for warning in warnings]})
+        print_json({"documents": len(parsed), "warnings": [asdict(warning.texts) for warning in listed]})
         return
-    for warning in warnings:
+    for warning in listed:
         print(escape(f"warning: {warning}"))
     summary = f", {count(len(warnings), 'warning')}" if warnings else ""
     print(f"{count(len(parsed), 'object')}, no errors{summary}")

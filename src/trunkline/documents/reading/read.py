@@ -17,6 +17,7 @@ from trunkline.documents.reading.json_errors import ascii_punctuation, json_mist
 from trunkline.documents.reading.json_text import read_json
 from trunkline.documents.reading.known_domains import domain_in_data
 from trunkline.documents.reading.long_texts import values_too_long
+from trunkline.documents.reading.many_errors import is_large, shortened
 from trunkline.documents.reading.secret_values import hidden, is_secret, shown_path
 from trunkline.documents.reading.text_length import Path
 from trunkline.documents.reading.value_errors import coerced_booleans, short_repr, value_error
@@ -27,12 +28,6 @@ lazy from trunkline.documents.reading.yaml_text import YamlLines, read_yaml
 
 MAX_PROBLEMS = 100
 """Reading stops after this many problems. Describing a problem takes far longer than reading a valid document."""
-
-LONG_LIST = 10_000
-"""The errors in a list with more entries are counted in advance."""
-
-PORTION = 1000
-"""So many entries of a long list are validated at once while its errors are counted."""
 
 Known = Mapping[tuple[str, str], Document]
 """Valid documents by kind and key. Data that are exactly those of one of them need no validation, and no memory."""
@@ -248,34 +243,15 @@ def read_document[P: Part](
 
 
 def _validated[P: Part](model: type[P], data: Mapping[str, Any], max_problems: int = MAX_PROBLEMS) -> P:
-    """Raises ValidationError. Pydantic cannot stop after some errors, and needs a kilobyte for each. So a long list
-    with too many errors is validated only up to them."""
-    starts = {}
-    for field, value in data.items():
-        is_long_list = type(value) is list and len(value) > LONG_LIST
-        if is_long_list and (start := _faulty_start(_concrete_model(model, data), field, value, max_problems)):
-            starts[field] = start
-    if starts:
+    """Raises ValidationError. Data with very many errors are validated only up to them."""
+    start = shortened(_concrete_model(model, data), data, max_problems) if is_large(data) else data
+    if start is not data and start != data:
         try:
-            model.model_validate({**data, **starts})
+            model.model_validate(start)
         except ValidationError as error:
             if error.error_count() > max_problems:
                 raise
     return model.model_validate(data)
-
-
-def _faulty_start(model: type[Part], field: str, entries: list[Any], max_problems: int) -> list[Any]:
-    """The start of a list that has more than `max_problems` errors. Empty if the whole list has fewer."""
-    error_count = 0
-    for start in range(0, len(entries), PORTION):
-        end = start + PORTION
-        try:
-            model.model_validate({field: entries[start:end]})
-        except ValidationError as error:
-            error_count += sum(details["loc"][:1] == (field,) for details in error.errors(include_url=False))
-        if error_count > max_problems:
-            return entries[:end]
-    return []
 
 
 def _concrete_model(model: type[Part], data: Mapping[str, Any]) -> type[Part]:

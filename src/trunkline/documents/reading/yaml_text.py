@@ -37,6 +37,9 @@ MAX_DEPTH = 32
 MAX_REPEATED = 100_000
 """The most values that aliases may repeat in one text. Without a limit, a few lines could expand to billions."""
 
+MAX_FIELDS = 100_000
+"""The most keys in one mapping. No object has nearly as many, and finding the lines of millions would take a minute."""
+
 _STRING_TAGS = ("!", "tag:yaml.org,2002:str")
 
 MERGE_KEY = "<<"
@@ -86,6 +89,8 @@ class YamlBuilder:
 
     If `with_lines` is set, `lines` maps the id() of each list and mapping to the line number of each index or key.
     """
+
+    max_fields: float = MAX_FIELDS
 
     def __init__(self, source: str, text: str, *, with_lines: bool = False) -> None:
         self.first_line = 1
@@ -168,6 +173,8 @@ class YamlBuilder:
             if key in key_events:
                 reason = Reason("yaml_field_twice", name=key, first=line_of(key_events[key]))
                 raise self._error(line_of(event), reason, field=key)
+            if len(values) >= self.max_fields:
+                raise self._error(line_of(start), Reason("yaml_too_many_fields", limit=self.max_fields))
             key_events[key] = event
             values[key] = self._value(self._next_event(), depth + 1, key)
             event = self._next_event()

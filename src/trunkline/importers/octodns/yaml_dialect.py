@@ -7,6 +7,7 @@ such as `1.10`.
 A key may be repeated, and `!include` inserts another file.
 """
 
+import math
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
@@ -73,6 +74,8 @@ class _OctodnsBuilder(YamlBuilder):
     Included files must be below `folder` or the current folder, so that a zone that others have written cannot publish
     a private file.
     """
+
+    max_fields = math.inf  # each name of a zone is a key
 
     def __init__(self, file: ExportFile, result: OctodnsYaml, folder: Path, *, has_names: bool, level: int = 0) -> None:
         super().__init__(file.name, file.text)

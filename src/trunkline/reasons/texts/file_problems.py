@@ -315,7 +315,14 @@ TEXTS = {
         "已发现 {limit} 个问题，读取到此为止 | 请更正后重试",
     ),
     "more_warnings": Text("{count:,} more warnings", "另有 {count:,} 条警告"),
+    "more_of_kind": Text(
+        "{count:,} more of this kind[, first at {examples}]", "另有 {count:,} 条同类警告[，最先出现在 {examples:、}]"
+    ),
     # Text files
+    "yaml_too_many_fields": Text(
+        "a mapping with more than {limit:,} fields | check its indentation: each object of a list begins with a dash",
+        "一个映射的字段超过 {limit:,} 个 | 请检查缩进：列表中的每个对象都以短横线开头",
+    ),
     "expands_too_far": Text(
         "the file expands to more than {limit} MiB | repeat fewer or shorter values, or split the file",
         "文件展开后超过 {limit} MiB | 请减少或缩短重复的值，或拆分文件",
