@@ -170,6 +170,10 @@ BENCHMARKS = {
         "changes in a zone of 200,000 records, as ratios to a zone of 200",
         "python -m changes.large_zone",
     ),
+    "zone-changes": Benchmark(
+        "the first apply of 100,000 records of four types, a changed record and changed settings: CPU time and memory",
+        "python -m changes.mixed_zone",
+    ),
     "zone-file": Benchmark(
         "the CPU time to load a zone file of 200,000 records, beside Knot DNS",
         "python -m changes.zone_file",

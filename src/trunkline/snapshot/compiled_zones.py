@@ -48,9 +48,9 @@ def _compiled(zone: Zone, config: Config, serial: int, former: CompiledZone | No
     """The zone's records, with everything that they depend on. Documents are immutable, so the same objects with the
     same serial give the same records."""
     keys = config.zone_keys.get(zone.name) if zone.dnssec else None
-    if former is None or former.keys is not keys:
+    if former is None:
         records = compile_zone(zone, serial, keys)
-    elif former.document is not zone:
+    elif former.document is not zone or former.keys is not keys:
         records = compile_zone(zone, serial, keys, (former.document, former.records))
     elif former.serial != serial:
         records = with_serial(former.records, serial)

@@ -38,8 +38,8 @@ def compile_zone(
 ) -> ZoneRecords:
     """The records of a valid zone, with this serial. Without `keys` the zone is not signed.
 
-    `known` has the document and the records of the zone before a change, compiled with the same signing keys. Only the
-    names that have changed since then are compiled again."""
+    `known` has the document and the records of the zone before a change. Only the names that have changed since then
+    are compiled again, and the origin, which has the keys."""
     contents = zone.contents
     origin = to_wire(zone.contents.origin)
     changed = contents.sets

@@ -1,8 +1,9 @@
 """Finds records that lead back to themselves, or point to names in the zone that do not exist or have no address."""
 
 import ipaddress
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from enum import Enum
+from typing import NamedTuple
 
 import dns.name
 import dns.rdata
@@ -39,6 +40,13 @@ class Target(Enum):
     OTHER = "other records"
     CNAME = "a CNAME"
     MISSING = "nothing"
+
+
+class Doubt(NamedTuple):
+    """A problem that an access domain for one of the `names` would solve."""
+
+    problem: FieldProblem
+    names: Sequence[str] = ()
 
 
 class Targets:
@@ -107,28 +115,30 @@ def nameserver_problems(contents: Contents, is_steered: Callable[[str], bool] = 
                 yield FieldProblem(field, Reason("nameserver_without_address", name=to_text(name), remedy=remedy))
 
 
-def missing_targets(contents: Contents, is_steered: Callable[[str], bool]) -> FieldProblems:
+def missing_targets(contents: Contents) -> Iterator[Doubt]:
     """Records that point to a name in the zone which does not exist, or which is probably a mistake."""
     targets = Targets(contents)
     for owner, types in contents.sets.items():
         if _has_zone_name_twice(owner, contents.origin):
             field = next(iter(types.values())).field
             remedy = _remedy(owner, contents.origin)
-            yield FieldProblem(field, Reason("zone_name_twice", name=to_text(owner), remedy=remedy))
+            yield Doubt(FieldProblem(field, Reason("zone_name_twice", name=to_text(owner), remedy=remedy)))
         for type_, number, name in _targets_of(types):
             field = f"{types[type_].field}.data.{number}"
             address = _address_in_name(name, contents.origin)
             is_apex_ns = owner == contents.origin and type_ == RdataType.NS
             if is_apex_ns and (not address or name.is_subdomain(owner)):
                 continue  # `nameserver_problems` checks the name servers of the zone
+            is_malformed = b"://" in name.labels[0] or _has_zone_name_twice(name, contents.origin)
             if address and name not in contents.sets:
-                yield FieldProblem(field, _address_as_target(type_, owner, address))
-            elif _is_missing(name, targets, is_steered) or _has_zone_name_twice(name, contents.origin):
+                yield Doubt(FieldProblem(field, _address_as_target(type_, owner, address)))
+            elif is_malformed or targets.find(name) is Target.MISSING:
                 reason = Reason("target_missing", type=type_.name, owner=to_text(owner), target=to_text(name))
-                yield FieldProblem(field, reason.with_remedy(_remedy(name, contents.origin)))
+                problem = FieldProblem(field, reason.with_remedy(_remedy(name, contents.origin)))
+                yield Doubt(problem, () if is_malformed else (to_text(name),))
 
 
-def cname_loops(contents: Contents, is_steered: Callable[[str], bool]) -> FieldProblems:
+def cname_loops(contents: Contents) -> Iterator[Doubt]:
     """Warns about CNAME records of the zone that lead back to themselves. Each loop is reported once."""
     targets = Targets(contents)
     seen: set[dns.name.Name] = set()
@@ -144,9 +154,8 @@ def cname_loops(contents: Contents, is_steered: Callable[[str], bool]) -> FieldP
         if name not in path:
             continue
         loop = [to_text(member) for member in path[path.index(name) :]]
-        if not any(map(is_steered, loop)):
-            field = f"{targets.records(name)[RdataType.CNAME].field}.data.0"
-            yield FieldProblem(field, Reason("cname_loop", name=loop[0], through=tuple(loop[1:]) or None))
+        field = f"{targets.records(name)[RdataType.CNAME].field}.data.0"
+        yield Doubt(FieldProblem(field, Reason("cname_loop", name=loop[0], through=tuple(loop[1:]) or None)), loop)
 
 
 def missing_glue(contents: Contents, is_hosted: Callable[[str], bool]) -> FieldProblems:
@@ -177,11 +186,6 @@ def aliases_by_target(contents: Contents) -> Mapping[str, list[str]]:
             elif type_ != RdataType.PTR:
                 aliases.setdefault(to_text(target), [])
     return aliases
-
-
-def _is_missing(name: dns.name.Name, targets: Targets, is_steered: Callable[[str], bool]) -> bool:
-    is_url = b"://" in name.labels[0]
-    return is_url or (targets.find(name) is Target.MISSING and not is_steered(to_text(name)))
 
 
 def _address_as_target(type_: RdataType, owner: dns.name.Name, address: str) -> Reason:

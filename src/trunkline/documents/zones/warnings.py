@@ -2,6 +2,7 @@
 
 import re
 import unicodedata
+from collections.abc import Iterator
 from functools import partial
 from itertools import chain
 
@@ -23,7 +24,7 @@ from trunkline.documents.zones.lexer import without_apex_label, without_apex_lab
 from trunkline.documents.zones.move_rules import move_warnings
 from trunkline.documents.zones.record_data import is_text_type
 from trunkline.documents.zones.records import ParsedRecordSet
-from trunkline.documents.zones.targets import cname_loops, missing_glue, missing_targets, nameserver_problems
+from trunkline.documents.zones.targets import Doubt, cname_loops, missing_glue, missing_targets, nameserver_problems
 from trunkline.documents.zones.zone import Zone
 from trunkline.reasons.reason import Reason
 
@@ -60,15 +61,14 @@ def zone_warnings(zone: Zone, config: Config) -> FieldProblems:
     is_steered = partial(_is_steered, config)
     yield from chain(
         nameserver_problems(zone.contents, is_steered),
-        missing_targets(zone.contents, is_steered),
-        cname_loops(zone.contents, is_steered),
+        (problem for problem, names in zone.once(_doubtful_targets) if not any(map(is_steered, names))),
         missing_glue(zone.contents, config.zones.__contains__),
         dnssec_problems(zone.contents, signed=zone.dnssec, moving=zone.move is not None),
         signing_problems(zone, parent, config),
         move_warnings(zone, config.zone_keys.get(zone.name)),
-        _odd_characters(zone),
-        _apex_labels(zone),
-        _several_spf_records(zone),
+        zone.once(_odd_characters),
+        zone.once(_apex_labels),
+        zone.once(_several_spf_records),
         _hidden_aliases(zone),
         static_aliases(zone, config),
     )
@@ -80,7 +80,11 @@ def zone_warnings(zone: Zone, config: Config) -> FieldProblems:
         field = zone.contents.sets[origin][RdataType.SOA].field
         yield FieldProblem(field, Reason("serial_not_higher", serial=zone.soa_serial, highest=kept_serial.serial))
     if zone.contents.dnames:
-        yield from _records_below_dnames(zone)
+        yield from zone.once(_records_below_dnames)
+
+
+def _doubtful_targets(zone: Zone) -> Iterator[Doubt]:
+    return chain(missing_targets(zone.contents), cname_loops(zone.contents))
 
 
 def _records_below_dnames(zone: Zone) -> FieldProblems:

@@ -1,6 +1,6 @@
 """Zones and their records."""
 
-from collections.abc import Callable, Collection, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from functools import cached_property
 from itertools import compress, count
 from operator import is_not
@@ -181,6 +181,17 @@ class Zone(Document):
         """The parsed `records`, without those from dynamic updates."""
         return _parsed(read_records, self.name, self.ttl, self.records)
 
+    def once[T](self, rule: Callable[[Zone], Iterable[T]]) -> Sequence[T]:
+        """What a rule finds that reads only the name, the TTL and the records. It runs again only if these change."""
+        if rule not in self.found_by_rule:
+            self.found_by_rule[rule] = tuple(rule(self))
+        return self.found_by_rule[rule]
+
+    @cached_property
+    def found_by_rule(self) -> dict[object, Sequence[Any]]:
+        """The results of `once`."""
+        return {}
+
     def model_copy(self, *, update: Mapping[str, Any] | None = None, deep: bool = False) -> Self:
         """A copy with other values. Records that stay the same need not be parsed again."""
         return super().model_copy(update=update, deep=deep)._with_parsed(self)
@@ -196,12 +207,16 @@ class Zone(Document):
         return zone._with_parsed(previous)
 
     def _with_parsed(self, other: Zone) -> Self:
-        """Reuses the parsed records of the `other` zone for each field in which both zones hold the same tuple."""
+        """Reuses the parsed records of the `other` zone for each field in which both zones hold the same tuple.
+
+        If that is so for all fields, it reuses every cached property. So none of these may read another setting.
+        """
         if self.name != other.name or self.ttl != other.ttl:
             return self
-        for field, property_name in RECORD_FIELDS.items():
-            if getattr(self, field) is getattr(other, field) and property_name in other.__dict__:
-                self.__dict__.setdefault(property_name, other.__dict__[property_name])
+        cached = other.__dict__.copy()  # another thread may add to it
+        same = [name for field, name in RECORD_FIELDS.items() if getattr(self, field) is getattr(other, field)]
+        for name in cached if len(same) == len(RECORD_FIELDS) else cached.keys() & same:
+            self.__dict__.setdefault(name, cached[name])
         return self
 
 
