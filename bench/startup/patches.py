@@ -78,7 +78,10 @@ PATCHES = {
     ),
     "compact": Patch(own_pools, "documents/document.py", "make_compact(self)", "return self"),
     "plain-records": Patch(
-        zone_file, "documents/zones/plain.py", "_fill = object.__setattr__", '_IPV4 = _NAME = re.compile("(?!)")'
+        zone_file,
+        "documents/zones/plain.py",
+        "_IPV6_GROUPS = 8",
+        '_IPV6_GROUPS = 8; _IPV4 = _IPV6 = _NAME = _STRING = re.compile("(?!)")',
     ),
 }
 

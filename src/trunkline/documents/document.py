@@ -61,8 +61,11 @@ Serial = Annotated[int, Field(strict=True, ge=1, le=1_000_000)]
 Weight = Annotated[int, Field(strict=True, ge=1, le=100)]
 """Relative share of the answers."""
 
-Ttl = Annotated[int, Field(strict=True, ge=0, le=2_147_483_647)]
-"""Seconds; RFC 2181 section 8 gives the upper bound."""
+MAX_TTL = 2_147_483_647
+"""RFC 2181 section 8."""
+
+Ttl = Annotated[int, Field(strict=True, ge=0, le=MAX_TTL)]
+"""Seconds."""
 
 
 class Part(BaseModel):
@@ -79,6 +82,11 @@ class Part(BaseModel):
     @classmethod
     def __pydantic_init_subclass__(cls, **kwargs: Any) -> None:
         omit_new_defaults(cls)
+
+    @classmethod
+    def with_plain_parts(cls, data: Mapping[str, Any]) -> Mapping[str, Any]:
+        """Data with the same meaning that are validated faster: a class with very many parts makes them itself."""
+        return data
 
     def compact(self) -> Self:
         """Makes this object and its parts use less memory, and returns it. A node can have millions of parts."""

@@ -9,6 +9,7 @@ import struct
 import sys
 from array import array
 from collections.abc import Iterable
+from operator import itemgetter
 from zlib import crc32
 
 from trunkline.documents.containers.large_sort import sorted_in_steps
@@ -207,7 +208,7 @@ def _zone(zone: ZoneRecords) -> Iterable[bytes]:
 
 def _names(names: ChangedNames) -> Iterable[bytes]:
     yield _U32.pack(len(names))
-    for name, sets in sorted(names.items()):
+    for name, sets in sorted(names.items(), key=itemgetter(0)):
         yield _with_length(name) + _U16.pack(len(sets))
         for records in sets:
             yield _SET.pack(records.type, records.ttl, len(records.rdatas)) + _rdatas(records.rdatas)

@@ -14,7 +14,6 @@ from trunkline.documents.zones.alias import ALIAS
 from trunkline.documents.zones.dnssec_records import asks_for_removal, replaced_types
 from trunkline.documents.zones.keys import SigningKey, ZoneKeys
 from trunkline.documents.zones.move_rules import other_keys
-from trunkline.documents.zones.plain import wire_data
 from trunkline.documents.zones.records import Contents, ParsedRecordSet
 from trunkline.documents.zones.signing_schedule import dnskey_ttl
 from trunkline.documents.zones.zone import Zone, changed_names
@@ -53,8 +52,10 @@ def compile_zone(
     compiled = {to_wire(name): _record_sets(types) for name, types in changed.items()}
     compiled |= dict.fromkeys(map(text_to_wire, zone.above_challenges), (ABOVE_CHALLENGE,))
     compiled[origin] = _with_soa(_record_sets(contents.sets.get(contents.origin, {})), _soa_of(zone, serial))
-    names_with_records = {name: sets for name, sets in compiled.items() if sets}
-    names = with_changes(kept_names, names_with_records, compiled.keys() - names_with_records.keys())
+    emptied = [name for name, sets in compiled.items() if not sets]
+    for name in emptied:
+        del compiled[name]
+    names = with_changes(kept_names, compiled, emptied)
     if keys is None:
         return ZoneRecords(origin, names)
     return ZoneRecords(origin, _signed(names, zone, keys), tuple(_zone_key(key) for key in keys.keys))
@@ -62,7 +63,7 @@ def compile_zone(
 
 def _record_sets(types: Mapping[RdataType, ParsedRecordSet]) -> tuple[RecordSet, ...]:
     """The record sets of a name. An ALIAS record is left out: the engine gets it as steered answers for A and AAAA."""
-    return tuple(_record_set(type_, parsed) for type_, parsed in sorted(types.items()) if type_ != ALIAS)
+    return tuple([_record_set(type_, types[type_]) for type_ in sorted(types) if type_ != ALIAS])
 
 
 def with_serial(records: ZoneRecords, serial: int) -> ZoneRecords:
@@ -128,7 +129,7 @@ def _zone_key(key: SigningKey) -> ZoneKey:
 
 
 def _record_set(type_: RdataType, parsed: ParsedRecordSet) -> RecordSet:
-    return RecordSet(int(type_), parsed.ttl, tuple(map(wire_data, parsed.rdatas)))
+    return RecordSet(int(type_), parsed.ttl, parsed.wires)
 
 
 def _default_soa(contents: Contents, ttl: int) -> RecordSet:

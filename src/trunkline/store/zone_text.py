@@ -121,7 +121,7 @@ def _record_sets(items: Iterable[Any], reusable: Mapping[Any, RecordSet]) -> tup
         if content in reusable and item.keys() <= known_fields:
             record_sets.append(reusable[content])
         else:
-            record_sets.append(RecordSet.model_validate(item).compact())
+            record_sets.append(RecordSet.if_plain(item) or RecordSet.model_validate(item).compact())
     return tuple(record_sets)
 
 

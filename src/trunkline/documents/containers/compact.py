@@ -19,15 +19,18 @@ _set_private = vars(BaseModel)["__pydantic_private__"].__set__
 
 def make_compact(part: BaseModel) -> None:
     """Makes this object compact, but not the objects in its fields."""
-    fields = _empty_fields(type(part)).copy()
+    explicit_names = shared_set(frozenset(part.__pydantic_fields_set__))
+    if explicit_names is part.__pydantic_fields_set__:  # it is compact already
+        return
+    fields = empty_fields(type(part)).copy()
     fields.update(part.__dict__)
     _set_fields(part, fields)
-    _set_explicit_names(part, _shared_set(frozenset(part.__pydantic_fields_set__)))
+    _set_explicit_names(part, explicit_names)
 
 
 def compact_copy[M: BaseModel](part: M, changes: Mapping[str, Any]) -> M:
     """A compact copy with these changes, which are not validated. It lacks the values of cached properties."""
-    explicit_names = _shared_set(frozenset({*part.model_fields_set, *changes}))
+    explicit_names = shared_set(frozenset({*part.model_fields_set, *changes}))
     fields = fields_from(type(part), part)
     fields.update(changes)
     return construct(type(part), fields, explicit_names)
@@ -46,19 +49,20 @@ def construct[M: BaseModel](model: type[M], fields: dict[str, Any], explicit_nam
 def fields_from(model: type[BaseModel], source: BaseModel) -> dict[str, Any]:
     """The values that `source` has for the fields of `model`, in a compact dictionary."""
     values = source.__dict__
-    fields = _empty_fields(model).copy()
+    fields = empty_fields(model).copy()
     for name in fields:
         fields[name] = values[name]
     return fields
 
 
 @lru_cache(1000)
-def _shared_set(names: frozenset[str]) -> set[str]:
+def shared_set(names: frozenset[str]) -> set[str]:
+    """One set for all compact objects that have set these fields explicitly."""
     return set(names)
 
 
 @cache
-def _empty_fields(model: type[BaseModel]) -> dict[str, Any]:
+def empty_fields(model: type[BaseModel]) -> dict[str, Any]:
     """A dictionary with None for each field of the class. Its copies share their keys.
 
     Python shares keys only among the attribute dictionaries of instances of one class. In the first 30 or so instances

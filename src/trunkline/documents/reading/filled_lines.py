@@ -2,8 +2,12 @@
 
 import re
 from collections.abc import Iterator
+from operator import itemgetter
 
 _NOT_SPACE = re.compile(r"\S")
+
+BLOCK_SIZE = 4096
+"""About so many characters are split into lines at once."""
 
 
 def filled_lines(text: str, content: re.Pattern[str] = _NOT_SPACE) -> Iterator[tuple[int, str]]:
@@ -13,7 +17,11 @@ def filled_lines(text: str, content: re.Pattern[str] = _NOT_SPACE) -> Iterator[t
     while character := content.search(text, position):
         start = text.rfind("\n", position, character.start()) + 1
         number += text.count("\n", position, start)
-        position = text.find("\n", character.start())
+        position = text.find("\n", character.start() + BLOCK_SIZE)
         if position < 0:
             position = len(text)
-        yield number, text[start:position]
+        lines = text[start:position].split("\n")
+        for line_number, line in filter(itemgetter(1), enumerate(lines, number)):
+            if content.search(line):
+                yield line_number, line
+        number += len(lines) - 1

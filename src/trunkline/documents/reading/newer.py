@@ -18,7 +18,7 @@ def read_if_known[D: Document](model: type[D], body: Mapping[str, Any]) -> D | N
     if model is AccessDomain and (domain := domain_in_data(body)):
         return cast(D, domain)
     try:
-        return model.model_validate(body).compact()
+        return model.model_validate(model.with_plain_parts(body)).compact()
     except ValidationError:
         return None
 

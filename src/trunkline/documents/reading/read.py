@@ -232,6 +232,7 @@ def read_document[P: Part](
         reason = Reason("not_a_document", given=short_repr(data))
         section = f"{getattr(model, 'kind', '')}s"
         raise DocumentError([Problem(locate(()), "", hidden(reason) if is_secret((section,)) else reason)])
+    data = model.with_plain_parts(data)
     long_values = () if is_short else values_too_long(_concrete_model(model, data), data)
     if long_values:
         raise DocumentError([Problem(locate(path), shown_path(path), reason) for path, reason in long_values])

@@ -97,7 +97,9 @@ def _why_invalid(text: str) -> Reason | None:
 
 def to_text(name: dns.name.Name) -> str:
     """An absolute name in normalized form; the root is "."."""
-    return name.to_text(omit_final_dot=True).lower()
+    text = b".".join(name.labels).lower().decode("latin-1").removesuffix(".")
+    needs_no_escape = is_normalized(text) and text.count(".") == len(name.labels) - 2 and not name.labels[-1]
+    return text if needs_no_escape else name.to_text(omit_final_dot=True).lower()
 
 
 def to_wire(name: dns.name.Name) -> bytes:

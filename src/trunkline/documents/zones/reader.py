@@ -3,8 +3,10 @@
 import re
 import reprlib
 from collections.abc import Callable, Sequence
-from itertools import product
-from typing import NamedTuple
+from dataclasses import dataclass, replace
+from functools import cache
+from itertools import product, starmap
+from operator import attrgetter
 
 import dns.exception
 import dns.name
@@ -21,7 +23,7 @@ from trunkline.documents.zones import lexer, plain
 from trunkline.documents.zones.alias import ALIAS
 from trunkline.documents.zones.record_data import data_text, invalid_data, is_text_type, text_record
 from trunkline.documents.zones.record_head import UnsupportedRecord, is_record, read_head, read_ttl
-from trunkline.documents.zones.zone import RecordSet
+from trunkline.documents.zones.zone import RecordSet, compact_record_set
 from trunkline.errors import DocumentError, Problem
 from trunkline.reasons.reason import Reason, reason_of
 from trunkline.reasons.reason import text as plain_text
@@ -39,6 +41,8 @@ MAX_WARNINGS = 100
 """The maximum number of warnings that are listed. A file may contain thousands of records of another zone."""
 
 
+_EXPANSION = re.compile(r"\$(?:GENERATE|INCLUDE)", re.IGNORECASE)
+
 _COMMENT = re.compile(r'("(?:[^"\\\n]|\\.)*+"?|\\.)|;.*')
 """Matches a comment. A quoted text or an escape, in which `;` begins none, is matched as group 1."""
 
@@ -55,18 +59,28 @@ _CLOUDFLARE_PROXY = "cf-proxied:true"
 class _PartialSet:
     """The records of a set that were read so far, without duplicates."""
 
-    __slots__ = ("location", "texts", "ttl")
+    __slots__ = ("location", "name", "texts", "ttl")
 
-    def __init__(self, location: str) -> None:
+    def __init__(self, name: str, location: str) -> None:
+        self.name = name
         self.location = location
         self.ttl = 0
         self.texts: dict[str, None] = {}
 
-    def finished(self, name: dns.name.Name, type_: RdataType) -> RecordSet:
-        return RecordSet(name=plain.name_text(name), type=type_.name, ttl=self.ttl, data=tuple(self.texts))
+    def finished(self, type_: RdataType) -> RecordSet:
+        return compact_record_set(self.name, _type_name(type_), self.ttl, tuple(map(str.strip, self.texts)))
 
 
-class _FileState(NamedTuple):
+_type_name = cache(attrgetter("name"))
+
+
+def _key(name: dns.name.Name, type_: RdataType) -> tuple[str, RdataType]:
+    """Identifies a record set. Texts are hashed and compared much faster than dnspython's names."""
+    return plain.name_text(name).lower(), type_
+
+
+@dataclass(slots=True)
+class _FileState:
     """State that an included file cannot change for the file that includes it."""
 
     origin: dns.name.Name
@@ -85,7 +99,8 @@ class ZoneReader:
         self._state = _FileState(zone, zone, {})
         self._default_ttl: int | None = None
         self._last_ttl: int | None = None
-        self._sets: dict[tuple[dns.name.Name, RdataType], _PartialSet] = {}
+        self._sets: dict[tuple[str, RdataType], _PartialSet] = {}
+        """By `_key`."""
         self._count = 0
         self._expanded_bytes = 0
         self._location = ""
@@ -99,7 +114,7 @@ class ZoneReader:
     def read(self, text: str, file: str) -> None:
         """Reads a whole file; raises DocumentError with file and line of each problem."""
         self._read(text, file)
-        if self._other_zone and (self._zone, RdataType.NS) not in self._sets:
+        if self._other_zone and _key(self._zone, RdataType.NS) not in self._sets:
             raise DocumentError([self._other_zone])
         if self._problems:
             raise DocumentError(self._problems)
@@ -110,31 +125,31 @@ class ZoneReader:
         """Warns if Route 53 had an alias for only one of A and AAAA, because an ALIAS record answers both types."""
         for name, types in self._aliased_types.items():
             for type_ in {"A", "AAAA"} - types:
-                if (name, RdataType[type_]) not in self._sets:
+                if _key(name, RdataType[type_]) not in self._sets:
                     reason = Reason("alias_adds_type", name=to_text(name), type=type_, remedy=Reason("import_route53"))
-                    self._warnings.append(Problem(self._sets[name, ALIAS].location, "", reason))
+                    self._warnings.append(Problem(self._sets[_key(name, ALIAS)].location, "", reason))
 
     def _refuse_doubled_apex(self) -> None:
         """Raises DocumentError if the NS records are meant for the apex, but their name lacks the final dot. The error
         has the line number of these records."""
-        name_servers = self._sets.get((self._doubled_apex, RdataType.NS))
-        if name_servers and (self._zone, RdataType.NS) not in self._sets:
+        name_servers = self._sets.get(_key(self._doubled_apex, RdataType.NS))
+        if name_servers and _key(self._zone, RdataType.NS) not in self._sets:
             zone = to_text(self._zone)
             reason = Reason("apex_without_dot", zone=zone)
             raise DocumentError([Problem(name_servers.location, "", reason)])
 
     def record_sets(self) -> tuple[RecordSet, ...]:
         """The record sets in the order of their first records."""
-        return tuple(partial_set.finished(*key) for key, partial_set in self._sets.items())
+        return tuple(partial_set.finished(type_) for (_, type_), partial_set in self._sets.items())
 
     def sets_of_name_servers(self) -> list[RecordSet]:
         """The record sets that lead to the addresses of the zone's name servers, apart from wildcards."""
-        name_servers = self._sets.get((self._zone, RdataType.NS))
+        name_servers = self._sets.get(_key(self._zone, RdataType.NS))
         names = {self._zone}
         for name in map(dns.name.from_text, name_servers.texts if name_servers else ()):
             names.update(dns.name.Name(name.labels[depth:]) for depth in range(len(name)))
-        keys = product(names, {type_ for _, type_ in self._sets})
-        return [self._sets[key].finished(*key) for key in keys if key in self._sets]
+        keys = starmap(_key, product(names, {type_ for _, type_ in self._sets}))
+        return [self._sets[name, type_].finished(type_) for name, type_ in keys if (name, type_) in self._sets]
 
     def warnings(self) -> tuple[Problem, ...]:
         """The first MAX_WARNINGS warnings. If there are more, a last warning says how many were left out."""
@@ -151,6 +166,9 @@ class ZoneReader:
     def _limit_size(self, text: str, file: str) -> None:
         """Refuses too much before it is parsed, which would take a minute. Skipped records count too."""
         self._add_bytes(byte_count(text), self._location or file)
+        is_alone = not self._includes and not _EXPANSION.search(text)
+        if is_alone and text.count("\n") < MAX_RECORDS:
+            return
         try:
             for line, records, generated_bytes in lexer.entry_sizes(text, MAX_PROBLEMS):
                 self._count += records
@@ -184,6 +202,8 @@ class ZoneReader:
                 self._location = f"{file}:{entry.line}"
                 self._last_line = entry.last_line
                 self._read_entry(entry)
+        except lexer.EntryTooLong as error:
+            raise DocumentError([Problem(f"{file}:{error.line}", "", reason_of(error))]) from None
         except lexer.LexerError as error:
             note(error)
 
@@ -215,7 +235,7 @@ class ZoneReader:
             case "$TTL", [ttl]:
                 self._default_ttl = self._limited(read_ttl(ttl))
             case "$ORIGIN", [origin]:
-                self._state = self._state._replace(origin=self._origin(origin))
+                self._state = replace(self._state, origin=self._origin(origin))
             case "$INCLUDE", [file]:
                 self._read_included(file, self._state.origin)
             case "$INCLUDE", [file, origin]:
@@ -252,9 +272,10 @@ class ZoneReader:
             return
         type_ = head.type
         data = head.data
-        if type_ == RdataType.SOA and owner in (self._doubled_apex, dns.name.root):
+        is_soa = type_ == RdataType.SOA
+        if is_soa and owner in (self._doubled_apex, dns.name.root):
             owner = self._zone  # Cloudflare exports the SOA's name without the final dot, or formerly as the root
-        if type_ == RdataType.SOA and owner != self._zone:
+        if is_soa and owner != self._zone:
             self._note_other_zone(owner)
         if not plain.is_in_zone(owner, self._zone):
             if head.ttl is not None:
@@ -277,7 +298,7 @@ class ZoneReader:
     def _has_several_targets(self, owner: dns.name.Name, rdata: dns.rdata.Rdata) -> bool:
         """Whether a Route 53 alias has a routing policy, or its target differs from that of an earlier alias with the
         same name."""
-        earlier = self._sets.get((owner, ALIAS))
+        earlier = self._sets.get(_key(owner, ALIAS))
         has_other_target = earlier is not None and data_text(rdata) not in earlier.texts
         return has_other_target or bool(_ROUTE_53_ROUTING.search(lexer.comment_in(self._last_line)))
 
@@ -289,7 +310,7 @@ class ZoneReader:
         if routing := _ROUTE_53_ROUTING.search(comment):
             reason = Reason("routing_in_comment", name=to_text(owner), type=type_.name, routing=routing[1].upper())
             reason = reason.with_remedy(Reason("import_route53"))
-            if type_ == RdataType.CNAME and (owner, type_) in self._sets:
+            if type_ == RdataType.CNAME and _key(owner, type_) in self._sets:
                 raise ValueError(Reason("routed_cnames", name=to_text(owner), remedy=Reason("import_route53")))
         elif _CLOUDFLARE_PROXY in comment:
             reason = Reason("proxy_in_comment", name=to_text(owner), type=type_.name)
@@ -305,8 +326,8 @@ class ZoneReader:
             self._other_zone = Problem(self._location, "", reason)
 
     def _data(self, type_: RdataType, words: Sequence[str]) -> dns.rdata.Rdata:
-        if len(words) == 1 and (address := plain.read_address(type_, words[0])):
-            return address
+        if len(words) == 1 and (rdata := plain.read_data(type_, words[0], self._state.origin)):
+            return rdata
         is_generic = words[:1] == ["\\#"]  # the notation for data of any type (RFC 3597)
         if is_text_type(type_) and not is_generic:
             has_quotes = '"' in "".join(words).replace('\\"', "")
@@ -349,7 +370,8 @@ class ZoneReader:
         return 0
 
     def _add(self, name: dns.name.Name, ttl: int, rdata: dns.rdata.Rdata) -> None:
-        partial_set = self._sets.setdefault((name, rdata.rdtype), _PartialSet(self._location))
+        text = plain.name_text(name)
+        partial_set = self._sets.setdefault((text.lower(), rdata.rdtype), _PartialSet(text, self._location))
         partial_set.ttl = ttl
         partial_set.texts[data_text(rdata)] = None
 

@@ -9,12 +9,12 @@ import dns.rdata
 import dns.rdataclass
 import dns.tokenizer
 from dns.rdatatype import RdataType
-from dns.rdtypes.IN.A import A
 from dns.rdtypes.txtbase import TXTBase
 
 from trunkline.documents.values.dns_name import TYPOGRAPHIC_QUOTES
 from trunkline.documents.zones.alias import ALIAS
 from trunkline.documents.zones.lexer import not_closed, without_apex_labels
+from trunkline.documents.zones.plain import text_data
 from trunkline.reasons.reason import Reason, reason_of
 
 MAX_STRING_LENGTH = 255
@@ -104,7 +104,7 @@ def short_data(text: str) -> str:
 
 def data_text(rdata: dns.rdata.Rdata) -> str:
     """The data as in a zone file. UTF-8 text is shown as characters, where dnspython would write escaped bytes."""
-    text = rdata.address if type(rdata) is A else rdata.to_text()
+    text = text_data(rdata)
     return _ESCAPED_TEXT.sub(_decode_escapes, text) if "\\" in text and isinstance(rdata, TXTBase) else text
 
 

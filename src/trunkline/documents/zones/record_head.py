@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Mapping, Sequence
+from functools import lru_cache
 from typing import NamedTuple
 
 import dns.rdatatype
@@ -17,6 +18,9 @@ _SECONDS = {"": 1, "s": 1, "m": 60, "h": 3600, "d": 86_400, "w": 604_800}
 _TTL_RANGE = re.compile(r"\d\w*/\d\w*")
 _DYNAMIC_TYPES = {"DYNA", "DYNC"}
 """The entries of gdnsd's plugins. They may have a highest and a lowest TTL, as in 600/30."""
+
+_MAX_USUAL_WORDS = 4
+"""TTL, class, type, and one word of data."""
 
 _INTERNET = ("IN", "CLASS1")
 _CLASS = re.compile(r"CH|CHAOS|HS|HESIOD|CS|ANY|CLASS\d+")
@@ -73,6 +77,23 @@ class UnsupportedRecord(Exception):
 
 def read_head(words: Sequence[str]) -> Head:
     """Parses a record without its owner name; raises UnsupportedRecord, or ValueError with the reason."""
+    if 1 < len(words) <= _MAX_USUAL_WORDS and (usual := _usual_head(*words[:-1])):
+        ttl, type_ = usual
+        return Head(ttl, type_, words[-1:])
+    return _read_head(words)
+
+
+@lru_cache(256)
+def _usual_head(*words: str) -> tuple[int | None, RdataType] | None:
+    """TTL and type, if these words are valid by themselves and end with the type. Most records repeat a few."""
+    try:
+        head = _read_head(words)
+    except UnsupportedRecord, ValueError:
+        return None
+    return None if head.data else (head.ttl, head.type)
+
+
+def _read_head(words: Sequence[str]) -> Head:
     ttl: int | None = None
     has_class = False
     for index, word in enumerate(words):

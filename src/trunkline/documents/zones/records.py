@@ -34,14 +34,46 @@ class RecordSetText(Protocol):
     def data(self) -> Sequence[str]: ...
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(slots=True, eq=False)
 class ParsedRecordSet:
-    """A parsed record set. `field` is its path in the document, and `source` is the text that it was parsed from."""
+    """A parsed record set, which is never changed. `wires` has the data of its records in wire format.
+
+    `field` is its path in the document, and `source` is the text that it was parsed from.
+    """
 
     ttl: int
-    rdatas: tuple[dns.rdata.Rdata, ...]
+    wires: tuple[bytes, ...]
     field: str
-    source: RecordSetText | None = dataclasses.field(default=None, compare=False, repr=False)
+    source: RecordSetText | None
+    _rdatas: tuple[dns.rdata.Rdata, ...] = ()
+    """Empty for a plain address until it is needed. Most sets of a large zone are such, and are only compiled."""
+
+    @property
+    def rdatas(self) -> tuple[dns.rdata.Rdata, ...]:
+        """The data of its records, always as the same object."""
+        if not self._rdatas:
+            assert self.source
+            address = plain.read_data(type_from_text(self.source.type), self.source.data[0], dns.name.root)
+            assert address
+            self._rdatas = self._rdatas or (address,)  # another thread may have been faster
+        return self._rdatas
+
+    def at(self, field: str, source: RecordSetText) -> ParsedRecordSet:
+        """The same records, for an equal text at another place."""
+        return ParsedRecordSet(self.ttl, self.wires, field, source, self._rdatas)
+
+    def __eq__(self, other: object) -> bool:
+        if not isinstance(other, ParsedRecordSet) or (self.ttl, self.field) != (other.ttl, other.field):
+            return False
+        return self is other or self.rdatas == other.rdatas
+
+    def __hash__(self) -> int:
+        return hash((self.ttl, self.rdatas, self.field))
+
+
+def _set_of(ttl: int, rdatas: Sequence[dns.rdata.Rdata], field: str, source: RecordSetText | None) -> ParsedRecordSet:
+    distinct = tuple(dict.fromkeys(rdatas) if len(rdatas) > 1 else rdatas)  # hashing takes longer than parsing
+    return ParsedRecordSet(ttl, tuple(map(plain.wire_data, distinct)), field, source, distinct)
 
 
 NamedSets = Mapping[dns.name.Name, Mapping[RdataType, ParsedRecordSet]]
@@ -129,6 +161,11 @@ class Contents:
         return {}
 
     @cached_property
+    def _has_no_delegation(self) -> bool:
+        """Whether that is certain. Merged contents are not searched, because each dynamic update makes new ones."""
+        return not self.parts and self._owners_of(RdataType.NS) <= {self.origin}
+
+    @cached_property
     def _texts(self) -> tuple[str, frozenset[str]]:
         """The origin and all names in normalized form."""
         return to_text(self.origin), frozenset(to_text(name) for name in self.sets)
@@ -159,6 +196,8 @@ class Contents:
 
     def delegation_above(self, name: dns.name.Name) -> dns.name.Name | None:
         """The topmost delegation at or above `name`; None if the zone itself is authoritative for it."""
+        if self._has_no_delegation:
+            return None
         labels_below_origin = len(name.labels) - len(self.origin.labels)
         for first_label in reversed(range(labels_below_origin)):  # from the origin's child down to the name
             candidate = dns.name.Name(name.labels[first_label:])
@@ -180,8 +219,6 @@ DNSSEC_TYPES = (
 
 MAX_SET_SIZE = 65_000
 """The maximum size in bytes of a record set. A message has at most 65,535 bytes, including the question and EDNS."""
-
-IPV4_SIZE = 4
 
 RECORD_OVERHEAD = 12
 """Bytes of a record without its data, with a compressed name (RFC 1035 section 4.1.3)."""
@@ -261,8 +298,8 @@ def _with_names(
 def _merge_sets(static_set: ParsedRecordSet | None, dynamic_set: ParsedRecordSet) -> ParsedRecordSet:
     if static_set is None:
         return dynamic_set
-    rdatas = tuple(dict.fromkeys((*static_set.rdatas, *dynamic_set.rdatas)))
-    return ParsedRecordSet(min(static_set.ttl, dynamic_set.ttl), rdatas, static_set.field)
+    rdatas = (*static_set.rdatas, *dynamic_set.rdatas)
+    return _set_of(min(static_set.ttl, dynamic_set.ttl), rdatas, static_set.field, source=None)
 
 
 def text_of(record_set: RecordSetText) -> Hashable:
@@ -289,10 +326,11 @@ def _read_sets(
     for index, item in enumerate(raw_sets):
         field = f"{section}.{index}"
         set_field = DYNAMIC if section == DYNAMIC else field
+        parsed = already_parsed.get(text_of(item)) if already_parsed else None
         try:
-            name, type_, record_set = already_parsed.get(text_of(item)) or _read_set(zone, ttl, item, field, set_field)
+            name, type_, record_set = parsed or _read_set(zone, ttl, item, field, set_field)
             if record_set.source is not item or record_set.field != set_field:
-                record_set = ParsedRecordSet(record_set.ttl, record_set.rdatas, set_field, item)
+                record_set = record_set.at(set_field, item)
         except InvalidRecord as error:
             problems.append(error.problem)
             continue
@@ -332,20 +370,22 @@ def _read_set(
     zone: dns.name.Name, ttl: int, item: RecordSetText, field: str, set_field: str
 ) -> tuple[dns.name.Name, RdataType, ParsedRecordSet]:
     """Parses one set. Problems are reported at the path `field`. The parsed set gets `set_field` as its path."""
-    name = _read_name(zone, item.name, f"{field}.name")
-    _refuse_missing_dot(zone, item.name, f"{field}.name")
+    name_field = f"{field}.name"
+    name = _read_name(zone, item.name, name_field)
+    _refuse_missing_dot(zone, item.name, name_field)
     type_ = _read_type(item.type, f"{field}.type")
-    records = [_read_rdata(zone, type_, text, f"{field}.data.{index}") for index, text in enumerate(item.data)]
-    distinct = dict(records).items() if len(records) > 1 else records  # hashing a record takes longer than parsing it
-    rdatas, sizes = zip(*distinct, strict=True)
-    _refuse_too_large(sizes, name, type_, f"{field}.data")
     set_ttl = ttl if item.ttl is None else item.ttl
-    return name, type_, ParsedRecordSet(set_ttl, rdatas, set_field, item)
+    if len(item.data) == 1 and (wire := plain.address_wire(type_, item.data[0])):
+        return name, type_, ParsedRecordSet(set_ttl, (wire,), set_field, item)
+    rdatas = [_read_rdata(zone, type_, text, f"{field}.data.{index}") for index, text in enumerate(item.data)]
+    record_set = _set_of(set_ttl, rdatas, set_field, item)
+    _refuse_too_large(record_set.wires, name, type_, f"{field}.data")
+    return name, type_, record_set
 
 
-def _refuse_too_large(sizes: Collection[int], name: dns.name.Name, type_: RdataType, field: str) -> None:
+def _refuse_too_large(wires: Collection[bytes], name: dns.name.Name, type_: RdataType, field: str) -> None:
     """Refuses a set that fits in no message, because a response cannot contain part of a set (RFC 2181 section 5)."""
-    size = sum(sizes) + RECORD_OVERHEAD * len(sizes)
+    size = sum(map(len, wires)) + RECORD_OVERHEAD * len(wires)
     if size > MAX_SET_SIZE:
         reason = Reason("records_too_large", type=type_.name, name=to_text(name), size=size, limit=MAX_SET_SIZE)
         raise InvalidRecord(field, reason)
@@ -377,14 +417,13 @@ def _read_type(text: str, field: str) -> RdataType:
     return type_
 
 
-def _read_rdata(zone: dns.name.Name, type_: RdataType, text: str, field: str) -> tuple[dns.rdata.Rdata, int]:
-    """Parses the data of one record, and returns it with its size in wire format. Raises InvalidRecord, also if the
-    data cannot be converted to wire format."""
-    if address := plain.read_address(type_, text):
-        return address, IPV4_SIZE
+def _read_rdata(zone: dns.name.Name, type_: RdataType, text: str, field: str) -> dns.rdata.Rdata:
+    """Parses the data of one record. Raises InvalidRecord, also if the data cannot be converted to wire format."""
     try:
-        rdata = record_data.read_record_data(type_, text, zone)
-        size = len(rdata.to_wire() or b"")
+        rdata = plain.read_data(type_, text, zone)
+        if rdata is None:
+            rdata = record_data.read_record_data(type_, text, zone)
+            rdata.to_wire()
     except record_data.UnquotedSemicolon:
         raise InvalidRecord(field, Reason("semicolon_unquoted", given=record_data.short_data(text))) from None
     except record_data.MultipleLines:
@@ -393,7 +432,7 @@ def _read_rdata(zone: dns.name.Name, type_: RdataType, text: str, field: str) ->
         raise InvalidRecord(field, record_data.invalid_data(type_, text, error)) from None
     if type_ in ENDS_WITH_NAME:
         _refuse_missing_dot(zone, text, field)
-    return rdata, size
+    return rdata
 
 
 def _refuse_missing_dot(zone: dns.name.Name, text: str, field: str) -> None:
@@ -417,7 +456,12 @@ def _whole_zone_problems(
     if RdataType.NS not in sets.get(zone, {}):
         yield FieldProblem("records", Reason("no_ns_records", zone=to_text(zone)))
     for name, types in sets.items():
-        yield from _problems_at(zone, name, types)
+        if not _RESTRICTED_TYPES.isdisjoint(types):
+            yield from _problems_at(zone, name, types)
+
+
+_RESTRICTED_TYPES = frozenset({RdataType.CNAME, ALIAS, RdataType.DNAME, RdataType.SOA})
+"""The types that `_problems_at` has rules for."""
 
 
 def _problems_at(zone: dns.name.Name, name: dns.name.Name, types: Mapping[RdataType, ParsedRecordSet]) -> FieldProblems:

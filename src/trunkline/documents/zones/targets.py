@@ -13,6 +13,7 @@ from trunkline.documents.field_problem import FieldProblem, FieldProblems
 from trunkline.documents.values.dns_name import host_in_url, to_text
 from trunkline.documents.zones.alias import ALIAS
 from trunkline.documents.zones.hosts import SERVICE_TYPES
+from trunkline.documents.zones.plain import is_in_zone
 from trunkline.documents.zones.records import Contents, ParsedRecordSet
 from trunkline.reasons.reason import Reason
 
@@ -27,6 +28,8 @@ _TARGET_GETTERS: Mapping[RdataType, Callable[[dns.rdata.Rdata], dns.name.Name]] 
     RdataType.HTTPS: lambda rdata: rdata.target,  # type: ignore[attr-defined]
 }
 """Types whose data contain the name of a host."""
+
+_TYPES_WITH_TARGETS = frozenset(_TARGET_GETTERS)
 
 _GLUE_TYPES = (RdataType.A, RdataType.AAAA)
 """The types that can be glue. An ALIAS record also gives a name addresses, but cannot serve as glue."""
@@ -58,7 +61,7 @@ class Targets:
     def find(self, name: dns.name.Name) -> Target:
         """The result of a query for the address of `name`."""
         contents = self._contents
-        if not name.is_subdomain(contents.origin) or contents.delegation_above(name):
+        if not is_in_zone(name, contents.origin) or contents.delegation_above(name):
             return Target.ELSEWHERE
         if self._is_below_dname(name):
             return Target.CNAME
@@ -73,7 +76,7 @@ class Targets:
         """The record sets that answer for `name`, which may be those of a wildcard. Empty if another zone or a DNAME
         record answers for it."""
         contents = self._contents
-        if not name.is_subdomain(contents.origin) or contents.delegation_above(name) or self._is_below_dname(name):
+        if not is_in_zone(name, contents.origin) or contents.delegation_above(name) or self._is_below_dname(name):
             return {}
         return contents.sets.get(name) or self._wildcard(name)
 
@@ -126,7 +129,7 @@ def missing_targets(contents: Contents) -> Iterator[Doubt]:
         for type_, number, name in _targets_of(types):
             field = f"{types[type_].field}.data.{number}"
             address = _address_in_name(name, contents.origin)
-            is_apex_ns = owner == contents.origin and type_ == RdataType.NS
+            is_apex_ns = type_ == RdataType.NS and owner == contents.origin
             if is_apex_ns and (not address or name.is_subdomain(owner)):
                 continue  # `nameserver_problems` checks the name servers of the zone
             is_malformed = b"://" in name.labels[0] or _has_zone_name_twice(name, contents.origin)
@@ -142,8 +145,10 @@ def cname_loops(contents: Contents) -> Iterator[Doubt]:
     """Warns about CNAME records of the zone that lead back to themselves. Each loop is reported once."""
     targets = Targets(contents)
     seen: set[dns.name.Name] = set()
-    cname_owners = [name for name, types in contents.sets.items() if RdataType.CNAME in types]
-    for name in cname_owners:
+    cnames = [(name, types[RdataType.CNAME]) for name, types in contents.sets.items() if RdataType.CNAME in types]
+    for name, first in cnames:
+        if RdataType.CNAME not in targets.records(first.rdatas[0].target):  # type: ignore[attr-defined]
+            continue  # as most chains have only one step
         path: list[dns.name.Name] = []
         cname = targets.records(name).get(RdataType.CNAME)
         while cname and name not in seen:
@@ -193,17 +198,21 @@ def _address_as_target(type_: RdataType, owner: dns.name.Name, address: str) -> 
     return Reason("target_is_address", type=type_.name, owner=to_text(owner), address=address, remedy=remedy)
 
 
-def _targets_of(types: Mapping[RdataType, ParsedRecordSet]) -> Iterator[tuple[RdataType, int, dns.name.Name]]:
+def _targets_of(types: Mapping[RdataType, ParsedRecordSet]) -> Sequence[tuple[RdataType, int, dns.name.Name]]:
     """Type, index and target of each record."""
-    for type_, target_of in _TARGET_GETTERS.items():
-        if type_ in types:
-            yield from ((type_, number, target_of(rdata)) for number, rdata in enumerate(types[type_].rdatas))
+    if _TYPES_WITH_TARGETS.isdisjoint(types):
+        return ()
+    getters = [(type_, target_of) for type_, target_of in _TARGET_GETTERS.items() if type_ in types]
+    return [(type_, *each) for type_, target_of in getters for each in enumerate(map(target_of, types[type_].rdatas))]
 
 
 def _has_zone_name_twice(name: dns.name.Name, origin: dns.name.Name) -> bool:
     """Whether the name of the zone occurs twice, as in www.example.com.example.com, when a final dot is missing."""
+    first = len(name.labels) - 2 * len(origin.labels) + 1
+    if first < 0 or name.labels[first].lower() != origin.labels[0].lower():
+        return False
     twice = (*origin.labels[:-1], *origin.labels)  # the last label is the empty root label
-    return len(name.labels) >= len(twice) and name != origin and name.is_subdomain(dns.name.Name(twice))
+    return name != origin and name.is_subdomain(dns.name.Name(twice))
 
 
 def _address_in_name(name: dns.name.Name, origin: dns.name.Name) -> str:

@@ -46,6 +46,8 @@ _LOOKS_LIKE_CP1252 = re.compile(rb"(?:[\0-\x7f]|[\x80-\xff](?![\x80-\xff]))*")
 """Matches text without two non-ASCII bytes in a row. If it is not UTF-8, it is probably Windows-1252, which has one
 byte for each character."""
 
+_ADDRESS_TYPES = (RdataType.A, RdataType.AAAA)
+
 _CONTEXT_LENGTH = 20
 """A message shows this many characters before an odd character."""
 
@@ -132,6 +134,8 @@ def odd_character(text: str) -> Reason | None:
 def _odd_characters(zone: Zone) -> FieldProblems:
     """A warning for each record set with odd characters in its name or data."""
     for index, raw_set in enumerate(zone.records):
+        if raw_set.name.isascii() and "".join(raw_set.data).isascii():
+            continue
         is_text = raw_set.type.upper() in ("TXT", "SPF", "CAA")
         texts = (raw_set.name,) if is_text else (raw_set.name, *raw_set.data)  # text data is decoded and checked below
         if "".join(texts).isascii():
@@ -141,8 +145,8 @@ def _odd_characters(zone: Zone) -> FieldProblems:
                 yield FieldProblem(f"records.{index}", reason)
                 break
     for types in zone.contents.sets.values():
-        for record_set in types.values():
-            if isinstance(record_set.rdatas[0], TXTBase | CAA):
+        for type_, record_set in types.items():
+            if type_ not in _ADDRESS_TYPES and isinstance(record_set.rdatas[0], TXTBase | CAA):
                 yield from _odd_characters_in_texts(record_set)
 
 
@@ -159,7 +163,9 @@ def _several_spf_records(zone: Zone) -> FieldProblems:
     """Receivers treat that as a permanent error (RFC 7208 section 4.5)."""
     for name, types in zone.contents.sets.items():
         texts = types.get(RdataType.TXT)
-        if texts and sum(_bytes_of(rdata).lower().partition(b" ")[0] == b"v=spf1" for rdata in texts.rdatas) > 1:
+        if texts is None or len(texts.wires) == 1:
+            continue
+        if sum(_bytes_of(rdata).lower().partition(b" ")[0] == b"v=spf1" for rdata in texts.rdatas) > 1:
             yield FieldProblem(texts.field, Reason("several_spf_records", name=to_text(name)))
 
 
@@ -167,7 +173,7 @@ def _hidden_aliases(zone: Zone) -> FieldProblems:
     """ALIAS records beside A or AAAA records, which take precedence."""
     for name in sorted(zone.contents.alias_owners):
         types = zone.contents.sets[name]
-        for type_ in (RdataType.A, RdataType.AAAA):
+        for type_ in _ADDRESS_TYPES:
             if type_ in types:
                 yield FieldProblem(types[ALIAS].field, Reason("alias_hidden", name=to_text(name), type=type_.name))
 

@@ -1,9 +1,10 @@
 """Zones and their records."""
 
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
-from functools import cached_property
+from functools import cached_property, lru_cache
 from itertools import compress, count
 from operator import is_not
+from sys import intern
 from typing import Annotated, Any, ClassVar, Self
 from weakref import WeakValueDictionary
 
@@ -11,9 +12,11 @@ import dns.name
 from dns.rdatatype import RdataType
 from pydantic import Field, ValidationInfo, field_validator
 
+from trunkline.documents.containers.compact import construct, empty_fields, shared_set
 from trunkline.documents.containers.copy_on_write import changed_keys, is_copy
-from trunkline.documents.document import Document, Part, Ttl
+from trunkline.documents.document import MAX_TTL, Document, Part, Ttl
 from trunkline.documents.host import Alias, Host
+from trunkline.documents.reading.text_length import MAX_VALUE
 from trunkline.documents.values.dns_name import DomainName, to_text
 from trunkline.documents.zones import hosts
 from trunkline.documents.zones.alias import ALIAS
@@ -53,6 +56,43 @@ class RecordSet(Part):
     def _from_one(cls, value: Any) -> Any:
         # A number is wrapped too, so that the error asks for quotes around it, and not for a list.
         return (value,) if isinstance(value, str | int | float) else value
+
+    @classmethod
+    def if_plain(cls, fields: Any) -> RecordSet | None:
+        """A compact record set, if validation would certainly accept the `fields` as they are. That is much faster."""
+        if type(fields) is not dict or not _REQUIRED_FIELDS <= (names := frozenset(fields)) <= _ALL_FIELDS:
+            return None
+        name = fields.get("name", "@")
+        type_ = fields["type"]
+        ttl = fields.get("ttl")
+        data = fields["data"]
+        if type(data) is not list or not data or not (ttl is None or (type(ttl) is int and 0 <= ttl <= MAX_TTL)):
+            return None
+        for text in name, type_, *data:
+            if type(text) is not str or not text.isascii() or len(text) > MAX_VALUE or text.strip() != text:
+                return None
+        return compact_record_set(name, type_, ttl, tuple(data), names)
+
+
+_REQUIRED_FIELDS = frozenset({"type", "data"})
+_ALL_FIELDS = frozenset(RecordSet.model_fields)
+
+
+def compact_record_set(
+    name: str, type_: str, ttl: int | None, data: tuple[str, ...], explicit_names: frozenset[str] = _ALL_FIELDS
+) -> RecordSet:
+    """A record set of values that are known to be valid."""
+    values = empty_fields(RecordSet).copy()
+    values["name"] = name
+    values["type"] = intern(type_)
+    values["ttl"] = _shared(ttl)
+    values["data"] = data
+    return construct(RecordSet, values, shared_set(explicit_names))
+
+
+@lru_cache(256)
+def _shared(ttl: int | None) -> int | None:
+    return ttl
 
 
 class Zone(Document):
@@ -102,6 +142,13 @@ class Zone(Document):
         (),
         description="record sets from dynamic updates; a stored zone keeps its own, and an apply does not change them",
     )
+
+    @classmethod
+    def with_plain_parts(cls, data: Mapping[str, Any]) -> Mapping[str, Any]:
+        """The data with objects in place of the plain record sets."""
+        lists = {field: data[field] for field in RECORD_FIELDS if type(data.get(field)) is list}
+        records = {field: [RecordSet.if_plain(item) or item for item in items] for field, items in lists.items()}
+        return {**data, **records}
 
     @field_validator("primaries", "secondaries", mode="before")
     @classmethod
