@@ -85,6 +85,7 @@ def _tables() -> dict[str, dict[str, float | str]]:
     return {
         "Configuration": {
             "a file or the body of a request, also after expansion": f"{text_length.MAX_BODY >> 20} MiB",
+            "the body of an apply or its plan, with a token that may write": f"{text_length.MAX_WRITE >> 20} MiB",
             "characters of an object's name": TypeAdapter(Name).json_schema()["maxLength"],
             "characters of a value without a limit of its own": text_length.MAX_VALUE,
             "levels of lists and mappings in YAML": yaml_text.MAX_DEPTH,

@@ -215,9 +215,9 @@ def test_wrong_methods_return_405_in_the_error_format(http: httpx.Client) -> Non
 
 def test_a_body_above_the_limit_is_refused(http: httpx.Client) -> None:
     def too_much() -> Any:
-        yield from [b" " * 1024 * 1024] * 65
+        yield from [b" " * 1024 * 1024] * 129
 
-    for content in (too_much(), b" " * (64 * 1024 * 1024 + 1)):
+    for content in (too_much(), b" " * (128 * 1024 * 1024 + 1)):
         refused = http.post("/v1/apply", content=content, timeout=30)
         assert (refused.status_code, refused.json()["error"]) == (413, "BadRequest")
         assert "send it in parts" in refused.json()["message"]

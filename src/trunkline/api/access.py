@@ -8,8 +8,9 @@ from fastapi import Depends, Query, Request
 from fastapi.security import HTTPAuthorizationCredentials, HTTPBearer
 
 from trunkline.api.errors import client_address
-from trunkline.control.roles import VIEWERS, Principal, refusal
+from trunkline.control.roles import OPERATORS, REPLICAS, VIEWERS, Principal, refusal
 from trunkline.control.tokens import authenticate
+from trunkline.documents.reading.text_length import MAX_WRITE
 from trunkline.errors import BadRequest
 from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason
@@ -29,6 +30,10 @@ async def _this_node(request: Request) -> Node:
 ThisNode = Annotated[Node, Depends(_this_node)]
 
 
+LARGE_WRITES = frozenset({"/v1/apply", "/v1/plan", "/v1/replication/writes"})
+"""The routes that accept MAX_WRITE bytes from a caller who may write."""
+
+
 async def authenticated_caller(
     request: Request, node: ThisNode, credentials: Annotated[HTTPAuthorizationCredentials | None, Depends(_bearer)]
 ) -> Principal:
@@ -43,6 +48,8 @@ async def authenticated_caller(
     node.answers.restart_state.token_uses.note(principal.token_name, client_address(request))
     if entry := getattr(request.state, "audit_entry", None):
         principal.sign(entry)
+    if principal.role in OPERATORS | REPLICAS and request.url.path in LARGE_WRITES:
+        request.state.max_body = MAX_WRITE
     return principal
 
 

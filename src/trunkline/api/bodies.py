@@ -44,10 +44,10 @@ UNCHANGED: dict[int | str, dict[str, Any]] = {304: {"description": "Not changed 
 
 
 async def read_bytes(request: Request) -> bytes:
-    """Reads the whole body, and keeps it for later calls. A body above MAX_BODY gets status 413; if Content-Length
+    """Reads the whole body, and keeps it for later calls. A body above its limit gets status 413; if Content-Length
     already shows that, nothing is read."""
     if not hasattr(request.state, "body"):
-        request.state.body = await read_limited(request, MAX_BODY)
+        request.state.body = await read_limited(request, getattr(request.state, "max_body", MAX_BODY))
     body: bytes = request.state.body
     return body
 

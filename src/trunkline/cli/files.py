@@ -49,7 +49,7 @@ def read_paths(
     parsed = list(_read_yaml(yaml_files, problems, newer))
     views = {} if origin else zones_of_views(path.stem for path in zone_files)
     for path in zone_files:
-        if decoded := _decode_file(path, problems):
+        if decoded := _decode_file(path, problems, origin or path.stem):
             view_warnings = _view_warnings(path, views, decoded.text)
             try:
                 zone = read_zone(path, origin or path.stem, decoded.text)
@@ -150,9 +150,9 @@ def _parse_texts(texts: Sequence[tuple[str, str]], newer: NewerObjects | None) -
         return newer.take_from(texts, refusal)
 
 
-def _decode_file(path: Path, problems: list[Problem]) -> Decoded | None:
+def _decode_file(path: Path, problems: list[Problem], zone: str = "") -> Decoded | None:
     try:
-        data = read_limited(path)
+        data = read_limited(path, zone)
     except DocumentError as error:
         problems += error.problems
         return None

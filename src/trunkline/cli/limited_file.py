@@ -11,13 +11,17 @@ from trunkline.reasons.reason import Reason
 STDIN = Path("-")
 
 
-def read_limited(path: Path) -> bytes:
-    """The content of a file or of standard input; raises OSError, or DocumentError if it is too large."""
+def read_limited(path: Path, zone: str = "") -> bytes:
+    """The content of a file or of standard input; raises OSError, or DocumentError if it is too large.
+
+    The file of a `zone` gets another remedy, because each of its parts would replace the records of the others.
+    """
     source = nullcontext(sys.stdin.buffer) if path == STDIN else path.open("rb")
     with source as file:
         data = file.read(MAX_BODY + 1)
     if len(data) > MAX_BODY:
-        reason = Reason("file_too_large", limit=MAX_BODY // 2**20)  # in MiB
+        remedy = Reason("split_zone", zone=zone) if zone else None
+        reason = Reason("file_too_large", limit=MAX_BODY >> 20, remedy=remedy)
         raise DocumentError([Problem(name_of(path), "", reason)])
     return data
 

@@ -25,7 +25,7 @@ MAX_SINGLE_REQUESTS = 100
 def read_zone(path: Path, origin: str, text: str) -> ParsedDocument:
     """The zone in the text of a zone file; raises DocumentError with the file and the line."""
     name = name_of(path)
-    result = read_zone_file(text, origin, name, partial(_read_included, path.parent))
+    result = read_zone_file(text, origin, name, partial(_read_included, path.parent, origin))
     return ParsedDocument(result.zone, partial(_locate, name, result.locations), result.warnings, only_records=True)
 
 
@@ -115,7 +115,7 @@ def _stored_zones(client: Client, names: Sequence[str]) -> Mapping[str, Json]:
     return zones
 
 
-def _read_included(folder: Path, name: str) -> tuple[str, str]:
+def _read_included(folder: Path, zone: str, name: str) -> tuple[str, str]:
     """Name and text of the file in an $INCLUDE directive.
 
     The file must be in the folder of the zone file, because zone files can come from other parties.
@@ -124,7 +124,7 @@ def _read_included(folder: Path, name: str) -> tuple[str, str]:
     if not path.resolve().is_relative_to(folder.resolve()):
         raise ValueError(f"$INCLUDE {name} is outside the folder of the zone file: move it into that folder")
     try:
-        return str(path), decode_text(read_limited(path))
+        return str(path), decode_text(read_limited(path, zone))
     except OSError as error:
         raise ValueError(f"$INCLUDE {name} cannot be read: {error.strerror}") from None
 

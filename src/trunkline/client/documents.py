@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Iterable, Mapping, Sequence
+from contextlib import AbstractContextManager
 from dataclasses import dataclass
 from functools import cache
 from operator import methodcaller
@@ -9,13 +10,12 @@ from typing import Any
 from urllib.parse import quote
 
 import httpx
-from pydantic_core import to_json
 
 from trunkline import results
 from trunkline.client.http import HttpConnection, Json, body_of
+from trunkline.client.request_size import json_content
 from trunkline.documents.kind_names import SECTION_OF
-from trunkline.documents.reading.text_length import MAX_BODY
-from trunkline.errors import DocumentError, NotTrunkline, Problem
+from trunkline.errors import NotTrunkline
 from trunkline.reasons.reason import Reason
 lazy from trunkline.documents.access_domain import AccessDomain
 lazy from trunkline.documents.document import Document
@@ -213,22 +213,22 @@ class DocumentClient(HttpConnection):
         """
         query = {"why": why, "prune": prune, "expected": expected, "team": list(teams)}
         query["keep_hand_changes"] = keep_hand_changes or None
-        content = _json_content(documents, is_part=bool(teams))
-        return self.write(results.documents.ApplyResult, "POST", "/v1/apply", query, **content)
+        with _json_content(documents, is_part=bool(teams)) as content:
+            return self.write(results.documents.ApplyResult, "POST", "/v1/apply", query, **content)
 
     def apply_with_plan(self, documents: Documents, *, why: str = "") -> results.documents.PlannedResult:
         """Like `plan` and `apply`, but the write comes first."""
-        content = _json_content(documents, is_part=False)
-        content["headers"] = {**content.get("headers", {}), "Prefer": "plan"}
-        return self.write(results.documents.PlannedResult, "POST", "/v1/apply", {"why": why}, **content)
+        with _json_content(documents, is_part=False) as content:
+            content["headers"] = {**content.get("headers", {}), "Prefer": "plan"}
+            return self.write(results.documents.PlannedResult, "POST", "/v1/apply", {"why": why}, **content)
 
     def plan(
         self, documents: Documents, *, prune: bool = False, teams: Sequence[str] = (), keep_hand_changes: bool = False
     ) -> results.documents.Plan:
         """What `apply` would change, without a write."""
         query = {"prune": prune, "team": list(teams), "keep_hand_changes": keep_hand_changes or None}
-        content = _json_content(documents, is_part=bool(teams))
-        return self.read(results.documents.Plan, "POST", "/v1/plan", query, **content)
+        with _json_content(documents, is_part=bool(teams)) as content:
+            return self.read(results.documents.Plan, "POST", "/v1/plan", query, **content)
 
     def price(self, address: str) -> results.traffic.Price:
         """What checks cost the server of an address. Raises NotFound."""
@@ -236,7 +236,8 @@ class DocumentClient(HttpConnection):
 
     def plan_price(self, documents: Documents) -> results.traffic.Price:
         """What checks would cost the servers of these objects after `apply`."""
-        return self.read(results.traffic.Price, "POST", "/v1/plan/price", **_json_content(documents, is_part=False))
+        with _json_content(documents, is_part=False) as content:
+            return self.read(results.traffic.Price, "POST", "/v1/plan/price", **content)
 
     def edit_many(self, edit: Mapping[str, Json], *, why: str = "", **filters: Json) -> results.documents.ApplyResult:
         """Atomically changes many access domains. `edit` is a BulkEdit; `filters` work as in `statuses`."""
@@ -371,17 +372,8 @@ def sections_of(
     return {section: bodies for section, bodies in sections.items() if bodies}
 
 
-def _json_content(documents: Documents, *, is_part: bool) -> dict[str, Any]:
-    """The httpx options for a request with these documents as its body. Pydantic encodes them faster than httpx.
-
-    Raises DocumentError if the body is too large for any node.
-    """
-    sections = dict(documents) if isinstance(documents, Mapping) else sections_of(documents, is_part=is_part)
-    content = to_json(sections)
-    if len(content) > MAX_BODY:
-        reason = Reason("documents_too_large", limit=MAX_BODY // 2**20)  # in MiB
-        raise DocumentError([Problem("", "", reason)])
-    return {"content": content, "headers": {"Content-Type": "application/json"}}
+def _json_content(documents: Documents, *, is_part: bool) -> AbstractContextManager[dict[str, Any]]:
+    return json_content(documents if isinstance(documents, Mapping) else sections_of(documents, is_part=is_part))
 
 
 def _fetched(response: httpx.Response) -> Fetched[Json]:

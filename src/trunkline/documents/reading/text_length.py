@@ -26,6 +26,10 @@ MAX_BODY = 64 * 1024 * 1024
 """The most bytes in a file with documents, or in a request, also after aliases, $GENERATE and $INCLUDE are expanded.
 It is enough for 200,000 documents."""
 
+MAX_WRITE = 2 * MAX_BODY
+"""The most bytes in an apply or its plan, for a caller who may write. A zone cannot be applied in parts, and JSON adds
+about 50 bytes to each of the million records that its file may have."""
+
 MAX_VALUE = 300_000
 """The most characters in a value whose field has no MaxText. The largest record has 65,535 bytes, and needs 262,911
 characters if every byte is written as an escape like \\065."""

@@ -173,7 +173,7 @@ class ZoneReader:
             for line, records, generated_bytes in lexer.entry_sizes(text, MAX_PROBLEMS):
                 self._count += records
                 if self._count > MAX_RECORDS:
-                    raise DocumentError([Problem(f"{file}:{line}", "", Reason("too_many_records", limit=MAX_RECORDS))])
+                    raise self._too_large(f"{file}:{line}", Reason("too_many_records", limit=MAX_RECORDS))
                 if generated_bytes:
                     self._add_bytes(generated_bytes, f"{file}:{line}")
         except lexer.EntryTooLong as error:
@@ -182,7 +182,11 @@ class ZoneReader:
     def _add_bytes(self, count: int, location: str) -> None:
         self._expanded_bytes += count
         if self._expanded_bytes > MAX_BODY:
-            raise DocumentError([Problem(location, "", Reason("expands_too_far", limit=MAX_BODY >> 20))])
+            raise self._too_large(location, Reason("expands_too_far", limit=MAX_BODY >> 20))
+
+    def _too_large(self, location: str, reason: Reason) -> DocumentError:
+        remedy = Reason("split_zone", zone=to_text(self._zone))
+        return DocumentError([Problem(location, "", reason.with_remedy(remedy))])
 
     def _read(self, text: str, file: str) -> None:
         refuse_zero_bytes(text, file)

@@ -310,6 +310,15 @@ TEXTS = {
         "more than {limit} records | split the zone into delegated zones",
         "超过 {limit} 条记录 | 请将区域拆分为多个委派的区域",
     ),
+    "zone_too_large": Text("a zone has more than {limit} MiB as JSON", "一个区域的 JSON 形式超过 {limit} MiB"),
+    "split_zone": Text(
+        "split the zone {zone} into delegated zones, and apply one after the other",
+        "请将区域 {zone} 拆分为多个委派的区域，逐个应用",
+    ),
+    "larger_for_writers": Text(
+        "an up-to-date node accepts {limit} MiB with a token that may write",
+        "使用有写权限的令牌时，最新版本的节点可接受 {limit} MiB",
+    ),
     "reading_stopped": Text(
         "reading stops here, after {limit} problems | correct them, and try again",
         "已发现 {limit} 个问题，读取到此为止 | 请更正后重试",
