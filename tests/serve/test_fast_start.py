@@ -52,7 +52,7 @@ async def save_state(state: Path) -> None:
     revision = await write_zones(state, "example.com")
     config = given.config(given.zone("example.com"))
     snapshot = Compiler(given.carriers()).compile(config, Availability.of(config, {})).snapshot
-    save(SnapshotFile(state / "snapshot.bin"), Journal(state / STATE), snapshot, SavedState(revision, {}))
+    save(SnapshotFile(state / "snapshot.bin"), Journal(state / STATE), lambda: (snapshot, SavedState(revision, {})))
     (state / COPY).write_bytes(read_data("table.zlib"))
 
 
@@ -64,6 +64,13 @@ def answers(engine: Engine) -> bool:
 
 async def test_saved_snapshot_is_served_if_it_has_the_current_documents(tmp_path: Path, engine: Engine) -> None:
     await save_state(tmp_path)
+    assert serve_saved_snapshot(engine, tmp_path)
+    assert answers(engine)
+
+
+async def test_saved_snapshot_is_served_if_the_state_does_not_say_its_length(tmp_path: Path, engine: Engine) -> None:
+    await save_state(tmp_path)
+    (tmp_path / STATE).write_text('["answers","",0,{"revision":1,"table":0}]\n["held","",0,null]\ntrue\n')
     assert serve_saved_snapshot(engine, tmp_path)
     assert answers(engine)
 

@@ -32,6 +32,7 @@ from trunkline.serve.privileges import drop_privileges, drop_xdp_capabilities, m
 from trunkline.serve.settings import Settings
 from trunkline.serve.systemd import Systemd, has_terminal
 from trunkline.serve.xdp import XdpInterfaces
+from trunkline.snapshot.format import intact_length
 from trunkline.store.sqlite import history as sqlite_history
 lazy from trunkline.node.backups.restore import finish_restore
 lazy from trunkline.serve.assembly import run
@@ -147,15 +148,19 @@ def serve_saved_snapshot(engine: Engine, state: Path) -> bool:
     A missing or damaged file is not an error here: the node reads the file again and reports the damage.
     """
     try:
-        first_line, *_, last_line, _after_last_line_feed = (state / "state.jsonl").read_bytes().split(b"\n")
-        _kind, _key, _revision_of_row, saved_versions = json.loads(first_line)
+        *lines, last_line, _after_last_line_feed = (state / "state.jsonl").read_bytes().split(b"\n")
+        newest_row = next(line for line in reversed(lines) if line.startswith(b'["answers",'))
+        _kind, _key, _revision_of_row, saved_versions = json.loads(newest_row)
         if saved_versions["revision"] != _revision(state) or saved_versions["table"] != _line_table(state / "lines"):
             return False
         if saved_versions.get("asks_first"):  # other nodes may have changed an active member
             return False
         if last_line != b"true":  # the snapshot lacks the last changes of health
             return False
-        engine.publish_bytes((state / "snapshot.bin").read_bytes())
+        snapshot = (state / "snapshot.bin").read_bytes()
+        if intact_length(snapshot) < saved_versions.get("length", 0):  # a power failure has torn an appended change
+            return False
+        engine.publish_bytes(snapshot)
     except Exception:  # whatever a damaged file contains, it must not keep the node from starting
         return False
     engine.start()

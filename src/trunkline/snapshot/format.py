@@ -133,6 +133,12 @@ def split_frames(encoded: bytes) -> list[bytes]:
     return frames
 
 
+def intact_length(encoded: bytes) -> int:
+    """The length of a file without the changes that `split_frames` drops."""
+    snapshot, *changes = split_frames(encoded)
+    return len(snapshot) + sum(_FRAME.size + len(change) for change in changes)
+
+
 def read_client_classes(encoded: bytes) -> ClientClasses | None:
     """The classes of clients, with which a saved snapshot begins; None for any other bytes."""
     file = io.BytesIO(encoded)

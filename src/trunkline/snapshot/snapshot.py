@@ -221,6 +221,10 @@ class Snapshot:
             return ()
         return (*self.steps, (self.identity, steered))[-MAX_STEPS:]
 
+    def follows(self, before: Snapshot) -> bool:
+        """Whether this snapshot is `before`, or `steps` goes back to it."""
+        return self is before or any(base is before.identity for base, _ in self.steps)
+
     def changed_since(self, before: Snapshot) -> Collection[SteeredKey]:
         """The steered names that may differ from `before`. All names if `steps` does not go back to `before`."""
         names: set[SteeredKey] = set()

@@ -7,17 +7,19 @@ from typing import Any
 import pytest
 
 from tests.support import given
+from tests.support.changes import apply
 from tests.support.in_process_node import DOWN, NodeHarness, ScriptedProber, answered, healthy, two_names
 from tests.support.waiting import TIMEOUT, wait_until
 from trunkline.engine import Engine
 from trunkline.health.observation import Report, Task
 from trunkline.health.tally import Tally
 from trunkline.node.answers.saved_state import SavedState
-from trunkline.node.answers.state_file import STATE, HealthChange, SnapshotFile, StateFile, load_state, save
+from trunkline.node.answers.state_file import STATE, SnapshotFile, StateFile, load_state, save
 from trunkline.node.monitoring.health_checks import HealthChecks
 from trunkline.node.storage.journal import Journal
 from trunkline.reasons.reason import text
 from trunkline.results.checks import TaskState
+from trunkline.serve.process import serve_saved_snapshot
 from trunkline.snapshot.snapshot import Snapshot
 
 pytestmark = pytest.mark.anyio
@@ -53,11 +55,52 @@ async def test_save_during_a_failover_does_not_undo_it(tmp_path: Path, monkeypat
     assert not is_current or answered(engine, "one.example.com") == {"192.0.2.2"}
 
 
+@pytest.fixture
+async def killed_after_writes(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+    """The folder of a node that was killed after it had acknowledged three writes, and before its next save."""
+    monkeypatch.setattr("trunkline.node.answers.state_file.MIN_DELAY", 3600.0)
+    monkeypatch.setattr("trunkline.node.answers.state_file.MAX_CHANGES_SHARE", 10)  # the line table is tiny
+    folder = tmp_path / "state"
+    folder.mkdir()
+    async with healthy(NodeHarness(folder)) as harness:
+        await wait_until(lambda: load_state(Journal(folder / STATE))[0])
+        await apply(harness.node, [given.domain("one.example.com", ["Right"], policy="sequence")])
+        await apply(harness.node, [given.zone("example.net", given.records("www", "A", "203.0.113.1"))])
+        await apply(harness.node, [given.zone("example.net", given.records("www", "A", "203.0.113.2"))])
+        await wait_until(lambda: Journal(folder / "documents.jsonl").last() == harness.node.stored.revision)
+        return shutil.copytree(folder, tmp_path / "killed", ignore=shutil.ignore_patterns("*.new"))
+
+
+async def test_the_first_answers_have_all_acknowledged_writes(killed_after_writes: Path) -> None:
+    engine = Engine()
+    assert serve_saved_snapshot(engine, killed_after_writes)
+    engine.stop()
+    assert answered(engine, "one.example.com") == {"192.0.2.2"}
+    assert answered(engine, "www.example.net") == {"203.0.113.2"}
+
+
+@pytest.mark.parametrize("name", ["snapshot.bin", STATE])
+@pytest.mark.parametrize("filling", [b"", b"\xff"])
+async def test_a_torn_change_does_not_bring_back_an_earlier_answer(
+    killed_after_writes: Path, name: str, filling: bytes
+) -> None:
+    """After a power failure, either file may lack its end."""
+    path = killed_after_writes / name
+    whole = path.read_bytes()
+    revision = Journal(killed_after_writes / "documents.jsonl").last()
+    for lost in range(1, 150):
+        path.write_bytes(whole[:-lost] + filling * lost)
+        assert not serve_saved_snapshot(Engine(), killed_after_writes)
+        file = StateFile(killed_after_writes / "snapshot.bin", pytest.fail)
+        file.load(Engine())
+        assert file.state
+        assert not (file.is_current and file.state.revision == revision)
+
+
 async def test_changes_recorded_after_taking_over_the_folder_are_used(tmp_path: Path) -> None:
     """Both processes write to the same files."""
     snapshot = Snapshot(given.carriers().client_classes)
     about = (Task("left", "web", 80), "192.0.2.1")
-    change = HealthChange({"left"}, snapshot, snapshot)
 
     def node() -> StateFile:
         file = StateFile(tmp_path / "snapshot.bin", lambda: (snapshot, SavedState(1, {})))
@@ -67,10 +110,10 @@ async def test_changes_recorded_after_taking_over_the_folder_are_used(tmp_path: 
     first = node()
     second = node()
     for state in (TaskState.ALERT, TaskState.OK):
-        await first.record(change, {about: Tally(state)}, ())
+        await first.record(snapshot, SavedState(1, {about: Tally(state)}), {"left"})
     first.due.set()
     await first.flush()
-    await second.record(change, {about: Tally(TaskState.ALERT)}, ())
+    await second.record(snapshot, SavedState(1, {about: Tally(TaskState.ALERT)}), {"left"})
     found, _ = load_state(Journal(tmp_path / STATE))
     assert found
     assert found.tallies[about].state is TaskState.ALERT
@@ -79,7 +122,11 @@ async def test_changes_recorded_after_taking_over_the_folder_are_used(tmp_path: 
 def saved_state(folder: Path) -> Path:
     """The path of a saved state."""
     journal = Journal(folder / STATE)
-    save(SnapshotFile(folder / "snapshot.bin"), journal, Snapshot(given.carriers().client_classes), SavedState(1, {}))
+    save(
+        SnapshotFile(folder / "snapshot.bin"),
+        journal,
+        lambda: (Snapshot(given.carriers().client_classes), SavedState(1, {})),
+    )
     return journal.path
 
 

@@ -12,7 +12,7 @@ from tests.support import given
 from tests.support.waiting import TIMEOUT, wait_until
 from trunkline.node.answers import state_file as saved
 from trunkline.node.answers.saved_state import SavedState
-from trunkline.node.answers.state_file import HealthChange, StateFile
+from trunkline.node.answers.state_file import StateFile
 from trunkline.node.storage.journal import Journal, Row
 from trunkline.runtime.threads import is_set_within
 from trunkline.snapshot.snapshot import Snapshot
@@ -65,14 +65,14 @@ async def test_a_large_state_is_saved_in_a_failover_only_if_a_record_falls_short
     state_file = StateFile(tmp_path / "snapshot.bin", lambda: (snapshot, SavedState(1, {})), is_large=lambda: True)
     state_file.due.set()
     await state_file.flush()
-    await state_file.record(HealthChange({"a"}, snapshot, snapshot), {}, ())
+    await state_file.record(snapshot, SavedState(1, {}), {"a"})
     state_file.due.set()
     saving = asyncio.create_task(state_file.save_loop())
     await asyncio.sleep(0)
     assert state_file.due.is_set()
 
     unrelated = Snapshot(snapshot.client_classes)
-    await state_file.record(HealthChange({"a"}, snapshot, unrelated), {}, ())
+    await state_file.record(unrelated, SavedState(1, {}), {"a"})
     await wait_until(lambda: not state_file.due.is_set())
     saving.cancel()
 
@@ -94,10 +94,10 @@ async def test_few_health_changes_wait_for_a_hanging_disk(tmp_path: Path, monkey
     snapshot = Snapshot(given.carriers().client_classes)
     state_file = StateFile(tmp_path / "snapshot.bin", lambda: (snapshot, SavedState(1, {})))
     for _ in range(3 * saved.MAX_WAITING_RECORDS):
-        await state_file.record(HealthChange((), snapshot, snapshot), {}, ())
+        await state_file.record(snapshot, SavedState(1, {}))
     goes_on.set()
     assert await asyncio.to_thread(lambda: all(recorded.acquire(timeout=30) for _ in range(saved.MAX_WAITING_RECORDS)))
     await asyncio.sleep(0)  # the loop learns of them: on Python 3.14, it does not run for a thread that ends at once
     monkeypatch.setattr(saved, "RECORD_TIMEOUT", 30)
-    await state_file.record(HealthChange((), snapshot, snapshot), {}, ())  # the last one, after all that waited
+    await state_file.record(snapshot, SavedState(1, {}))  # the last one, after all that waited
     assert len(written) == saved.MAX_WAITING_RECORDS + 1

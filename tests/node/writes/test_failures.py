@@ -166,6 +166,7 @@ async def test_every_publication_is_saved_in_the_snapshot(tmp_path: Path) -> Non
 
 async def test_last_publication_is_saved_at_shutdown(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(saved, "MIN_DELAY", 3600.0)
+    monkeypatch.setattr(saved, "MAX_ADDED_NAMES", 0)  # a smaller change would be saved at once
     async with healthy(NodeHarness(tmp_path)) as harness:
         await wait_until(harness.saved.exists)
         await harness.put(given.domain("one.example.com", ["Right"], policy="sequence"))
@@ -238,7 +239,9 @@ async def test_save_in_progress_at_shutdown_does_not_mix_with_the_last_save(
 def test_interrupted_save_leaves_the_old_snapshot_intact(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     path = tmp_path / "snapshot.bin"
     table = given.carriers()
-    saved.save(SnapshotFile(path), Journal(tmp_path / saved.STATE), Snapshot(table.client_classes), SavedState(0, {}))
+    saved.save(
+        SnapshotFile(path), Journal(tmp_path / saved.STATE), lambda: (Snapshot(table.client_classes), SavedState(0, {}))
+    )
     old = path.read_bytes()
     config = given.config(two_names())
 
@@ -248,7 +251,7 @@ def test_interrupted_save_leaves_the_old_snapshot_intact(tmp_path: Path, monkeyp
     monkeypatch.setattr("os.fsync", die)
     snapshot = Compiler(table).compile(config, given.availability(config)).snapshot
     with pytest.raises(OSError, match="the machine dies here"):
-        saved.save(SnapshotFile(path), Journal(tmp_path / saved.STATE), snapshot, SavedState(1, {}))
+        saved.save(SnapshotFile(path), Journal(tmp_path / saved.STATE), lambda: (snapshot, SavedState(1, {})))
     assert path.read_bytes() == old
 
 
@@ -276,7 +279,7 @@ def test_failed_snapshot_write_uses_no_disk_space(tmp_path: Path, monkeypatch: p
     journal = Journal(tmp_path / saved.STATE)
     snapshot = Snapshot(given.carriers().client_classes)
     with pytest.raises(OSError, match="No space left"):
-        saved.save(SnapshotFile(tmp_path / "snapshot.bin"), journal, snapshot, SavedState(1, {}))
+        saved.save(SnapshotFile(tmp_path / "snapshot.bin"), journal, lambda: (snapshot, SavedState(1, {})))
     assert list(tmp_path.iterdir()) == []
 
 

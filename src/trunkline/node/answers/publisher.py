@@ -1,6 +1,7 @@
 """Sends the answers that `advance` gives to the engine, and informs the other parts of the node.
 
-Only changes are sent. A change that health checks caused is saved before it is sent.
+Only changes are sent. A change that health checks caused is saved before it is sent. A change of documents is saved
+after it is sent, but before its writer gets a response.
 """
 
 import asyncio
@@ -20,7 +21,6 @@ from trunkline.lines.table import LineTable
 from trunkline.node.answers.engine_update import EngineUpdate
 from trunkline.node.answers.former_ttls import FormerTtls
 from trunkline.node.answers.short_ttls import ShortTtls
-from trunkline.node.answers.state_file import HealthChange
 from trunkline.runtime.observers import Observers
 from trunkline.runtime.supervise import uninterrupted
 from trunkline.runtime.threads import wait_for_operations
@@ -57,7 +57,7 @@ class _PostponedComparison(NamedTuple):
     step: Step
 
 
-async def _record_nothing(change: HealthChange) -> None:
+async def _record_nothing(after: EngineState, addresses: Collection[str]) -> None:
     """For a publisher without a state file."""
 
 
@@ -67,8 +67,8 @@ class Publisher:
     `published` is replaced as a whole: read it once if you need more than one of its parts.
 
     `notify` is called right after each update. `log_update` is called with the same update and its changed answers; for
-    a large update that call comes later. `record` saves a change that health checks caused, before it is published.
-    All three are `observers`: their errors stop no publication.
+    a large update that call comes later. `record` saves the state after a change, and is told which addresses have new
+    verdicts. All three are `observers`: their errors stop no publication.
     """
 
     def __init__(
@@ -77,7 +77,7 @@ class Publisher:
         table: LineTable,
         notify: Callable[[EngineUpdate], None] = lambda update: None,
         identity: ServerIdentity = NO_IDENTITY,
-        record: Callable[[HealthChange], Awaitable[None]] = _record_nothing,
+        record: Callable[[EngineState, Collection[str]], Awaitable[None]] = _record_nothing,
         log_update: Callable[[EngineUpdate], None] = lambda update: None,
         observers: Observers | None = None,
     ) -> None:
@@ -149,6 +149,9 @@ class Publisher:
             return step
 
         step = await asyncio.to_thread(publish)
+        if not step.is_whole:
+            with self._observers.guard("saved_answers"):
+                await self._record(step.state, ())
         is_first = not step.before.config.revision
         if is_first or step.is_whole or len(step.keys) <= MAX_COMPARED_AT_ONCE:
             await self._adopt(step)
@@ -200,10 +203,9 @@ class Publisher:
             )
 
         step = await _promptly(decide, work)
-        held = step.state.held
         addresses = {name for kind, name in step.reevaluated if kind == Address.kind}
         with self._observers.guard("saved_health"):
-            await self._record(HealthChange(addresses, before.compiled.snapshot, step.state.compiled.snapshot, held))
+            await self._record(step.state, addresses)
         await _promptly(lambda: self._send(step), max(len(step.keys), len(addresses)))
         await self._adopt(step)
 

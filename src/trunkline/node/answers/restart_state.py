@@ -1,6 +1,6 @@
 """Collects state from the parts of a node for the next process. At a start, hands the saved state back to the parts."""
 
-from collections.abc import Callable
+from collections.abc import Callable, Collection
 from dataclasses import replace
 from pathlib import Path
 
@@ -8,13 +8,13 @@ from trunkline.health.report_delay import MANY_TASKS
 from trunkline.line_tables.tables import LineTables
 from trunkline.node.answers.publisher import Publisher
 from trunkline.node.answers.saved_state import SavedState, TokenUses
-from trunkline.node.answers.state_file import HealthChange, StateFile
+from trunkline.node.answers.state_file import StateFile
 from trunkline.node.monitoring.health_checks import HealthChecks
 from trunkline.node.monitoring.host_lookups import HostLookups
 from trunkline.node.problems import Problems
 from trunkline.node.traffic.agreed_demand import Agreement
 from trunkline.snapshot.snapshot import Snapshot
-from trunkline.steering.brake import BrakeHold
+from trunkline.snapshot.state import EngineState
 
 
 class RestartState:
@@ -71,23 +71,26 @@ class RestartState:
             return True
         return self.file.is_current and state.revision == revision and state.table == self._table_number()
 
-    async def record(self, change: HealthChange) -> None:
-        """Saves a change of health before it is published."""
-        self._set_newest(change.after, change.held)  # a save before the publication must already contain it
-        tallies, reports = self._checks.state_of(change.names)
-        await self.file.record(change, tallies, reports)
+    async def record(self, after: EngineState, addresses: Collection[str]) -> None:
+        """Saves a change of the documents, or of the verdicts on these addresses, at once."""
+        self._set_newest(after)  # a save from now on must contain it
+        snapshot, state = self._newest
+        tallies, reports = self._checks.state_of(addresses)
+        state = replace(state, tallies=tallies, reports=reports, table=self._table_number())
+        await self.file.record(snapshot, state, addresses)
 
     def note_published(self) -> None:
         """Called after each update of the engine. The new state is saved soon afterwards."""
         recorded, _ = self._newest
         if recorded is not self._publisher.compiled.snapshot:
             self.file.unrecorded.set()
-        self._set_newest(self._publisher.compiled.snapshot, self._publisher.held)
+        self._set_newest(self._publisher.published)
         self.file.due.set()
 
-    def _set_newest(self, snapshot: Snapshot, held: BrakeHold | None) -> None:
-        config = self._publisher.compiled.config
-        self._newest = snapshot, SavedState(config.revision, {}, held=held, asks_first=config.shares_active_members)
+    def _set_newest(self, answers: EngineState) -> None:
+        config = answers.config
+        state = SavedState(config.revision, {}, held=answers.held, asks_first=config.shares_active_members)
+        self._newest = answers.compiled.snapshot, state
 
     def _collect(self) -> tuple[Snapshot, SavedState]:
         """The snapshot and the state to save. Called in a thread."""

@@ -68,12 +68,24 @@ class SavedState:
     """Whether the snapshot has active members that other nodes may change, so that it must not answer at a start."""
     ttls: SavedTtls = NO_TTLS
     """How long caches keep the answers with each endpoint."""
+    snapshot_length: int = 0
+    """The bytes of the snapshot file that this state relies on. A power failure may have cut the file short."""
+
+
+def answers_row(state: SavedState) -> Row:
+    """The row that says what the snapshot was compiled from."""
+    flags = {"asks_first": True} if state.asks_first else {}
+    return (
+        "answers",
+        "",
+        0,
+        {"revision": state.revision, "table": state.table, "length": state.snapshot_length, **flags},
+    )
 
 
 def rows_of(state: SavedState) -> Iterator[Row]:
-    """The rows of a state. The revision comes first, because a starting node looks for it in the first line."""
-    flags = {"asks_first": True} if state.asks_first else {}
-    yield "answers", "", 0, {"revision": state.revision, "table": state.table, **flags}
+    """The rows of a state."""
+    yield answers_row(state)
     yield from health_rows(state.tallies, state.reports, state.held)
     for name, use in state.token_uses.items():
         yield "token_use", name, 0, _fields(use)
@@ -175,6 +187,7 @@ def state_of(rows: Iterable[Row]) -> SavedState:
         token_uses={name: TokenUse(float(use["at"]), str(use["address"])) for name, use in bodies["token_use"].items()},
         hosts=(*lookups, *offsets),
         agreed=_read_demand(demand, bodies["demand_rates"].values()) if demand else NOTHING_AGREED,
+        snapshot_length=int(answers.get("length", 0)),
         asks_first=bool(answers.get("asks_first")),
         ttls=SavedTtls({endpoint: FormerTtl(*row) for endpoint, row in ttls["former"].items()}, ttls["present"]),
     )

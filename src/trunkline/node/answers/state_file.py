@@ -6,14 +6,20 @@ import time
 from collections import deque
 from collections.abc import Callable, Collection, Iterable
 from concurrent.futures import ThreadPoolExecutor
-from dataclasses import dataclass
+from dataclasses import replace
 from pathlib import Path
 
-from trunkline.checks.scheduler import Tallies
 from trunkline.engine import Engine
 from trunkline.errors import SnapshotUnreadable
-from trunkline.health.observation import Report
-from trunkline.node.answers.saved_state import RELEASED, SavedState, health_rows, read_released, rows_of, state_of
+from trunkline.node.answers.saved_state import (
+    RELEASED,
+    SavedState,
+    answers_row,
+    health_rows,
+    read_released,
+    rows_of,
+    state_of,
+)
 from trunkline.node.problems import Problems
 from trunkline.node.storage.documents_file import DOCUMENTS
 from trunkline.node.storage.journal import Journal, Row, append
@@ -22,9 +28,8 @@ from trunkline.results.problem_types import STATE_NOT_SAVED
 from trunkline.runtime.disk import write_whole
 from trunkline.runtime.logs import log
 from trunkline.runtime.threads import in_background, is_set_within
-from trunkline.snapshot.format import append_frame, encode, whole
-from trunkline.snapshot.snapshot import Snapshot, difference
-from trunkline.steering.brake import BrakeHold
+from trunkline.snapshot.format import append_frame, encode, intact_length, whole
+from trunkline.snapshot.snapshot import Snapshot, SnapshotChange, difference
 
 MIN_DELAY = 2.0
 """Minimum seconds between two saves. After a changed verdict the pause may be shorter, if saving takes little time."""
@@ -44,7 +49,8 @@ RETRY_DELAY = 10.0
 """Seconds until the next attempt after an error."""
 
 RECORD_TIMEOUT = 0.2
-"""Maximum seconds that a failover waits for its change to be saved, so that a hanging disk does not delay it."""
+"""Maximum seconds that a failover or a write waits for its change to be saved, so that a hanging disk does not delay
+it."""
 
 USUAL_RECORD_TIME = 0.01
 RECORD_TIME_PER_ADDRESS = 0.001
@@ -62,30 +68,18 @@ MAX_CHANGES_SHARE = 0.5
 """The maximum size of all appended changes, as a share of the size of the snapshot. Above it, the file is rewritten."""
 
 MAX_ADDED_NAMES = 1000
-"""Maximum number of steered names in a change that `SnapshotFile.add` writes. A failover waits for that write."""
+"""Maximum number of steered names, and of names of zones, in a change that `SnapshotFile.add` writes. A failover waits
+for that write."""
 
 FileMark = tuple[int, int, int]
 """Inode, size and modification time: they show whether another process has written to the file."""
-
-
-@dataclass(frozen=True, slots=True)
-class HealthChange:
-    """A change of the verdicts on the addresses in `names`. The change is saved before it is published.
-
-    `held` has the addresses that the brake holds after the change.
-    """
-
-    names: Collection[str]
-    before: Snapshot
-    after: Snapshot
-    held: BrakeHold | None = None
 
 
 class StateFile:
     """Saves the snapshot in one file, and the state in a journal next to it. `current` returns what to save.
 
     `saved_at` is when the loaded snapshot was written (seconds since the epoch); None if there is no usable snapshot.
-    `is_current` is False if verdicts changed after that snapshot was written.
+    `is_current` is False if that snapshot lacks a change that the state has.
 
     Set `due` to save. Also set `urgent` if a verdict changed: an old snapshot might answer with a server that is down.
     """
@@ -123,18 +117,23 @@ class StateFile:
         After an upgrade the snapshot may have another format. It is then ignored, but the state is still used.
         """
         path = self._file.path
+        length = None
         try:
             if not is_loaded:
-                engine.publish_bytes(path.read_bytes())
+                encoded = path.read_bytes()
+                engine.publish_bytes(encoded)
+                length = intact_length(encoded)
             self.saved_at = path.stat().st_mtime
         except FileNotFoundError:
             return
         except (OSError, SnapshotUnreadable) as error:
             log.warning(f"the saved snapshot {path} cannot be used: {error}")
         self.state, self.is_current = load_state(self._journal)
+        if self.state and length is not None and length < self.state.snapshot_length:
+            self.is_current = False
 
-    async def record(self, change: HealthChange, tallies: Tallies, reports: tuple[Report, ...]) -> None:
-        """Records a change of health. Called before it is published.
+    async def record(self, snapshot: Snapshot, state: SavedState, addresses: Collection[str] = ()) -> None:
+        """Appends a change to both files. `state` has only the health checks of the `addresses` with new verdicts.
 
         It holds the event loop for as long as a healthy disk needs: in a large failure, the publication's next turn
         would come half a second later.
@@ -146,15 +145,15 @@ class StateFile:
 
         def record() -> bool:
             try:
-                return self._record(change, tallies, reports)
+                return self._record(snapshot, state)
             finally:
                 recorded.set()
 
         recording = asyncio.get_running_loop().run_in_executor(self._recorder, record)
         recording.add_done_callback(self._note_recorded)
         self._waiting.append(recording)
-        self._has_new_records |= bool(change.names)
-        usual_time = min(USUAL_RECORD_TIME + len(change.names) * RECORD_TIME_PER_ADDRESS, RECORD_TIMEOUT)
+        self._has_new_records |= bool(addresses)
+        usual_time = min(USUAL_RECORD_TIME + len(addresses) * RECORD_TIME_PER_ADDRESS, RECORD_TIMEOUT)
         if not recorded.wait(usual_time):
             await asyncio.wait({recording}, timeout=RECORD_TIMEOUT - usual_time)
 
@@ -162,7 +161,7 @@ class StateFile:
         if not recording.result():
             self.unrecorded.set()
 
-    def _record(self, change: HealthChange, tallies: Tallies, reports: tuple[Report, ...]) -> bool:
+    def _record(self, snapshot: Snapshot, state: SavedState) -> bool:
         """Returns whether both files have the change."""
         if not self._may_write():
             return False
@@ -170,17 +169,18 @@ class StateFile:
             if self._journal.is_too_large:  # happens only while saving the whole state fails
                 return False
             # The end marker says whether the snapshot file includes the change; see STATE.
-            self._journal.append(health_rows(tallies, reports, change.held), end=False, sync=False)
-            if self._one_at_a_time.acquire(timeout=RECORD_TIMEOUT / 4):
+            self._journal.append(health_rows(state.tallies, state.reports, state.held), end=False, sync=False)
+            if self._file.lock.acquire(timeout=RECORD_TIMEOUT / 4):
                 try:
-                    is_in_snapshot = self._file.add(change.before, change.after)
+                    is_in_snapshot = self._file.add(snapshot)
+                    if is_in_snapshot:
+                        row = answers_row(replace(state, snapshot_length=self._file.length))
+                        self._journal.append([row], end=True, sync=False)
+                    return is_in_snapshot
                 finally:
-                    self._one_at_a_time.release()
-                if is_in_snapshot:
-                    self._journal.append((), end=True, sync=False)
-                return is_in_snapshot
+                    self._file.lock.release()
         except OSError as error:
-            log.error(f"a change of health cannot be saved beside {self._file.path}: {error.strerror}")
+            log.error(f"a change of answers cannot be saved beside {self._file.path}: {error.strerror}")
         return False
 
     async def save_loop(self) -> None:
@@ -230,18 +230,23 @@ class StateFile:
         try:
             with self._one_at_a_time:
                 if always or self._may_write():
-                    self._journal.begin()
-                    snapshot, state = self._current()
-                    save(self._file, self._journal, snapshot, state)
+                    save(self._file, self._journal, self._current)
         except OSError as error:
             return Reason("state_not_saved", path=str(self._file.path), error=str(error.strerror))
         self._save_seconds = time.monotonic() - began
         return None
 
 
-def save(file: SnapshotFile, journal: Journal, snapshot: Snapshot, state: SavedState) -> None:
-    """Writes the snapshot first and then the state, so that the state is never newer than the snapshot."""
-    file.keep(snapshot)
+def save(file: SnapshotFile, journal: Journal, current: Callable[[], tuple[Snapshot, SavedState]]) -> None:
+    """Writes the snapshot first and then the state, so that the state is never newer than the snapshot.
+
+    Changes can be recorded while the state is written, which takes long with many addresses.
+    """
+    with file.lock:
+        journal.begin()
+        snapshot, state = current()
+        file.keep(snapshot)
+        state = replace(state, snapshot_length=file.length)
     journal.write(rows_of(state), end=True)
     for name in RELEASED:
         journal.path.with_name(name).unlink(missing_ok=True)
@@ -282,6 +287,8 @@ class SnapshotFile:
 
     def __init__(self, path: Path) -> None:
         self.path = path
+        self.lock = threading.Lock()
+        """Held from the choice of a snapshot until it is written, so that the file never returns to an older one."""
         self._snapshot: Snapshot | None = None
         """What the file contains; None if that is unknown."""
         self._last_mark: FileMark | None = None
@@ -289,25 +296,30 @@ class SnapshotFile:
         self._whole_size = 0
         """The size of the file when it was last written whole."""
 
-    def add(self, before: Snapshot, after: Snapshot) -> bool:
-        """Appends the change between two snapshots, without fsync.
+    @property
+    def length(self) -> int:
+        """The size of the file after this object last wrote to it."""
+        _, size, _ = self._last_mark or (0, 0, 0)
+        return size
 
-        Returns False, and writes nothing, if the file holds neither of the two snapshots or if the change is large. The
+    def add(self, snapshot: Snapshot) -> bool:
+        """Appends the change that leads to a snapshot, without fsync.
+
+        Returns False, and writes nothing, if the snapshot does not follow from that in the file by a small change. The
         next call of `keep` then writes the change.
         """
-        is_small_step = self._snapshot is before and bool(after.steps)  # a large change has no steps
-        if not (is_small_step or self._snapshot is after):
+        if self._snapshot is None or not snapshot.follows(self._snapshot):
             return False
-        change = self._change_to(after, MAX_ADDED_NAMES)
+        change = self._change_to(snapshot, _is_small)
         if change is None:
             return False
-        self._append(after, change, sync=False)
+        self._append(snapshot, change, sync=False)
         return True
 
     def keep(self, snapshot: Snapshot) -> None:
         """Writes a snapshot with fsync. If this raises OSError, the file still has the previous snapshot."""
         max_names = max(MAX_ADDED_NAMES, int(MAX_CHANGES_SHARE * len(snapshot.steered)))
-        change = self._change_to(snapshot, max_names)
+        change = self._change_to(snapshot, lambda change: len(change.steered) <= max_names)
         if change is not None:
             self._append(snapshot, change, sync=True)
             return
@@ -324,10 +336,10 @@ class SnapshotFile:
         self._last_mark = self._mark()
         self._snapshot = snapshot
 
-    def _change_to(self, snapshot: Snapshot, max_names: int) -> bytes | None:
+    def _change_to(self, snapshot: Snapshot, may_append: Callable[[SnapshotChange], bool]) -> bytes | None:
         """The encoded change from the snapshot in the file to `snapshot`; empty if the two are the same.
 
-        Returns None if the whole snapshot has to be written, for example because more than `max_names` names differ,
+        Returns None if the whole snapshot has to be written, for example because `may_append` refuses the change,
         or because another process has written to the file.
         """
         saved = self._snapshot
@@ -339,7 +351,7 @@ class SnapshotFile:
         if saved is snapshot:
             return b""
         change = difference(saved, snapshot)
-        if len(change.steered) > max_names:
+        if not may_append(change):
             return None
         frame = append_frame(encode(change))
         _, size, _ = mark
@@ -353,3 +365,9 @@ class SnapshotFile:
         except FileNotFoundError:
             return None
         return status.st_ino, status.st_size, status.st_mtime_ns
+
+
+def _is_small(change: SnapshotChange) -> bool:
+    in_whole_zones = sum(len(zone.names) for zone in change.zones.values())
+    in_changed_zones = sum(map(len, change.changed_zones.values()))
+    return max(len(change.steered), in_whole_zones + in_changed_zones) <= MAX_ADDED_NAMES

@@ -1,6 +1,6 @@
 """The part of a node that turns documents, health and demand into answers, and saves them."""
 
-from collections.abc import Callable
+from collections.abc import Callable, Collection
 
 from trunkline.documents.config import Config
 from trunkline.node.answers.doubt_loop import DoubtLoop
@@ -9,7 +9,6 @@ from trunkline.node.answers.publish_loop import PublishLoop
 from trunkline.node.answers.publisher import Publisher
 from trunkline.node.answers.restart_state import RestartState
 from trunkline.node.answers.revisions import Revisions
-from trunkline.node.answers.state_file import HealthChange
 from trunkline.node.parts.common import Common
 from trunkline.node.parts.monitoring import Monitoring
 from trunkline.node.parts.storage import Storage
@@ -92,8 +91,8 @@ class Answers:
         if not has_failover and self.restart_state.is_snapshot_usable(self._documents.config.revision):
             self.publishing.answer_from_disk()
 
-    async def _record(self, change: HealthChange) -> None:
-        await self.restart_state.record(change)
+    async def _record(self, after: EngineState, addresses: Collection[str]) -> None:
+        await self.restart_state.record(after, addresses)
 
     def _engine_updated(self, update: EngineUpdate) -> None:
         with self._observers.guard("saved_answers"):
