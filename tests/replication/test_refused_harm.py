@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.replication.two_writers import Writers, over_etcd, with_primary
+from tests.replication.two_writers import Change, PrimaryInProcess, Writers, over_etcd, with_primary
 from tests.support import given
 from tests.support.changes import apply, request
 from tests.support.etcd_process import running_etcd
@@ -72,6 +72,49 @@ async def test_two_harmless_changes_both_succeed(writers: Writers) -> None:
     assert await is_written(writers.far, DRAINS[0])
     await writers.agree()
     assert ("spare" in writers.near.stored.addresses, list(writers.near.stored.overrides)) == (True, ["left"])
+
+
+def change_ttl(ttl: int) -> Change:
+    return lambda node: apply(node, [given.domain("one.example.com", ["Left", "Right"], policy="sequence", ttl=ttl)])
+
+
+async def test_harmless_writes_before_each_attempt_do_not_starve_a_judged_change(
+    writers: Writers, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("trunkline.control.writes.submit.RETRY_TIMEOUT", 0)
+    ttls = iter(range(100, 200))
+
+    async def keep_writing(node: Node) -> None:
+        await change_ttl(next(ttls))(node)
+        if not node.stored.overrides:
+            writers.first = [keep_writing]
+
+    writers.first = [keep_writing]
+    assert await is_written(writers.far, DRAINS[0])
+    await writers.agree()
+    assert list(writers.near.stored.overrides) == ["left"]
+
+
+@pytest.mark.parametrize("is_hidden", [False, True])
+async def test_a_write_among_harmless_ones_counts(
+    writers: Writers, monkeypatch: pytest.MonkeyPatch, is_hidden: bool
+) -> None:
+    if is_hidden:
+        monkeypatch.setattr("trunkline.control.writes.new_problems.MAX_PASSING_WRITES", 1)
+    await apply(writers.far, [ONE_NAME])
+    writers.first = [change_ttl(100), lambda node: apply(node, [DRAINS[0]]), change_ttl(101)]
+    assert not await is_written(writers.far, given.address("right", "192.0.2.2", enabled=False))
+
+
+async def test_a_primary_that_ignores_the_judgement_lets_no_write_pass(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    write = PrimaryInProcess.write
+    monkeypatch.setattr(PrimaryInProcess, "write", lambda self, sent, _: write(self, replace(sent, judged=False)))
+    async with with_primary(tmp_path) as writers:
+        await apply(writers.far, [ONE_NAME])
+        writers.first = [lambda node: apply(node, [DRAINS[0]])]
+        assert not await is_written(writers.far, given.address("right", "192.0.2.2", enabled=False))
 
 
 async def test_without_the_store_one_node_still_refuses_the_second_drain(tmp_path: Path) -> None:

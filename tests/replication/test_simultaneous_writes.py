@@ -25,7 +25,7 @@ from trunkline.documents.document import Document
 from trunkline.documents.editing.bulk_edit import BulkEdit
 from trunkline.errors import Conflict, DocumentError, StillReferenced, StoreUnreadable
 from trunkline.node.node import Node
-from trunkline.replication import history, mesh
+from trunkline.replication import history
 from trunkline.replication.etcd import offers as etcd_offers
 from trunkline.replication.etcd.client import EtcdClient
 from trunkline.replication.etcd.log import EtcdLog
@@ -154,7 +154,7 @@ async def test_write_is_checked_once_if_no_other_node_has_written(
         checks.append(asked)
         return await check_again(*asked)
 
-    for module in (submit, history, mesh):
+    for module in (submit, history):
         monkeypatch.setattr(module, "check_again", check)
     await put(writers.far, SPARE, **ACCOUNT)
     assert not checks

@@ -36,7 +36,7 @@ class StorePrimary:
 
     async def write(self, request: WriteRequest, recheck: Recheck | None = None) -> int:
         arguments = {field.name: getattr(request, field.name) for field in fields(request)}
-        del arguments["rechecked"]  # a store does not check documents
+        del arguments["rechecked"], arguments["judged"]  # a store does not check documents
         arguments["idempotency_key"] = arguments.pop("token")
         return await self.store.write(**arguments)
 

@@ -15,7 +15,7 @@ from trunkline.replication.diffs import DiffMismatch, diffed_keys, stored_texts,
 from trunkline.replication.replicated_store import ReplicatedStore
 from trunkline.replication.source import Copy, DiffChange, DiffRequest, SentWrite, WriteRequest, digest_of
 from trunkline.runtime.threads import off_loop
-from trunkline.store.contract import Body, Edit, Revision, Store, StoredChange, UsedToken, Write
+from trunkline.store.contract import Body, Edit, Recheck, Revision, Store, StoredChange, UsedToken, Write
 from trunkline.store.edits import require_document_revision
 from trunkline.store.json_object import JsonObject
 from trunkline.store.sqlite.store import SqliteStore
@@ -213,11 +213,11 @@ async def write_for_other(node: Node, request: WriteRequest) -> Revision:
     """Makes the write of another node. Raises Conflict if it does not fit this node's documents, which may be newer."""
     async with node.storage.writing.for_other_node():
         expected = request.expected
-        recheck = partial(check_again, node, request.edits) if request.rechecked else None
+        recheck = recheck_of(node, request)
         if recheck and not (request.token and await node.store.written_with(request.token)):
             newest = await node.store.revision()
             if newest != expected:  # otherwise the sender's check still holds; checking a large zone may take long
-                expected = await recheck(newest)
+                expected = await recheck.run(newest)
         revision = await node.store.write(
             request.edits,
             by=request.by,
@@ -229,3 +229,10 @@ async def write_for_other(node: Node, request: WriteRequest) -> Revision:
         )
         await node.answers.revisions.wait_for(revision, published=False)
     return revision
+
+
+def recheck_of(node: Node, request: WriteRequest) -> Recheck | None:
+    """How to check the write of another node against newer writes; None if its sender allows none."""
+    if request.judged and request.expected is not None:
+        return Recheck(partial(check_again, node, request.edits, judged_at=request.expected), is_judged=True)
+    return Recheck(partial(check_again, node, request.edits)) if request.rechecked else None

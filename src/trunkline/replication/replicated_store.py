@@ -127,7 +127,9 @@ class ReplicatedStore:
             for edit in edits:
                 if edit.body is not None:  # not `if edit.body`, which would parse the whole text of a JsonObject
                     encode(edit.body)  # raises for a body that is not JSON, as the local store would
-            request = WriteRequest(tuple(edits), by, why, at, expected, idempotency_key, rechecked=recheck is not None)
+            judged = recheck is not None and recheck.is_judged
+            rechecked = recheck is not None and not judged
+            request = WriteRequest(tuple(edits), by, why, at, expected, idempotency_key, rechecked, judged)
             revision = await self._call_source(source.write, request, recheck)
         await self.local_copy.wait_for(revision)
         return revision

@@ -64,7 +64,8 @@ class WriteRequest:
     """The arguments of Store.write.
 
     With `rechecked`, the receiving node checks the write against its own newest documents, which may be newer than
-    revision `expected`.
+    revision `expected`. With `judged` it does the same, but only if all newer writes are harmless. The two are never
+    set together, so that a node which ignores `judged` requires the revision `expected`.
     """
 
     edits: tuple[Edit, ...]
@@ -74,6 +75,7 @@ class WriteRequest:
     expected: Revision | None
     token: IdempotencyKey | None
     rechecked: bool = False
+    judged: bool = False
 
 
 @dataclass(frozen=True, slots=True)

@@ -180,10 +180,15 @@ class LogEntry:
     number: int = 0
 
 
-Recheck = Callable[[Revision], Awaitable[Revision]]
-"""A function that validates the edits of a write again, against the documents at the given revision or a later one.
+@dataclass(frozen=True, slots=True)
+class Recheck:
+    """How to accept the edits of a write although other nodes have written first."""
 
-It returns the revision that it validated them against, or raises Conflict if they are no longer valid."""
+    run: Callable[[Revision], Awaitable[Revision]]
+    """Validates the edits again, against the documents at the given revision or a later one. Returns the revision that
+    it validated them against, or raises Conflict if they are no longer valid."""
+    is_judged: bool = False
+    """Whether the harm of the edits was judged, so that only harmless writes may come first."""
 
 
 class Store(Protocol):

@@ -155,3 +155,19 @@ async def test_replica_that_was_overtaken_keeps_its_turn_for_one_attempt(tmp_pat
         if is_repeated:
             assert await forward(first_revision + 1) == first_revision + 2
         assert len(await asyncio.gather(*own)) == 5
+
+
+async def test_replica_keeps_its_turn_against_one_client_that_writes_again_and_again(tmp_path, monkeypatch):
+    monkeypatch.setattr(write_lock, "KEPT_TURN", 3600)
+    edit = Edit("address", "remote", {"name": "remote", "endpoint": "192.0.2.7"})
+    async with healthy(NodeHarness(tmp_path)) as harness:
+        node = harness.node
+        first_revision = node.stored.revision
+        await put(node, given.address("first"))
+        with pytest.raises(Conflict):
+            await write_for_other(node, WriteRequest((edit,), "ann", "", 0.0, first_revision, None))
+        next_write = asyncio.create_task(put(node, given.address("second")))
+        await wait_until(lambda: next_write.done() or node.storage.writing._queue_of_clients.locked())
+        repeated = WriteRequest((edit,), "ann", "", 0.0, first_revision + 1, None)
+        assert await write_for_other(node, repeated) == first_revision + 2
+        await next_write

@@ -1,7 +1,8 @@
 """Refuses a change that does harm which its author has not confirmed.
 
-A change is judged under the lock for writes, against the very revision that it follows. If the judgement needs answers
-from other machines, the change leaves the lock for its trial, so that it delays no other, and is then judged again.
+A change is judged under the lock for writes, against the revision that it follows, apart from harmless writes. If the
+judgement needs answers from other machines, the change leaves the lock for its trial, so that it delays no other, and
+is then judged again.
 """
 
 import asyncio
@@ -13,12 +14,10 @@ from typing import NamedTuple
 from trunkline.control.change import ConfigChange, Consent
 from trunkline.control.present import present_without_queries, read_present
 from trunkline.control.roles import Principal
+from trunkline.control.writes.harmless import is_harmless
 from trunkline.control.writes.plan import foresee, lost_by, needs_lookups, with_lookups
 from trunkline.control.writes.prepare import PreparedChange
 from trunkline.control.writes.trial import Trial
-from trunkline.documents.access_domain import AccessDomain
-from trunkline.documents.document import Document
-from trunkline.documents.pool import Address, Pool
 from trunkline.errors import HarmRefused
 from trunkline.impact.changes.forecast import Transition
 from trunkline.impact.changes.harm import find_harm
@@ -33,8 +32,6 @@ MAX_TRIAL_ROUNDS = 3
 
 START_TIMEOUT = 30.0
 """Seconds that a change waits for the first answers of a node that is starting."""
-
-HARMLESS_KINDS = frozenset({"silence", "team"})
 
 
 class NeedsTrial(Exception):
@@ -112,17 +109,7 @@ def _is_always_harmless(prepared: PreparedChange) -> bool:
         return False
     before = prepared.before.documents
     after = prepared.after.documents
-    return all(_is_harmless(key[0], before.get(key), after.get(key)) for key in prepared.changed_keys)
-
-
-def _is_harmless(kind: str, old: Document | None, new: Document | None) -> bool:
-    if old is None or new is None:  # only a change of its referrers makes a difference
-        return kind in HARMLESS_KINDS or kind in (Address.kind, Pool.kind)
-    if not isinstance(old, AccessDomain | Pool | Address):
-        return kind in HARMLESS_KINDS
-    spills_over = isinstance(old, AccessDomain) and old.spill_over  # then the TTL changes the shares of servers
-    harmless_fields = {"remark"} if spills_over else {"remark", "ttl"}
-    return all(getattr(old, name) == getattr(new, name) for name in type(old).model_fields.keys() - harmless_fields)
+    return all(is_harmless(key[0], before.get(key), after.get(key)) for key in prepared.changed_keys)
 
 
 def _refusal(harm: Harm, consent: Consent) -> Reason:

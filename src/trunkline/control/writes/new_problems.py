@@ -1,12 +1,14 @@
 """Finds the problems that a change causes, and checks a change again after other nodes have written.
 
-After this node has validated a change, another node may write before this node does. That is a conflict in only two
-cases: the other node changed an object that the change was derived from, or both writes together are invalid, as when
-one write deletes a pool and the other refers to that pool.
+After this node has validated a change, another node may write before this node does. That is a conflict in only three
+cases: the other node changed an object that the change was derived from; both writes together are invalid, as when one
+write deletes a pool and the other refers to that pool; or both may do harm, which was judged without the other.
 """
 
+import asyncio
 from collections.abc import Collection, Sequence
 
+from trunkline.control.writes.harmless import is_harmless_write
 from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
 from trunkline.documents.kinds import KINDS
@@ -19,9 +21,13 @@ from trunkline.lines.catalogue import published_codes
 from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason
 from trunkline.runtime.threads import MAX_OBJECTS_IN_LOOP, off_loop
-from trunkline.store.contract import Edit, Revision, StoredChange
+from trunkline.store.contract import Edit, Revision, Store, StoredChange
 from trunkline.store.document_codec import document_of
-from trunkline.store.edits import require_document_revision
+from trunkline.store.edits import require_document_revision, require_store_revision
+
+MAX_PASSING_WRITES = 200
+MAX_PASSING_CHANGES = 20
+"""After more writes, or a write of more objects, a change is judged again, even if they are all harmless."""
 
 
 def find_new_problems(
@@ -52,15 +58,29 @@ def find_new_problems(
     return [problem for problem in problems if problem.place in changed_sources or problem not in old_problems]
 
 
-async def check_again(node: Node, edits: Sequence[Edit], revision: Revision) -> Revision:
+async def check_again(
+    node: Node, edits: Sequence[Edit], revision: Revision, judged_at: Revision | None = None
+) -> Revision:
     """Waits until this node has `revision`, and checks the edits against its newest configuration.
 
-    Returns the revision of that configuration. Raises Conflict if the edits conflict with it.
+    Returns the revision of that configuration. Raises Conflict if the edits conflict with it. `judged_at` is the
+    revision against which their harm was judged, if it was.
     """
     await node.answers.revisions.wait_for(revision, published=False)
     present = node.stored
     await off_loop(lambda: _require_fit(edits, present), work_for(edits))
+    if judged_at is not None:
+        await _require_harmless_writes(node.store, judged_at, present.revision)
     return present.revision
+
+
+async def _require_harmless_writes(store: Store, after: Revision, last: Revision) -> None:
+    """Raises Conflict unless the history shows that all writes between these revisions are harmless."""
+    if last == after:
+        return
+    writes = await store.history(after=after, before=last + 1, limit=MAX_PASSING_WRITES, changes=MAX_PASSING_CHANGES)
+    if len(writes) != last - after or not await asyncio.to_thread(all, map(is_harmless_write, writes)):
+        require_store_revision(after, last)
 
 
 def work_for(changed: Sequence[Edit | Document | StoredChange]) -> int:

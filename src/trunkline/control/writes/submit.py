@@ -6,8 +6,8 @@
 
 The rights of teams depend on each object, and plans need them too, so `prepare` checks them.
 
-The `Guard` judges harm after a change is authorised. A change that may do harm is written only if no other write came
-in between. If the guard needs no trial, the change is tried after its write.
+The `Guard` judges harm after a change is authorised. A change that may do harm is written only if no other such
+write came in between. If the guard needs no trial, the change is tried after its write.
 
 Asking the other nodes for their newest writes ("catching up") takes a request to another machine. So the first attempt
 uses the configuration that this node has, and the node catches up only if that attempt fails or changes nothing.
@@ -51,7 +51,7 @@ from trunkline.results.documents import ApplyResult, DocumentChange
 from trunkline.runtime.audit import Entry, audited
 from trunkline.runtime.deadline import deadline
 from trunkline.runtime.threads import MAX_OBJECTS_IN_LOOP, off_loop
-from trunkline.store.contract import Edit, Revision, Write
+from trunkline.store.contract import Edit, Recheck, Revision, Write
 from trunkline.store.document_codec import edit_of
 
 RETRY_TIMEOUT = 20.0
@@ -348,16 +348,17 @@ class _Submission:
             # Nothing is written. The change may be empty only because this node lacks newer writes, and an empty write
             # would use up the idempotency key that the next attempt needs.
             return await self._node.store.catch_up()
-        # A newer write of another node is a conflict in three cases: the client expects a certain revision of the
-        # store, the harm was judged without that write, or the change may be empty only because this node lacks it.
+        # Any newer write of another node is a conflict in two cases: the client expects a certain revision of the
+        # store, or the change may be empty only because this node lacks that write.
         may_be_outdated = not edits and not self._has_caught_up
-        allows_other_writes = change.expected.store_revision is None and not (self._is_judged or may_be_outdated)
-        recheck = partial(self._check_again, edits) if allows_other_writes else None
-        return await write(edits, recheck=recheck)
+        if change.expected.store_revision is not None or may_be_outdated:
+            return await write(edits)
+        judged_at = prepared.before.revision if self._is_judged else None
+        return await write(edits, recheck=Recheck(partial(self._check_again, edits, judged_at), self._is_judged))
 
-    async def _check_again(self, edits: Sequence[Edit], revision: Revision) -> Revision:
+    async def _check_again(self, edits: Sequence[Edit], judged_at: Revision | None, revision: Revision) -> Revision:
         """Checks the edits against the newer writes of other nodes, which may also have changed who owns what."""
-        checked_revision = await check_again(self._node, edits, revision)
+        checked_revision = await check_again(self._node, edits, revision, judged_at)
         if self._principal.teams and self.prepared:
             present = self._node.stored
             draft = self.prepared.draft

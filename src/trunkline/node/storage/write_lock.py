@@ -1,6 +1,8 @@
 """The lock that lets one change at a time read and write the configuration of a node."""
 
 import asyncio
+import math
+import time
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager, suppress
 from typing import Literal
@@ -28,6 +30,7 @@ class WriteLock(asyncio.Lock):
         self._admits_clients = asyncio.Event()
         self._admits_clients.set()
         self._may_keep_turn = True
+        self._last_client_left_at = -math.inf
 
     @asynccontextmanager
     async def for_client(self) -> AsyncIterator[None]:
@@ -43,18 +46,20 @@ class WriteLock(asyncio.Lock):
         try:
             yield
         finally:
+            self._last_client_left_at = time.monotonic()
             self.release()
 
     @asynccontextmanager
     async def for_other_node(self) -> AsyncIterator[None]:
-        """Holds the lock for a write of another node. If that write was overtaken and clients are waiting, the node
+        """Holds the lock for a write of another node. If that write was overtaken while clients are busy, the node
         keeps its turn for one more attempt. Otherwise its copy would be outdated at each attempt."""
         async with self:
             self._admits_clients.set()
             try:
                 yield
             except Conflict:
-                if self._may_keep_turn and self._queue_of_clients.locked():
+                has_recent_client = time.monotonic() - self._last_client_left_at < KEPT_TURN
+                if self._may_keep_turn and (has_recent_client or self._queue_of_clients.locked()):
                     self._may_keep_turn = False
                     self._admits_clients.clear()
                 raise
