@@ -157,6 +157,10 @@ BENCHMARKS = {
         "the CPU time of simulate --each for 10,000 names on 20 sites; fails above 10 s, or 30 s with spill-over",
         "python -m scale.weak_points",
     ),
+    "write-costs": Benchmark(
+        "a changed address until it is answered, a drain of 10,000 names, and a start after a kill between writes",
+        "python -m changes.write_costs",
+    ),
     "writers": Benchmark(
         "writes at three nodes while one gets 50 a second, or with --contested 20 at one object; fails above the limit",
         "python -m changes.writers",
