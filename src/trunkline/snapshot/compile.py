@@ -34,6 +34,7 @@ from trunkline.snapshot.answers import answer_of
 from trunkline.snapshot.compiled_zones import CompiledZone, compile_zones
 from trunkline.snapshot.counted_clients import CountedClients
 from trunkline.snapshot.flattened import changed_aliases, flattened_answers, keys_with_hosts
+from trunkline.snapshot.repeated_work import Basis, LastCompiled
 from trunkline.snapshot.server_options import NO_IDENTITY, ServerIdentity, limits_of, request_kinds, server_options_of
 from trunkline.snapshot.snapshot import Answer, Plan, Snapshot, Steered, SteeredKey
 from trunkline.snapshot.spill import SpillOver, SpillState
@@ -90,6 +91,22 @@ class Compiled:
         """The addresses whose capacity spill-over uses. Slow with many names, so read it in a thread."""
         return spill_addresses(self.config)
 
+    @cached_property
+    def last_change(self) -> LastCompiled[_Steering]:
+        """What was last compiled for a change of these documents. It is freed with these answers."""
+        return LastCompiled()
+
+
+class _Steering(NamedTuple):
+    """The result of compiling some access domains. Several compilations may share it, so nothing may change it."""
+
+    choices: Mapping[str, Choices]
+    steered: Mapping[SteeredKey, Steered]
+    """The snapshot entries that differ from the former ones."""
+    removed: Collection[str]
+    """The keys of the access domains that are deleted or disabled."""
+    failures: Mapping[Key, Reason]
+
 
 class Served(NamedTuple):
     """The choices of access domains with the same settings, and their answers as the engine needs them."""
@@ -133,7 +150,6 @@ class Compiler:
 
         If `demand` is None, `before.demand` stays in use. The choices in `held` are kept where `still_held` allows it.
         """
-        failures: dict[Key, Reason] = {}
         resolutions = availability.resolutions
         keys = _joined(keys, self._changed_by_flattening(before, config, resolutions))
         keys = _joined(keys, _regrouped_domains(before.config, config))
@@ -143,7 +159,8 @@ class Compiler:
         demand = before.demand if demand is None else demand
         spill = SpillOver(config, availability, self.clients).update(before.spill, before.choices, demand, keys, choose)
         keys = _joined(keys, spill.keys)
-        choices, steered, removed = self._steer(before, config, availability, keys, spill.choices, held, failures)
+        choices, steered, removed, failures = self._steer_once(before, config, availability, keys, spill.choices, held)
+        failures = dict(failures)
         offsets = resolutions.serial_offsets
         same_zones = have_same_zones(before.config, config) and offsets == before.resolutions.serial_offsets
         copied_before = before.copied if config.is_derived_from(before.config) else {}
@@ -159,7 +176,7 @@ class Compiler:
                 failures[kind, key] = reason
         requests = before.snapshot.server_options.requests if same_zones else request_kinds(config.zones)
         aliases = self._steer_aliases(config, availability, choices, removed)
-        steered |= aliases
+        steered = {**steered, **aliases} if aliases else steered
         removed_names = {
             name for name in map(steered_key, removed) if name in before.snapshot.steered and name not in aliases
         }
@@ -217,6 +234,24 @@ class Compiler:
             entries[name] = Steered(*name, alias.ttl, served.plan, served.answers)
         return entries
 
+    def _steer_once(
+        self,
+        before: Compiled,
+        config: Config,
+        availability: Availability,
+        keys: Collection[str],
+        chosen: Mapping[AnswerKey, Choices],
+        held: HeldAnswers,
+    ) -> _Steering:
+        """Like `_steer`, but reuses what a preview has compiled for the same change of documents."""
+        steer = partial(self._steer, before, config, availability, keys, chosen, held)
+        if config is before.config or chosen or held:
+            return steer()
+        steering = before.last_change.of(Basis(self, config, availability, frozenset(keys)), steer)
+        if steering.failures:
+            before.last_change.forget()
+        return steering
+
     def _steer(
         self,
         before: Compiled,
@@ -225,18 +260,17 @@ class Compiler:
         keys: Collection[str],
         chosen: Mapping[AnswerKey, Choices],
         held: HeldAnswers,
-        failures: dict[Key, Reason],
-    ) -> tuple[dict[str, Choices], dict[SteeredKey, Steered], list[str]]:
-        """Returns the choices of these access domains, the snapshot entries that differ from `before`, and the keys of
-        the access domains that are deleted or disabled. `chosen` has the choices that spill-over has already made.
+    ) -> _Steering:
+        """Compiles these access domains. `chosen` has the choices that spill-over has already made.
 
         Answers are determined once for all access domains with the same settings. Access domains with internal
-        errors are added to `failures`, and keep their former answers.
+        errors keep their former answers.
         """
         has_new_table = before.snapshot.client_classes is not self.table.client_classes
         choices: dict[str, Choices] = {}
         steered: dict[SteeredKey, Steered] = {}
         removed: list[str] = []
+        failures: dict[Key, Reason] = {}
         served_by_settings: dict[AnswerKey, Served] = {}
         served_by_hold: dict[tuple[AnswerKey, int], Served] = {}
         locations = location_lines(config)
@@ -270,7 +304,7 @@ class Compiler:
             entry = Steered(*name, domain.ttl, served.plan, served.answers)
             if has_new_table or entry != former_entry:
                 steered[name] = entry
-        return choices, steered, removed
+        return _Steering(choices, steered, removed, failures)
 
     def with_table(self, table: LineTable) -> Compiler:
         """A compiler for another line table. Its views are prepared for the lines that are configured at present."""

@@ -52,6 +52,8 @@ def with_changes[K, V](before: Mapping[K, V], put: Mapping[K, V], removed: Itera
 def changed_keys[K, V](before: Mapping[K, V], after: Mapping[K, V]) -> set[K]:
     """The keys whose values are not the same object in both mappings. If the mappings share their unchanged entries,
     only the changed entries are compared."""
+    if before is after:
+        return set()
     if is_copy(before, after):
         earlier_changes = before._changes if isinstance(before, _ChangedMapping) else {}
         keys = _with_other_values(earlier_changes, cast(_ChangedMapping[K, V], after)._changes)
