@@ -94,8 +94,11 @@ async def test_renaming_and_putting_a_server_back_create_no_weak_point(tmp_path:
         assert weak_point_warnings(await plan(harness.node, name_with("www", "c", ["standby"]))) == []
 
 
-async def test_a_plan_says_when_it_has_not_looked_everywhere(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(created, "BASE_SECONDS", -1)
+@pytest.mark.parametrize("limit", ["BASE_SECONDS", "MAX_DISTINCT_DOMAINS"])
+async def test_a_plan_says_when_it_has_not_looked_everywhere(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, limit: str
+) -> None:
+    monkeypatch.setattr(created, limit, -1)
     async with running(tmp_path, PRESENT) as harness:
         (warning,) = weak_point_warnings(await plan(harness.node, name_with("www", "a")))
     assert "trunkline simulate --each" in warning

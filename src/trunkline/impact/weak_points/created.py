@@ -33,6 +33,9 @@ SECONDS_PER_DOMAIN = 0.0001
 """The further processor time that the search may take for each access domain. It is multiplied by the number of
 affected access domains or by the number of access domains with queries, whichever is larger."""
 
+MAX_DISTINCT_DOMAINS = 2500
+"""If a change affects more access domains with different settings, the search is not begun: its time would run out."""
+
 WEAK_POINT_CODES = ("new_weak_point", "more_weak_points", "weak_points_unchecked")
 
 _Tally = Counter[tuple[str, str]]
@@ -49,6 +52,9 @@ class _Created(NamedTuple):
 def warn_of_weak_points(transition: Transition, cpu_time: Callable[[], float]) -> list[Problem]:
     """Warnings about the weak points that are new after a change. `cpu_time` is the clock that limits the search."""
     before, after, keys, *_ = transition
+    domains = map(after.state.config.access_domains.get, keys)
+    if len({domain.settings for domain in domains if domain and domain.enabled}) > MAX_DISTINCT_DOMAINS:
+        return [Problem("", "", Reason("weak_points_unchecked"))]
     created: list[_Created] = []
     steps = _find_created(before, after, keys, created)
     seconds = BASE_SECONDS + SECONDS_PER_DOMAIN * max(len(keys), len(before.counted.counts))
