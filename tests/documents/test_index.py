@@ -6,6 +6,7 @@ from hypothesis import strategies as st
 
 from tests.support import given
 from tests.support.random_configs import Situation, changes, situations
+from trunkline.documents.capacity import has_limit
 from trunkline.documents.config import Config, Key, differences
 from trunkline.documents.containers.index import Index
 from trunkline.documents.document import Document
@@ -67,3 +68,20 @@ def test_unchanged_parts_are_shared() -> None:
     assert after.access_domains is before.access_domains
     assert after.pools_of_address is before.pools_of_address
     assert after.domains_of_pool is before.domains_of_pool
+
+
+def test_limits_and_endpoints_are_indexed_as_a_search_of_all_addresses_finds_them() -> None:
+    stating = given.monitor(protocol="http", load_header="X-Load")
+    changes = [
+        [given.monitor(), given.address("a", capacity=5), given.address("b", monitors=["web"]), given.address("c")],
+        [stating],
+        [given.address("a", "192.0.2.2"), given.address("c", "192.0.2.2", monitors=["web"])],
+        [given.monitor(), given.address("b", capacity=1)],
+    ]
+    config = given.config()
+    for put, removed in [*((put, []) for put in changes), ([], [("address", "b")])]:
+        config = config.changed(put, removed, config.revision + 1)
+        addresses = config.addresses.values()
+        assert config.limited_addresses == {address.name for address in addresses if has_limit(address, config)}
+        indexed = [(endpoint, name) for endpoint, names in config.addresses_at.items() for name in names]
+        assert sorted(indexed) == sorted((address.endpoint, address.name) for address in addresses)

@@ -2,6 +2,7 @@
 
 import asyncio
 import time
+from collections.abc import Callable
 from dataclasses import replace
 
 from trunkline.impact.load.learned import learned_capacities
@@ -24,9 +25,19 @@ def present_without_queries(node: Node) -> Present:
 
 async def read_present(node: Node) -> Present:
     """The answers, health checks and counted queries of a node now. Raises NotReady before the first publication."""
+    return await asyncio.to_thread(present_reader(node))
+
+
+def present_reader(node: Node) -> Callable[[], Present]:
+    """`read_present` in two parts: call this in the event loop, and its result in a thread."""
     present = present_without_queries(node)
-    counted = await asyncio.to_thread(node.traffic.queries.read)
-    return await with_learned_capacities(replace(present, counted=counted), node)
+    utilisation = node.watches.stated_loads.utilisation
+
+    def read() -> Present:
+        counted = node.traffic.queries.read()
+        return replace(present, counted=counted, learned=learned_capacities(present.state, counted, utilisation))
+
+    return read
 
 
 async def with_learned_capacities(present: Present, node: Node) -> Present:

@@ -33,7 +33,7 @@ def spills_over(domain: SteeringSettings, config: Config) -> bool:
 
 def spill_addresses(config: Config) -> frozenset[str]:
     """The addresses that can be full, and that an enabled access domain with spill-over uses."""
-    limited = [name for name, address in config.addresses.items() if has_limit(address, config)]
+    limited = config.limited_addresses
     pools = {pool for name in limited for pool in config.pools_of_address.get(name, ())}
     spill_pools = {pool for pool in pools if _is_used_with_spill_over(pool, config)}
     return frozenset(name for name in limited if not spill_pools.isdisjoint(config.pools_of_address.get(name, ())))

@@ -12,7 +12,7 @@ from functools import partial
 from typing import NamedTuple
 
 from trunkline.control.change import ConfigChange, Consent
-from trunkline.control.present import present_without_queries, read_present
+from trunkline.control.present import present_reader, present_without_queries
 from trunkline.control.roles import Principal
 from trunkline.control.writes.harmless import is_harmless
 from trunkline.control.writes.plan import foresee, lost_by, needs_lookups, with_lookups
@@ -75,7 +75,8 @@ class Guard:
             return
         if self._looked_up is None and not self._node.answers.publishing.published:
             raise NeedsTrial(prepared)
-        self.foreseen = await asyncio.to_thread(self._judge, await read_present(self._node), prepared)
+        read = present_reader(self._node)
+        self.foreseen = await asyncio.to_thread(lambda: self._judge(read(), prepared))
 
     def _judge(self, present: Present, prepared: PreparedChange) -> Foreseen:
         if self._looked_up:  # another lookup might give addresses that were not tried

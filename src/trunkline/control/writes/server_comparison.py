@@ -65,12 +65,11 @@ def _former_endpoints(before: Config, after: Config, addresses: Iterable[str]) -
             for other in sorted(filter(None, checked - {new.endpoint})):
                 still_checked.setdefault(Reason("checked_endpoint_stays", endpoint=new.endpoint, other=other), name)
     yield from (Problem(f"{Address.kind} {name}", "monitors", reason) for reason, name in still_checked.items())
-    keeping = defaultdict(list)
-    for name, old in before.addresses.items() if moved else ():
-        if old.endpoint in moved and name in after.addresses and after.addresses[name].endpoint == old.endpoint:
-            keeping[old.endpoint].append(name)
-    for endpoint, names in keeping.items():
-        new = moved[endpoint]
+    for endpoint, new in moved.items():
+        present = set(after.addresses_at.get(endpoint, ()))
+        names = [name for name in before.addresses_at[endpoint] if name in present]
+        if not names:
+            continue
         server = after.servers.of(names[0])
         reason = listing("former_endpoint_stays", names, endpoint=endpoint, name=server.name, other=new.endpoint)
         yield Problem(f"{Address.kind} {new.name}", "endpoint", reason)

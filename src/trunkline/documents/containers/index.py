@@ -73,6 +73,12 @@ class Index:
     """The addresses with `flatten`, by name."""
     cname_addresses: Mapping[str, Address]
     """The addresses that are answered as a CNAME, by name."""
+    with_capacity: Mapping[str, Address]
+    """The addresses that have a capacity, by name."""
+    load_monitors: Mapping[str, Monitor]
+    """The monitors that read a server's utilisation, by name."""
+    endpoints: Referrers
+    """The names of addresses, by their endpoint."""
     public_names: Referrers
     """The keys of access domains, by the names that their users type."""
 
@@ -80,7 +86,16 @@ class Index:
     def of(cls, documents: Mapping[Key, Document]) -> Index:
         """The index of these documents."""
         no_referrers: dict[str, Referrers] = {target_kind: {} for target_kind, _ in _TARGETS.values()}
-        empty_index = cls(kinds={}, referrers=no_referrers, flattened={}, cname_addresses={}, public_names={})
+        empty_index = cls(
+            kinds={},
+            referrers=no_referrers,
+            flattened={},
+            cname_addresses={},
+            with_capacity={},
+            load_monitors={},
+            endpoints={},
+            public_names={},
+        )
         return empty_index.changed(put=documents, removed=())
 
     def changed(self, put: Mapping[Key, Document], removed: Iterable[Key]) -> Index:
@@ -102,11 +117,18 @@ class Index:
         addresses = by_kind.get(Address.kind, {})
         flattened = _subset_after(self.flattened, addresses, lambda address: address.flatten)
         cname_addresses = _subset_after(self.cname_addresses, addresses, _is_cname)
+        with_capacity = _subset_after(self.with_capacity, addresses, lambda address: address.capacity is not None)
+        monitors = by_kind.get(Monitor.kind, {})
+        load_monitors = _subset_after(self.load_monitors, monitors, attrgetter("utilisation_header"))
+        former_addresses = self.kinds.get(Address.kind, {})
+        endpoints = _update_referrers(self.endpoints, lambda address: (address.endpoint,), former_addresses, addresses)
         public_names = self.public_names
         if domains := by_kind.get(AccessDomain.kind):
             former_domains = self.kinds.get(AccessDomain.kind, {})
             public_names = _update_referrers(public_names, attrgetter("public_names"), former_domains, domains)
-        return Index(kinds, referrers, flattened, cname_addresses, public_names)
+        return Index(
+            kinds, referrers, flattened, cname_addresses, with_capacity, load_monitors, endpoints, public_names
+        )
 
 
 def _update_referrers(
@@ -145,11 +167,11 @@ def _update_referrers(
     return with_changes(referrers, updated, unreferenced)
 
 
-def _subset_after(
-    subset: Mapping[str, Address], changes: Mapping[str, Document | None], belongs: Callable[[Address], bool]
-) -> Mapping[str, Address]:
-    """A subset of the addresses after the `changes`, which map names to written addresses, or to None if removed."""
-    put = {name: address for name, address in changes.items() if isinstance(address, Address) and belongs(address)}
+def _subset_after[D: Document](
+    subset: Mapping[str, D], changes: Mapping[str, Any], belongs: Callable[[D], object]
+) -> Mapping[str, D]:
+    """A subset of a kind after the `changes`, which map names to written documents, or to None if removed."""
+    put = {name: document for name, document in changes.items() if document is not None and belongs(document)}
     removed = [name for name in changes if name in subset and name not in put]
     return with_changes(subset, put, removed) if put or removed else subset
 

@@ -76,6 +76,8 @@ class WebTask(NamedTuple):
 def name_checks(config: Config) -> dict[str, list[NameCheck]]:
     """The checks of all enabled access domains, by the name of the server. One without `public_names` is asked for if
     it stands for itself or states a page, or if a check has its name."""
+    if not any(isinstance(monitor, WebMonitor) for monitor in config.monitors.values()):
+        return {}
     tasks_of = cache(lambda pools: list(web_tasks(pools, config)))
     checks: dict[str, list[NameCheck]] = {}
     checked_hosts = _checked_hosts(config)

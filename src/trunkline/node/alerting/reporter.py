@@ -361,10 +361,9 @@ class Reporter:
 
     def _machines_in(self, events: PendingEvents) -> Mapping[str, str]:
         """The titles of the addresses that have an alert or a new status."""
-        servers = self._situation.config.servers
         names = {alert.key for alert in events.alerts if alert.kind == Address.kind}
         names.update(name for kind, name in events.statuses if kind == Address.kind)
-        return servers.table_of(names).alone
+        return self._situation.config.servers.table_of(names).alone if names else {}
 
     def _alert_of_node(self, event: Event, problem: NodeProblem, delay: float) -> None:
         with self._observers.guard("problem_texts"):
