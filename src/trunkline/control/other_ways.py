@@ -121,7 +121,10 @@ class OtherWays:
     def _gaps_of_site(self, name: str) -> Iterator[DrainGap]:
         """The drain of a site leaves out the machines that may be elsewhere, but they may as well be at the site."""
         config = self._config
-        is_of_site = any(drain.is_of_site for drain in drains_of(config.overrides.get(name), time.time()).values())
+        override = config.overrides.get(name)
+        if override is None or not (override.for_site or override.tag or override.others):
+            return
+        is_of_site = any(drain.is_of_site for drain in drains_of(override, time.time()).values())
         site = config.sites.site_of.get(config.servers.of(name)) if is_of_site else None
         if site is None:
             return
@@ -140,7 +143,7 @@ class OtherWays:
         if address.type not in _OTHER_VERSION:
             return []
         version, record_type = _OTHER_VERSION[address.type]
-        if version in config.servers.of(address.name).sizes:
+        if record_type not in self._record_types or version in config.servers.of(address.name).sizes:
             return []
         twins = (config.access_domains.get(f"{domain.name}/{record_type}") for domain in self._domains_of(address.name))
         pools = {ref.pool for twin in twins if twin and twin.enabled for ref in twin.pools}
@@ -148,6 +151,10 @@ class OtherWays:
         names = sorted({member.name for member in members if member.enabled and member.type == version})
         names = [name for name in names if address.type not in config.servers.of(name).sizes]
         return [] if any(map(self._is_taken_out, names)) else names
+
+    @cached_property
+    def _record_types(self) -> set[str]:
+        return {domain.type for domain in self._config.access_domains.values()}
 
     def _targets(self, address: Address) -> set[str]:
         """The endpoint, and the IP addresses that it is flattened to."""
@@ -163,8 +170,7 @@ class OtherWays:
         return override is not None and override.state != "up"
 
     def _domains_of(self, name: str) -> Sequence[AccessDomain]:
-        dependents = self._config.dependents([(Address.kind, name)])
-        domains = (self._config.access_domains[key] for kind, key in dependents if kind == AccessDomain.kind)
+        domains = (self._config.access_domains[key] for key in self._config.domains_of_address(name))
         return [domain for domain in domains if domain.enabled]
 
     @cached_property

@@ -9,7 +9,7 @@ from collections import Counter
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import UTC
-from functools import cache
+from functools import cache, lru_cache
 from string import Formatter
 from types import UnionType
 from typing import Any, NamedTuple
@@ -271,7 +271,7 @@ class Language:
         message = form.message.format_map(values)
         if not in_brackets and (") (" in message or "）（" in message):  # commas take the place of two remarks in a row
             message, _ = self.parts(reason, in_brackets=True)
-        return _SPACE_AFTER_COUNT.sub(r"\1", message), remedy
+        return message if message.isascii() else _SPACE_AFTER_COUNT.sub(r"\1", message), remedy
 
     def _requoted(self, text: str) -> str:
         before, after = self.quotation_marks
@@ -297,6 +297,7 @@ class Language:
         return without_marks(nested) if in_brackets else nested  # no title ends within brackets
 
 
+@lru_cache(MAX_RECENT)
 def _utc_time(at: float) -> str:
     return f"{date_of(at, UTC):%Y-%m-%d %H:%M:%S} UTC"
 

@@ -77,9 +77,17 @@ async def plan(node: Node, change: ConfigChange, principal: Principal, *, is_tri
 
 
 def _plan(
-    present: Present, prepared: PreparedChange, expected: Forecast, findings: Findings, reports: ReportsByTask
+    present: Present,
+    prepared: PreparedChange,
+    expected: Forecast,
+    findings: Findings,
+    reports: ReportsByTask,
+    object_warnings: Sequence[Problem] | None = None,
 ) -> Plan:
+    """`object_warnings` is the result of `find_warnings`, if that is known."""
     changes = document_changes(prepared.before, prepared.after)
+    if object_warnings is None:
+        object_warnings = find_warnings(with_serials(prepared).after, present.state.table, changes)
     first = expected.first_effect
     last = expected.transitions[-1]
     answers = expected.at_once.answers()
@@ -89,7 +97,7 @@ def _plan(
         *prepared.draft.warnings,
         *_warn_of_stalled_rollout(expected, prepared),
         *_warn_of_fallbacks(first.before.state.compiled, first.after.state.compiled),
-        *find_warnings(with_serials(prepared).after, present.state.table, changes),
+        *object_warnings,
         *warn_of_unresolved_hosts(prepared.after, present.resolutions, changes),
         *warn_of_ipv6(prepared.after, reports, changes, time.time()),
         *warn_of_unknown_hosts(present, prepared),
@@ -167,9 +175,10 @@ async def with_consequences(
     transitions: Sequence[Transition] = (),
     *,
     wants_plan: bool = False,
+    object_warnings: Sequence[Problem] | None = None,
 ) -> ApplyResult:
     """The result of a write, with its trial, harm and side effects. `earlier` is the node before the write, if it
-    answered then. `transitions` are those that were foreseen."""
+    answered then. `transitions` are those that were foreseen. For `object_warnings`, see `_plan`."""
     if earlier and not transitions:
         transitions = await asyncio.to_thread(_transitions_of_write, earlier, node.published, prepared, result)
     findings = await trial.run(transitions)
@@ -184,7 +193,9 @@ async def with_consequences(
     if not (wants_plan and earlier):
         return result
     reports = node.monitoring.health.reports.copy()
-    carried_out = await asyncio.to_thread(_plan, earlier, prepared, Forecast(*transitions), Findings(), reports)
+    carried_out = await asyncio.to_thread(
+        _plan, earlier, prepared, Forecast(*transitions), Findings(), reports, object_warnings
+    )
     values = {field.name: getattr(result, field.name) for field in fields(result) if field.init}
     return PlannedResult(**values, plan=carried_out)
 

@@ -103,7 +103,7 @@ async def _submit(node: Node, change: ConfigChange, principal: Principal, entry:
         seconds = _publish_timeout(submission.prepared)
         result = replace(result, published=await node.answers.revisions.wait_for(result.revision, within=seconds))
     if not _warns_first(change, result.documents):
-        result = await _with_warnings(result, node, node.stored)
+        result = await submission.with_warnings(result, node.stored)
     prepared = submission.prepared
     foreseen = submission.guard.foreseen if submission.guard else None
     if foreseen:
@@ -124,7 +124,14 @@ async def _submit(node: Node, change: ConfigChange, principal: Principal, entry:
         trial = (submission.guard and submission.guard.trial) or Trial(node, change, principal, can_stop=False)
         transitions = foreseen.transitions if foreseen else ()
         result = await with_consequences(
-            result, prepared, earlier, node, trial, transitions, wants_plan=change.wants_plan
+            result,
+            prepared,
+            earlier,
+            node,
+            trial,
+            transitions,
+            wants_plan=change.wants_plan,
+            object_warnings=submission.object_warnings,
         )
     return replace(result, undoable=change.is_undoable and submission.is_stored and bool(result.documents))
 
@@ -166,6 +173,8 @@ class _Submission:
         """The change of the latest attempt, once it is valid and authorised."""
         self.counted: Counted | None = None
         """The queries before the write, if they had to be read then."""
+        self.object_warnings: Sequence[Problem] | None = None
+        """What `with_warnings` has added last."""
         self.is_stored = True
         """False if the change has taken effect without the store, and so has no revision of its own yet."""
         self._has_caught_up = False
@@ -285,7 +294,7 @@ class _Submission:
             self._node.storage.documents.require_written(_keys_of(prepared))
         result = await self._describe(prepared)
         if _warns_first(self._change, result.documents):
-            result = await _with_warnings(result, self._node, prepared.after)
+            result = await self.with_warnings(result, prepared.after)
         await self._read_counters_at_risk(prepared)
         revision = await self._write(prepared)
         self._entry.name_objects(prepared.changed_keys)
@@ -295,6 +304,13 @@ class _Submission:
         # contain writes of other nodes, for which "no changes" is not true.
         is_written = prepared.changed_keys or prepared.after.hand_changes is not prepared.before.hand_changes
         return replace(result, revision=revision) if is_written else result
+
+    async def with_warnings(self, result: ApplyResult, config: Config) -> ApplyResult:
+        """Adds the warnings about the changed objects. `config` has the change."""
+        if not result.documents:
+            return result
+        self.object_warnings = await asyncio.to_thread(find_warnings, config, self._node.table, result.documents)
+        return replace(result, warnings=(*result.warnings, *self.object_warnings))
 
     async def _read_counters_at_risk(self, prepared: PreparedChange) -> None:
         """Reads the counters if an access domain changes, because the engine forgets those of a name that it no longer
@@ -476,10 +492,3 @@ def _warns_first(change: ConfigChange, changes: Sequence[DocumentChange]) -> boo
     total time increases.
     """
     return not change.is_urgent and len(changes) > MAX_OBJECTS_IN_LOOP
-
-
-async def _with_warnings(result: ApplyResult, node: Node, config: Config) -> ApplyResult:
-    if not result.documents:
-        return result
-    warnings = await asyncio.to_thread(find_warnings, config, node.table, result.documents)
-    return replace(result, warnings=(*result.warnings, *warnings))

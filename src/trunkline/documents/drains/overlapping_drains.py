@@ -101,9 +101,10 @@ def _is_repetition(names: Set[str], covered: Set[str], config: Config) -> bool:
 def drains_to_end(names: Set[str], coverage: Coverage) -> Iterator[tuple[str, list[DrainId]]]:
     """What putting these addresses back ends for each: the widest drains that cover no other address, or else the
     narrowest."""
+    ids_within = {id for id, covered in coverage.items() if covered <= names}
     for name in sorted(names):
         drains = {id: covered for id, covered in coverage.items() if name in covered}
-        if within := {id: covered for id, covered in drains.items() if covered <= names}:
+        if within := {id: covered for id, covered in drains.items() if id in ids_within}:
             yield name, [id for id, covered in within.items() if not any(covered < other for other in within.values())]
         else:
             yield name, [id for id, covered in drains.items() if not any(covered > other for other in drains.values())]
