@@ -52,7 +52,7 @@ class NodeProcess:
 
 
 @contextmanager
-def running_node(state: Path, *more: str, until: str = "answering", **options: Any) -> Iterator[NodeProcess]:
+def running_node(state: Path, *more: str, until: str = "answering: ", **options: Any) -> Iterator[NodeProcess]:
     """Runs `trunkline serve` with `more` options. The block begins when the log contains `until`."""
     (state / "lines").mkdir(parents=True, exist_ok=True)  # so it begins without the layer of provinces
     with processes.running_node(state, *more, **options) as node:

@@ -126,7 +126,10 @@ class Node:
             return 0, ""
 
     def is_ready(self) -> bool:
-        return self.readiness()[0] == 200
+        """Whether the node answers, and is not merely at its saved snapshot while it reads the store."""
+        status, reason = self.readiness()
+        is_reading = reason.startswith("answering from the snapshot of ") and ";" not in reason
+        return status == 200 and not is_reading
 
     def is_fresh(self) -> bool:
         """Whether the node answers from current documents and health."""

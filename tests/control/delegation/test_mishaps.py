@@ -141,7 +141,7 @@ def test_a_check_with_options_sends_nothing_to_a_denied_server(tmp_path: Path) -
         return correct(query)
 
     with name_server(count) as server, running_node(tmp_path, "--deny-destination", "127.0.0.1") as node:
-        eventually(lambda: node.log_lines("answering"))
+        eventually(lambda: node.log_lines("answering: "))
         address, port = read_primary(server)
         options = {"parent": address, "resolver": address, "port": port}
         with Client(f"http://{node.host}:{node.http}", (tmp_path / "token").read_text().strip()) as client:
