@@ -1,6 +1,7 @@
 """Changes that refuse harm, at the same time: each is judged against the configuration that it replaces."""
 
 import asyncio
+import itertools
 from collections.abc import AsyncIterator
 from dataclasses import replace
 from pathlib import Path
@@ -82,7 +83,7 @@ async def test_harmless_writes_before_each_attempt_do_not_starve_a_judged_change
     writers: Writers, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("trunkline.control.writes.submit.RETRY_TIMEOUT", 0)
-    ttls = iter(range(100, 200))
+    ttls = itertools.count(100)
 
     async def keep_writing(node: Node) -> None:
         await change_ttl(next(ttls))(node)

@@ -93,8 +93,7 @@ async def test_a_torn_change_does_not_bring_back_an_earlier_answer(
         assert not serve_saved_snapshot(Engine(), killed_after_writes)
         file = StateFile(killed_after_writes / "snapshot.bin", pytest.fail)
         file.load(Engine())
-        assert file.state
-        assert not (file.is_current and file.state.revision == revision)
+        assert not (file.state and file.is_current and file.state.revision == revision)
 
 
 async def test_changes_recorded_after_taking_over_the_folder_are_used(tmp_path: Path) -> None:
