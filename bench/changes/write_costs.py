@@ -95,7 +95,7 @@ def _measure_kill(node: Node, records: int) -> None:
         with node.client() as client:
             for ttl in ttls:
                 client.patch("access_domain", f"{name_of(0)}/A", {"ttl": ttl})
-                time.sleep(0.5)
+                time.sleep(PAUSE)
         assert node.process
         node.process.kill()
         node.process.wait()
