@@ -210,8 +210,10 @@ def test_a_mistake_in_a_recipe_changes_nothing(run, gtm, command, error):
     assert gtm.list("address").revision == revision
 
 
-def test_a_carrier_without_ipv6_is_a_warning(run):
-    assert "only IPv4 has a pool for telecom" in create(run, "www", f"{MOBILE} --telecom 127.2.2.2").output
+def test_a_carrier_without_ipv6_gets_no_ipv6_address_of_another(run, gtm):
+    create(run, "www", f"{MOBILE} --telecom 127.2.2.2")
+    assert answer(gtm, "www.example.com", "AAAA", "telecom") == []
+    assert answer(gtm, "www.example.com", "AAAA", "mobile") == ["2001:db8::1"]
 
 
 def test_ambiguous_pairs_are_refused():

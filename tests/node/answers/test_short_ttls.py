@@ -31,7 +31,7 @@ SERVERS = {"a": "192.0.2.1", "b": "192.0.2.2", "c": "192.0.2.3"}
 CLIENTS = "10.1.0.1", "10.2.0.1", "10.3.0.1"
 NAMES = "one.example.com", "two.example.com"
 ONE, TWO = NAMES
-SHORT_TTLS = {2: 2, 15: 2, 60: 8}
+SHORT_TTLS = {1: 1, 2: 1, 15: 2, 60: 8}
 CDN = "cdn.example.net"
 CDN_IPS = "198.51.100.1", "198.51.100.2"
 
