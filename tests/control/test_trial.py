@@ -140,6 +140,13 @@ WITH_IPV6 = [
     given.pool("Six", ["six"], type="IPv6"),
     given.domain(PAY, ["Six"], type="AAAA", public_names=[PAY]),
 ]
+"""Only one server has it. That is harm too, but must not hide what the trial finds."""
+ALL_WITH_IPV6 = [
+    address("six", "::1"),
+    address("six-standby", "::2"),
+    given.pool("Six", ["six", "six-standby"], type="IPv6", policy="sequence"),
+    WITH_IPV6[-1],
+]
 CASES = {
     "a working machine": ({}, MOVED, ""),
     "a dead machine": ({NEW: "off"}, MOVED, "worse dead_server:2"),
@@ -172,9 +179,9 @@ CASES = {
     "a mistyped path with a query": ({"/helth?a": 404}, [web(path="/helth?a")], "worse no_server:2"),
     "a redirect to another host": ({NEW: 302}, MOVED, ""),
     "a redirect everywhere": ({"/": 302}, MOVED, ""),
-    "IPv6 is added": ({}, WITH_IPV6, ""),
+    "IPv6 is added": ({}, ALL_WITH_IPV6, ""),
     "IPv6 lacks a site": ({("::1", PAY): 404}, WITH_IPV6, "proves_nothing worse dead_server:1"),
-    "IPv6 is added to an API": ({PAY: 404}, WITH_IPV6, "proves_nothing"),
+    "IPv6 is added to an API": ({PAY: 404}, ALL_WITH_IPV6, "proves_nothing"),
     "a new name": ({}, [domain(SHOP)], ""),
     "a new name fails": ({SHOP: 502}, [domain(SHOP)], "failed"),
     "a new name is missing at a standby": ({(SECOND, SHOP): 404}, [domain(SHOP)], "failed"),

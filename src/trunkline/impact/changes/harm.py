@@ -71,9 +71,10 @@ def find_harm(transitions: Sequence[Transition], lost: Safeguards, trial: Findin
         tried = _without_names(tried, silenced)
     if not (losses.by_key or tried or lost):
         return None
-    groups = list(_groups_of_names(losses, transitions[0].before)) if losses.by_key else []
+    listed = replace(losses, by_key=_without_milder(losses.by_key, tried))
+    groups = list(_groups_of_names(listed, transitions[0].before)) if listed.by_key else []
     if tried:
-        groups += _groups_of_names(Losses(_without_names(tried, names_of(losses.by_key))), transitions[0].before, trial)
+        groups += _groups_of_names(Losses(_without_names(tried, names_of(listed.by_key))), transitions[0].before, trial)
     count = sum(group.count for group in groups)
     confirmation = groups[0].examples[0].rpartition("/")[0] if count == 1 else str(count or LOST_SETTINGS)
     names = tuple(nsmallest(MAX_NAMES, names_of([*losses.by_key, *tried])))
@@ -110,6 +111,13 @@ def _groups_of_names(losses: Losses, before: Present, trial: Findings | None = N
 
 def _without_names(losses: Mapping[str, Loss], names: Container[str]) -> dict[str, Loss]:
     return {key: loss for key, loss in losses.items() if key.rpartition("/")[0] not in names}
+
+
+def _without_milder(losses: Mapping[str, Loss], tried: Mapping[str, Loss]) -> dict[str, Loss]:
+    """A server that fails its trial matters more than how the IP versions of its name fit together."""
+    names = names_of(tried)
+    milder = {key: loss for key, loss in losses.items() if loss.service in (Service.NOT_STEERED, Service.UNEVEN_IPV6)}
+    return {key: loss for key, loss in losses.items() if key not in milder} | _without_names(milder, names)
 
 
 def _groups_of_safeguards(lost: Safeguards) -> Iterator[HarmedNames]:
