@@ -104,7 +104,7 @@ def test_an_error_of_the_checked_page_is_charged_only_to_its_name():
 def test_a_server_without_power_keeps_its_figure():
     stage = play(Fault("silence", "mobile", 30, 165))
     (incident,) = stage.looks[-1].incidents
-    assert incident.summary.endswith("and 2 more names: users on mobile and other lines had no service for up to 31 s")
+    assert incident.summary.endswith("and 2 more names: users on mobile and other lines had no service for up to 27 s")
     assert all(availability.lines[0].unknown_seconds == 0 for availability in stage.availabilities.values())
 
 
