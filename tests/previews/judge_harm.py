@@ -80,11 +80,23 @@ def is_from_trial(group: Json) -> bool:
 
 def _is_true(key: str, group: Json, before: Scene, after: Scene, checked: Scene) -> bool:
     """A trial sends the checks that the write adds, so it also knows what they will find, and what follows."""
+    if group["effect"] in ("not_steered", "uneven_ipv6"):
+        return _is_bypassed(key, group["effect"], after)
     if _suffers(key, group["effect"], before, after, before.known_dead):
         return True
     dead = before.known_dead | after.known_dead
     scenes = (after, checked) if is_from_trial(group) else ()
     return any(_suffers(key, group["effect"], before, scene, dead) for scene in scenes)
+
+
+def _is_bypassed(key: str, effect: str, scene: Scene) -> bool:
+    """Whether the users of this IP version miss the steering of the other one."""
+    name, type_ = key.split("/")
+    own = scene.machines(name, type_)
+    other = scene.machines(name, "A" if type_ == "AAAA" else "AAAA")
+    if effect == "uneven_ipv6":
+        return bool(own and other and other - own)
+    return own is None and other is not None and any(record[:2] == (name, type_) for record in scene.records)
 
 
 def _suffers(key: str, effect: str, before: Scene, after: Scene, dead: frozenset[str]) -> bool:

@@ -114,6 +114,16 @@ class Scene:
             earlier = [*members.values()][: [*members].index(active)]
             yield members[active], set().union(*earlier) - members[active]
 
+    def machines(self, name: str, type_: str) -> set[str] | None:
+        """The numbers of the enabled servers of an access domain; None if no such access domain is enabled."""
+        domains = {(domain["name"], domain["type"]): domain for domain in self._enabled("access_domains")}
+        if (name, type_) not in domains:
+            return None
+        pools = {member["pool"] for member in domains[name, type_]["pools"]}
+        used_pools = [pool for pool in self._enabled("pools") if pool["name"] in pools]
+        members = {member["address"] for pool in used_pools for member in pool["addresses"]}
+        return {address["endpoint"][-1] for address in self._enabled("addresses") if address["name"] in members}
+
     def has_zone(self, name: str) -> bool:
         return any(zone["name"] == name for zone in self.documents["zones"])
 

@@ -54,6 +54,14 @@ class Model:
                 return {ip: weight / sum(chosen.values()) for ip, weight in chosen.items()}
         return {}
 
+    def gets_only_ipv4(self, name: str, line: str) -> bool:
+        """Whether AAAA must be empty, because IPv6 is disabled or missing on the servers of the line's IPv4 answer."""
+        owner = self.owners[name]
+        ips = self.shares(name, 4, line)
+        servers = [part.server for part, state in self.parts.items() if part.owner == owner and state.ip in ips]
+        states = (self.parts.get(Part(owner, 6, server)) for server in servers)
+        return bool(servers) and all(state is None or state.is_disabled for state in states)
+
     def pools_for(self, owner: str, version: int, line: str) -> list[Pool]:
         return self.pools[owner, version, line] + self.pools[owner, version, "default"]
 

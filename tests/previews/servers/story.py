@@ -98,7 +98,10 @@ class Story:
         self._stage.settle()
         names = (name for name in model.owners if f"{name}.example.com" not in excused)
         for name, version, line in product(names, self._operator.versions, model.lines):
-            if expected := model.shares(name, version, line):
+            if version == 6 and model.gets_only_ipv4(name, line):
+                if found := self._stage.shares(name, version, line, DRAWS // 40):
+                    yield f"{name} on {line} answers {found}, although its server has no IPv6"
+            elif expected := model.shares(name, version, line):
                 found = self._stage.shares(name, version, line, DRAWS if len(expected) > 1 else DRAWS // 40)
                 if found.keys() - expected or any(_is_off(found.get(ip, 0), expected[ip]) for ip in expected):
                     yield f"{name} on {line} answers {found}, and not {expected}"
