@@ -44,7 +44,7 @@ from trunkline.node.problems import PRIMARY_GONE, NodeProblem, Problems
 from trunkline.node.storage.store_session import HANDOVER
 from trunkline.reasons.flapping import Flaps
 from trunkline.results.logs import DeliveryResult
-from trunkline.results.problem_types import CHECKS_OFTEN_FAIL, WITHOUT_PAGE
+from trunkline.results.problem_types import CHECKS_OFTEN_FAIL, UNREACHABLE, WITHOUT_PAGE
 from trunkline.runtime.logs import log
 from trunkline.runtime.observers import Observers
 from trunkline.runtime.supervise import uninterrupted
@@ -335,6 +335,8 @@ class Reporter:
                 situation = replace(
                     situation, news=IncidentNews(self._incidents.tracker, now, self._incidents.naming())
                 )
+            if self._gate.holds_failures and not changes:  # a lost site with a server and a node is one message
+                self._node_alerts.hasten(UNREACHABLE.code)
             with self._observers.guard("alerts"):
                 alerts = await asyncio.to_thread(alerts_for, changes, situation, self._gate, now)
                 self._note_flapping(self._gate.flapping_addresses)
@@ -431,6 +433,12 @@ class Reporter:
         self._queue(PendingEvents(time.time(), dict(self._statuses.newest)))
 
 
+class _DelayedProblem(NamedTuple):
+    problem: NodeProblem
+    since: float
+    timer: asyncio.TimerHandle
+
+
 class NodeAlerts:
     """Calls `alert` when a problem has lasted for `delay` seconds, and again when it has ended. Its last argument is
     the time for which the alert was delayed."""
@@ -438,7 +446,7 @@ class NodeAlerts:
     def __init__(self, alert: Callable[[Event, NodeProblem, float], None], delay: float) -> None:
         self._alert = alert
         self._delay = delay
-        self._new: dict[str, asyncio.TimerHandle] = {}
+        self._new: dict[str, _DelayedProblem] = {}
         self._alerted: set[str] = set()
         self._open_before_start: set[str] = set()
 
@@ -455,7 +463,9 @@ class NodeAlerts:
             if code not in self._new:
                 own_delay = problem.type.alert_delay
                 delay = self._delay if own_delay is None else own_delay
-                self._new[code] = asyncio.get_running_loop().call_later(delay, self._lasts, problem, delay)
+                loop = asyncio.get_running_loop()
+                timer = loop.call_later(delay, self._lasts, problem, delay)
+                self._new[code] = _DelayedProblem(problem, loop.time(), timer)
             return
         self._cancel(code)
         if code in self._alerted or code in self._open_before_start:
@@ -463,13 +473,19 @@ class NodeAlerts:
             self._open_before_start.discard(code)
             self._alert(Event.NODE_RECOVERED, problem, 0.0)
 
+    def hasten(self, code: str) -> None:
+        """Ends the delay of a problem now, if it has one."""
+        if delayed := self._new.get(code):
+            delayed.timer.cancel()
+            self._lasts(delayed.problem, asyncio.get_running_loop().time() - delayed.since)
+
     def resume(self, problems: Iterable[str]) -> None:
         """Takes the warnings that an earlier process has sent. They get an end, even if they are critical now."""
         self._open_before_start = {warning.code for warning in WITHOUT_PAGE}.intersection(problems)
 
     def _cancel(self, code: str) -> None:
-        if timer := self._new.pop(code, None):
-            timer.cancel()
+        if delayed := self._new.pop(code, None):
+            delayed.timer.cancel()
 
     def _lasts(self, problem: NodeProblem, delay: float) -> None:
         del self._new[problem.code]
