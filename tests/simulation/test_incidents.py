@@ -35,7 +35,7 @@ def test_a_half_dead_server_is_one_incident_from_its_first_failed_check(avoid_un
 @pytest.mark.slow
 def test_the_lossy_uplink_of_one_agent_is_not_called_an_outage():
     installation = replace(ONE_NODE, avoid_unsteady=True, within=10)
-    incident, *_ = incidents_after(70, link_loses("mobile", 0.2).at(10, 50), installation=installation)
+    incident, *_ = incidents_after(70, link_loses("mobile", 0.3).at(10, 50), installation=installation)
     assert "may have had failed requests" in incident.summary
     assert incident.summary.endswith("failed checks at 1 of 4 locations")
     assert not re.search(r"no service|no connection|up to \d", str(report_of(incident)))

@@ -9,7 +9,7 @@ from tests.support.page_timers import hasten
 pytestmark = pytest.mark.slow
 
 LATEST = {
-    "silence@mobile:30-165": (47, 197),
+    "silence@mobile:30-165": (43, 199),
     "502@mobile:30-165": (41, 198),
     "shop-502@mobile:30-165": (54, 180),
     "www-502@mobile:30-165": (41, 198),

@@ -89,8 +89,9 @@ def test_all_servers_die_together():
 @pytest.mark.slow
 def test_users_are_not_said_to_be_moved_to_a_server_whose_checks_are_undecided():
     """One server refuses connections, which is decided at once. The others are silent, and each check takes 5 s."""
-    faults = stops(MOBILE).at(25, 40), loses_power(TELECOM).at(25, 40), loses_power(UNICOM).at(25, 40)
-    begin, worse, _ = messages_of(Installation((on("", "ns1"),), within=90), *faults, seconds=110)
+    faults = stops(MOBILE).at(25, 40), loses_power(TELECOM).at(31, 34), loses_power(UNICOM).at(31, 34)
+    installation = Installation((on("", "ns1"),), within=90, evaluation_count=9)
+    begin, worse, _ = messages_of(installation, *faults, seconds=110)
     assert "have lost their server" in begin.title
     assert f"The last check of {TELECOM} has failed too, so the users who were moved there may" in begin.body
     assert "are down for all users" in worse.title
