@@ -112,7 +112,7 @@ def test_a_team_adds_and_imports_records_of_its_names_in_a_shared_zone(
         expect(page.get_by_role("alert").filter(has_text="mail.example.com")).to_be_visible()
         upload(page, "cdn.shop 60 A 192.0.2.5\n")
         agree(page)
-        expect(page.get_by_text("Changes in the draft")).to_be_hidden()
+        eventually(lambda: console.tutorial.node.ask(CLIENT, "cdn.shop.example.com"))
     finally:
         admin.revoke_token("of-shop")
     expected = {"www.shop": {1, 2}, "api.shop": {3}, "cdn.shop": {5}, "mail": {1}, "ftp": {4}}
