@@ -37,7 +37,7 @@ def http(**fields: Any) -> Document:
         (pool("P", ["192.0.2.1"]), pool("P"), "- 地址 192.0.2.1"),
         (pool("P", ["a.b"]), pool("P", [{"address": "a.b", "weight": 2}]), "地址 a.b 权重 1 → 2"),
         (address("a"), address("a", judgement="all_ok"), f"{ZH('Monitors that must find it up')} 至少一个 → 全部"),
-        (http(headers={"port": "1"}), http(headers={"port": "2"}), f"{ZH('Headers')} port 1 → 2"),
+        (http(headers={"port": "1"}), http(headers={"port": "2"}), f"{ZH('Headers')} port 有改动"),
         (Settings(), Settings.model_validate({"brake": {"per_cent": 5}}), "切换保护 "),
         (zone(), zone("example.com", records("ttl", "A", "192.0.2.1")), "+ ttl.example.com A (192.0.2.1)"),
     ],
