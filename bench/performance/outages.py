@@ -12,6 +12,9 @@ from performance.runs import OUTAGES_FILE, Run, load_runs, save_runs
 
 SERVERS = ("trunkline", "gdnsd", "powerdns")
 
+UNSEEDED_CASES = {"calm 30"}
+"""The web server draws their failures, so runs with different seeds are comparable."""
+
 NEW_RUNS = ROOT / "build/outages/figures"
 """Runs wait here for `make performance`, so that a qualification does not change the checkout that it tests."""
 
@@ -91,7 +94,7 @@ class Outages:
     def __init__(self, runs: Mapping[str, Run]) -> None:
         self.runs = runs
         self._shared_cases = set.intersection(*(set(map(_case_of, runs[server].figures)) for server in SERVERS))
-        self.seeds = min(map(self.shared_seeds, self._shared_cases), key=len, default=[])
+        self.seeds = min(map(self.shared_seeds, self._shared_cases - UNSEEDED_CASES), key=len, default=[])
         if not self.seeds:
             raise ValueError("no seed is saved for all name servers: run `make outages SAVE=1` with each PROGRAM")
 
@@ -112,10 +115,14 @@ class Outages:
 
     def compared(self, row: str, within: int) -> list[Summary]:
         """The runs of each of the SERVERS in this row; empty until all have some."""
-        if f"{row} {within}" not in self._shared_cases:
+        case = f"{row} {within}"
+        if case not in self._shared_cases:
             return []
-        keys = [f"{row} {within} {seed}" for seed in self.shared_seeds(f"{row} {within}")]
-        return [Summary([self.runs[server].figures[key] for key in keys]) for server in SERVERS]
+        summaries = []
+        for server in SERVERS:
+            seeds = self._seeds_of(server, case) if case in UNSEEDED_CASES else self.shared_seeds(case)
+            summaries.append(Summary([self.runs[server].figures[f"{case} {seed}"] for seed in seeds]))
+        return summaries
 
     def shared_seeds(self, case: str) -> list[int]:
         """The seeds that all SERVERS have for a row and a promise, as in `off 30`."""
