@@ -13,12 +13,20 @@ from dns.rdatatype import RdataType
 from tests.cli.conftest import Run
 from tests.support import given
 from tests.support.name_server import name_server, response
-from tests.support.node_process import NodeProcess
+from tests.support.node_process import NodeProcess, running_node
+from tests.support.patience import patient_main
 from tests.support.ports import free_port
 from trunkline.cli.errors import TEST_FAILED
 from trunkline.client import Client
 from trunkline.errors import DocumentError
 from trunkline.replication.upkeep import LAST_BACKUP
+
+
+@pytest.fixture(scope="module")
+def node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[NodeProcess]:
+    """A shared node would remember that another test has signed example.com, and would query its parent."""
+    with running_node(tmp_path_factory.mktemp("node"), entry=patient_main) as process:
+        yield process
 
 
 class Parent:
