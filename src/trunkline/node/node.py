@@ -327,6 +327,10 @@ class Node:
         await self.answers.revisions.wait_for(revision, published=False)
         return revision
 
+    def note_copied_drains(self, copied: Mapping[tuple[str, float], float]) -> None:
+        """Replaces `copied_drains`."""
+        self.copied_drains = copied
+
     def review_documents(self) -> None:
         """Publishes the newest documents if the nodes that have to apply them first have done so."""
         if self.storage.staged.review():

@@ -49,7 +49,7 @@ class DrainedCopies(Loop):
             late = await self._late_zones({*names for names in zones.values()}, compiled)
             missed = {drain: now.wall for drain in awaited if not late.isdisjoint(zones[drain])}
             copied |= {drain: self._last_missed.get(drain, 0.0) for drain in awaited if drain not in missed}
-        self._node.copied_drains = copied
+        self._node.note_copied_drains(copied)
         self._last_missed = missed
         pauses = (min(max((now.wall - since) / 4, MIN_PAUSE), MAX_PAUSE) for _, since in missed)
         return Outcome(due_in=min(pauses, default=None))

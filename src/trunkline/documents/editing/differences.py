@@ -176,7 +176,8 @@ def _value_changes(field: str, old: Any, new: Any) -> Iterator[FieldChange]:
     elif isinstance(old, tuple) and isinstance(new, tuple) and isinstance((old or new)[0], Part):
         yield from _member_changes(field, old, new)
     elif isinstance(old, Mapping) and isinstance(new, Mapping):
-        shown_old, shown_new = redact_field(name, old), redact_field(name, new)
+        shown_old = redact_field(name, old)
+        shown_new = redact_field(name, new)
         for key in {**old, **new}:
             if old.get(key) != new.get(key):
                 yield FieldChange(f"{field}.{key}", shown_old.get(key), shown_new.get(key))
