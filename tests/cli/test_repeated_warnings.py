@@ -20,13 +20,13 @@ def needless(count):
 
 @pytest.mark.parametrize("operation", ["plan", "apply"])
 def test_a_node_joins_equal_warnings(gtm, operation):
-    first, others = getattr(gtm, operation)(needless(300)).warnings
+    first, others = getattr(gtm, operation)(needless(1001)).warnings
     assert (first.place, first.reason.code) == ("address a000", "manual_status_ignored")
-    assert str(others) == "299 more of this kind, first at address a001, address a002, address a003"
+    assert str(others) == "1,000 more of this kind, first at address a001, address a002, address a003"
 
 
-def test_twenty_equal_warnings_are_all_listed(gtm):
-    assert [warning.reason.code for warning in gtm.plan(needless(20)).warnings] == ["manual_status_ignored"] * 20
+def test_hundreds_of_equal_warnings_are_all_listed(gtm):
+    assert [warning.reason.code for warning in gtm.plan(needless(300)).warnings] == ["manual_status_ignored"] * 300
 
 
 def test_check_lists_the_first_warnings_of_each_kind_and_counts_all(tmp_path: Path):

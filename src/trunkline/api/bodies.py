@@ -27,6 +27,9 @@ from trunkline.node.storage.store_session import StoreSession
 from trunkline.reasons.reason import Reason
 from trunkline.results.documents import ApplyResult, Plan
 
+MAX_WARNINGS_OF_KIND = 1000
+"""Up to so many are all listed, because the console and programs show the objects that they are about."""
+
 MAX_BYTES_IN_LOOP = 8192
 """A body of up to this size is parsed in the event loop, because handing it to a thread would take longer."""
 
@@ -187,7 +190,9 @@ def respond(value: Any, *, status: int = 200, etag: int | str | None = None, sha
 
 
 def _with_joined_warnings(value: Any) -> Any:
-    return replace(value, warnings=join_repeats(value.warnings)) if isinstance(value, Plan | ApplyResult) else value
+    if not isinstance(value, Plan | ApplyResult):
+        return value
+    return replace(value, warnings=join_repeats(value.warnings, MAX_WARNINGS_OF_KIND))
 
 
 def json_response(body: bytes | memoryview, etag: int | str | None = None, status: int = 200) -> Response:

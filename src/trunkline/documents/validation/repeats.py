@@ -12,14 +12,15 @@ JOINED = "more_of_kind"
 """The code of the warning that stands for further ones like the warning before it."""
 
 
-def join_repeats(warnings: Sequence[Problem]) -> tuple[Problem, ...]:
-    """The warnings in their order. A frequent kind has only its first different texts, and then a count of the rest."""
+def join_repeats(warnings: Sequence[Problem], most: int = DocumentError.MAX_REPEATS) -> tuple[Problem, ...]:
+    """The warnings in their order. A kind with more than `most` has only its first different texts, and then a count of
+    the rest."""
     positions_by_kind: dict[str, list[int]] = defaultdict(list)
     for position, warning in enumerate(warnings):
         positions_by_kind[kind_of(warning)].append(position)
     listed: dict[int, list[Problem]] = {}
     for positions in positions_by_kind.values():
-        is_frequent = len(positions) > DocumentError.MAX_REPEATS
+        is_frequent = len(positions) > most
         kept = _first_different(warnings, positions) if is_frequent else positions
         listed |= {position: [warnings[position]] for position in kept}
         if left_out := [warnings[position] for position in positions if position not in listed]:
