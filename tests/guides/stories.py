@@ -456,7 +456,8 @@ def move_from_f5(reader: Reader) -> None:
     reader.write("bigip_gtm.conf", (ROOT / "tests/importers/exports/bigip_gtm.conf").read_text())
     reader.paste("trunkline import")
     start_node(reader, options="--resolver 127.0.0.1:9")
-    reader.run("trunkline apply gtm.yaml --accept-loss www.example.com")  # only one of its servers has IPv6
+    reader.run("trunkline apply gtm.yaml --accept-loss www.example.com")
+    reader.accept_harm("users of IPv6")  # only one of its servers has it
 
 
 @story
