@@ -4,6 +4,7 @@ import shlex
 import shutil
 import socket
 import subprocess
+from abc import ABC, abstractmethod
 from contextlib import ExitStack
 from pathlib import Path
 from typing import Any
@@ -57,7 +58,7 @@ def begin_postgresql_login(port: int, user: str) -> socket.socket:
     return session
 
 
-class Database:
+class Database(ABC):
     """A server that offers TLS. The account `certified` also needs a client certificate."""
 
     protocol: str
@@ -88,18 +89,18 @@ class Database:
         self._running.close()
         self.is_running = False
 
-    def _start(self, tls: bool) -> None:
-        raise NotImplementedError
+    @abstractmethod
+    def _start(self, tls: bool) -> None: ...
 
-    def set_read_only(self, is_on: bool) -> None:
-        raise NotImplementedError
+    @abstractmethod
+    def set_read_only(self, is_on: bool) -> None: ...
 
-    def refused_logins(self) -> int:
-        raise NotImplementedError
+    @abstractmethod
+    def refused_logins(self) -> int: ...
 
+    @abstractmethod
     def fill(self, sessions: ExitStack) -> None:
         """Uses all connections until `sessions` is closed."""
-        raise NotImplementedError
 
 
 class Postgresql(Database):
