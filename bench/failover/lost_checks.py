@@ -13,6 +13,7 @@ from math import inf
 from statistics import fmean
 
 from trunkline.checks.check_queue import Tick
+from trunkline.checks.early_retries import MIN_LAST_CHECK_TIME
 from trunkline.checks.scheduler import rules_of
 from trunkline.checks.spacing import next_quick_check
 from trunkline.documents.monitors.monitor import Monitor
@@ -126,6 +127,9 @@ def _changes(monitor: Monitor, path: _Path, chance: random.Random) -> Iterator[T
                 tick = tick.no_later_than(next_quick_check(monitor, starts, tally.steadiness.strikes))
             began = min(max(ended, tick.begins), retry_begins)
             observation = LOST if path.loses(began) else PASSED
+            decides_early = began < ended and tally.failures + 1 == monitor.evaluation_count
+            if decides_early and not observation.ok and not path.loses(began + monitor.timeout - MIN_LAST_CHECK_TIME):
+                observation = PASSED
         due = tick.due
 
 

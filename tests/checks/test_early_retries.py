@@ -64,8 +64,8 @@ async def checked(monkeypatch, monitor, seconds):
 @pytest.mark.parametrize(
     ("monitor", "usual_seconds", "requests", "down_after"),
     [
-        pytest.param(web(**TIMING), QUICK, [0, 0.5, 1], 3, id="one timeout and the pauses"),
-        pytest.param(web(**TIMING), 0.5, [0, 1.5, 3], 5, id="a slow server gets longer pauses"),
+        pytest.param(web(**TIMING), QUICK, [0, 0.5, 1, 2.9], 3, id="one timeout and the pauses"),
+        pytest.param(web(**TIMING), 0.5, [0, 1.5, 3, 3.5], 5, id="a slow server gets longer pauses"),
         pytest.param(web(**TIMING), 1, [0, 2, 4], 6, id="a very slow one gets one request at a time"),
         pytest.param(REDIS, QUICK, [0, 2, 4], 6, id="so does a database"),
         pytest.param(web(**TIMING | {"retry_interval": None}), QUICK, [0, 5, 10], 12, id="retries are switched off"),
@@ -80,7 +80,7 @@ async def test_a_silent_server_is_found_down(monkeypatch, monitor, usual_seconds
 
 async def test_a_server_that_is_down_gets_one_request_in_each_interval(monkeypatch):
     server = await checked(monkeypatch, web(**TIMING, avoid_unsteady=False), [QUICK, SILENT])
-    later = server.requests[4:]
+    later = server.requests[5:]
     assert len(later) > 3
     assert {round(second - first) for first, second in pairwise(later)} == {5}
 
@@ -91,6 +91,7 @@ async def test_a_server_that_is_down_gets_one_request_in_each_interval(monkeypat
         pytest.param([1.9, SILENT, SILENT], 0, id="a late success counts, and its retries do not"),
         pytest.param([SILENT, 1.9, SILENT], 1, id="a late retry passes"),
         pytest.param([SILENT, SILENT, QUICK], 2, id="the last retry passes before the first check has failed"),
+        pytest.param([SILENT, SILENT, SILENT], 2, id="a burst of loss ends just before the verdict"),
     ],
 )
 async def test_a_pass_keeps_the_server_up(monkeypatch, seconds, failures):

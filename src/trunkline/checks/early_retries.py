@@ -2,6 +2,9 @@
 
 A silent server is then found down after one timeout and the pauses, instead of one timeout for each failure. Results
 still count in the order in which their checks began. So a late success counts as one, and its retries are ignored.
+
+These checks begin so close together that one short burst of lost packets can fail them all. So a last check begins just
+before the verdict, and counts instead of the deciding one if it has passed by then.
 """
 
 import asyncio
@@ -17,12 +20,16 @@ UNUSUAL_FACTOR = 3
 """A check gets a retry only after so many times the duration of the last pass. Otherwise a slow server that works would
 get several requests in each interval."""
 
+MIN_LAST_CHECK_TIME = 0.15
+"""Seconds that the last check has at least, before the deciding one times out."""
+
 
 class Attempt[Result](NamedTuple):
     """A check, and the monotonic time at which it began."""
 
     began: float
     result: Awaitable[Result]
+    is_early: bool = False
 
 
 class EarlyRetries[Result]:
@@ -37,7 +44,7 @@ class EarlyRetries[Result]:
 
     def take(self) -> Attempt[Result] | None:
         """Removes and returns the oldest."""
-        return Attempt(*self._begun.popleft()) if self._begun else None
+        return Attempt(*self._begun.popleft(), is_early=True) if self._begun else None
 
     def plan(
         self, monitor: Monitor, began: float, wanted: int, begin: Callable[[], asyncio.Task[Result] | None]
@@ -60,6 +67,21 @@ class EarlyRetries[Result]:
 
         last_began = begun[-1][0] if begun else began
         self._timer = loop.call_at(last_began + pause, retry)
+
+    def plan_last(self, monitor: Monitor, began: float, begin: Callable[[], asyncio.Task[Result] | None]) -> None:
+        """Begins one more check, shortly before the deciding retry, which began at that time, times out."""
+        loop = asyncio.get_running_loop()
+        needed_seconds = max(MIN_LAST_CHECK_TIME, UNUSUAL_FACTOR * self._usual_seconds)
+
+        def begin_last() -> None:
+            if task := begin():
+                self._begun = deque([(loop.time(), task)])
+
+        self._timer = loop.call_at(began + monitor.timeout - needed_seconds, begin_last)
+
+    def results(self) -> list[Result]:
+        """The results of those that have ended."""
+        return [task.result() for _, task in self._begun or () if task.done() and not task.cancelled()]
 
     def stop(self) -> None:
         """Begins no more, because the check has ended."""
