@@ -103,10 +103,6 @@ class Outages:
         """Where the figures were measured."""
         return sorted({str(figures["machine"]) for run in self.runs.values() for figures in run.figures.values()})
 
-    def commits(self, rows: Iterable[str], within: int) -> set[str]:
-        """The commits on which trunkline was measured in these rows. An empty one is unknown."""
-        return {str(figures.get("commit", "")) for figures in self.own(rows, within).runs}
-
     def own(self, rows: Iterable[str], within: int) -> Summary:
         """All runs of trunkline in these rows. Raises KeyError if a row has none."""
         cases = [f"{row} {within}" for row in rows]

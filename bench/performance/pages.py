@@ -19,13 +19,8 @@ PAGES = {"page.md": ROOT / "docs/performance.md", "page.zh-CN.md": ROOT / "docs/
 SECTIONS = {
     "readme.md": ROOT / "README.md",
     "readme.zh-CN.md": ROOT / "README.zh-CN.md",
-    "limits.md": ROOT / "docs/limits.md",
-    "limits.zh-CN.md": ROOT / "docs/zh-CN/limits.md",
 }
 """The file in which each template replaces the section with the same heading."""
-
-README_ROWS = ("off", "path", "half-loss", "deployment", "calm")
-"""The rows of outages in the README's table, which has them with `--within 30s`."""
 
 PROMISED_SECONDS = 14
 """The part of `--within 30s` in which the node must change its answer."""
@@ -89,8 +84,6 @@ def _variables(runs: Mapping[str, Run]) -> dict[str, Any]:
     variables["machine"] = runs["compare"].machine
     variables["machines"] = sorted({*outages.machines, *(run.machine for run in runs.values())})
     variables["pythons"] = sorted({run.versions["python"] for run in runs.values()})
-    commits = outages.commits(README_ROWS, 30) | {runs["compare"].versions["commit"]}
-    variables["commit"] = commits.pop() if len(commits) == 1 else ""
     return variables
 
 

@@ -6,8 +6,8 @@ from pathlib import Path
 import jinja2
 import pytest
 from performance.outages import SERVERS, Outages, adopt_new_runs, save_new_run
-from performance.pages import SECTIONS, digits, pages, planned_addresses
-from performance.runs import OUTAGES_FILE, PARTS, Run, load_runs
+from performance.pages import digits, pages, planned_addresses
+from performance.runs import PARTS, Run, load_runs
 
 
 def test_the_pages_show_the_saved_figures() -> None:
@@ -68,22 +68,6 @@ def test_a_row_keeps_its_other_seeds_only_on_the_same_commit(tmp_path: Path) -> 
         save_new_run("trunkline", Run("", "", "", {"commit": commit}, {key: {}}), tmp_path / "new")
     adopt_new_runs(tmp_path / "new", tmp_path / "saved")
     assert list(load_runs(tmp_path / "saved")["trunkline"].figures) == ["off 10 1", "off 30 2", "off 30 3"]
-
-
-@pytest.mark.parametrize(("of_outages", "origin"), [("new", "commit `new`"), ("old", "several builds")])
-def test_the_readme_names_a_commit_only_if_all_runs_of_its_table_have_it(
-    of_outages: str, origin: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    def measured_on(commit: str, run: Run) -> Run:
-        return replace(run, versions=run.versions | {"commit": commit})
-
-    for server, run in load_runs(OUTAGES_FILE).items():
-        save_new_run(server, measured_on(of_outages, run), tmp_path / "new")
-    adopt_new_runs(tmp_path / "new", tmp_path / "saved")
-    monkeypatch.setattr("performance.pages.OUTAGES_FILE", tmp_path / "saved")
-    runs = load_runs()
-    texts = pages(runs | {"compare": measured_on("new", runs["compare"])})
-    assert f"table is from {origin}" in texts[SECTIONS["readme.md"]]
 
 
 @pytest.mark.parametrize(
