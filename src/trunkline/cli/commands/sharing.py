@@ -68,7 +68,7 @@ def unshare(
     dry_run: DryRun = False,
     reason: Reason = "",
 ) -> None:
-    """Give a name its own checks, so that it leaves a server on which only this name fails.
+    """Give a name its own checks, so that it leaves a server sooner if only this name fails there.
 
     It gets copies of its pools, addresses and monitors, with their drains and maintenance.
 
