@@ -485,7 +485,7 @@ async def test_the_warning_says_which_name_was_left_out_at_which_endpoint(compan
     other = "127.0.2.4"
     async with company({(NEW, PAY): 429, (other, WWW): "no route"}) as (node, _):
         warning = str((await plan(node, [*MOVED, address("second", other)])).warnings[0])
-        assert f"Left out: monitor web at {other}; {PAY} at {NEW}" in warning
+        assert f"Not tried: monitor web at {other}; {PAY} at {NEW}" in warning
 
 
 @pytest.mark.parametrize(("status", "is_harm"), [(502, True), (200, False)])

@@ -58,7 +58,7 @@ TEXTS = {
     "trial_status": Text("HTTP {status}", "HTTP {status}"),
     "trial_incomplete": Text(
         "the node[ {place}] could not try {parts: and } at {servers}: {causes:; }"
-        "[. Left out: {requests:; }][; and {more:,} more]",
+        "[. Not tried: {requests:; }][; and {more:,} more]",
         "节点[ {place} ]未能在 {servers} 上预检 {parts:、}：{causes:；}[。未预检：{requests:；}][；另有 {more:,} 组]",
     ),
     "trial_left_out_checks": Text("monitor {subjects} at {servers}", "{servers} 上的监控 {subjects}"),
