@@ -7,7 +7,7 @@ from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.documents.zones.keys import SigningKey, ZoneKeys
 from trunkline.documents.zones.warnings import zone_warnings
-from trunkline.documents.zones.zone import MANY_RECORDS, Zone
+from trunkline.documents.zones.zone import MANY_RECORDS, Zone, changed_names
 from trunkline.snapshot.zone import compile_zone
 
 RECORDS = [
@@ -26,6 +26,7 @@ def stored():
     zone = Zone(name="example.com", records=RECORDS, dynamic_records=DYNAMIC)
     assert len(warnings_of(zone)) == 6
     assert zone.aliases
+    assert zone.targets
     return zone
 
 
@@ -48,16 +49,18 @@ def keys(digit):
         {"dnssec": True},
         {"secondaries": ["192.0.2.53"]},
         {"ttl": 5},
+        {"ttl": 5, "records": RECORDS[:2]},
         {"records": RECORDS[:2]},
         {"dynamic_records": []},
         {"dynamic_records": [{"name": "gone", "type": "A", "data": "192.0.2.1"}]},
     ],
-    ids=lambda patch: next(iter(patch)),
+    ids=" and ".join,
 )
 def test_a_patched_zone_is_like_one_that_is_read_anew(stored, patch):
     zone = patched(stored, patch)
     fresh = Zone.model_validate(stored.model_dump(mode="json") | patch)
     assert (zone, zone.contents, zone.aliases) == (fresh, fresh.contents, fresh.aliases)
+    assert zone.targets == fresh.targets
     assert warnings_of(zone) == warnings_of(fresh)
 
 
@@ -66,6 +69,13 @@ def test_a_setting_leaves_the_records_unread(stored):
     assert zone.records is stored.records
     assert zone.contents is stored.contents
     assert zone.found_by_rule is stored.found_by_rule
+
+
+def test_another_default_ttl_changes_the_ttls_of_records_but_not_their_data(stored):
+    zone = patched(stored, {"ttl": 5})
+    assert zone.found_by_rule is stored.found_by_rule
+    assert set(changed_names(stored, zone)) == set(zone.contents.sets)
+    assert not changed_names(stored, zone, with_ttl=False)
 
 
 def test_known_warnings_about_targets_end_with_an_access_domain(stored):

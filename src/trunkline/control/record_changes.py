@@ -90,15 +90,16 @@ def _sets(zone: Zone | None, contents: str = "contents") -> NamedSets:
 
 
 def record_differences(
-    old_zone: Zone | None, new_zone: Zone | None, contents: str = "contents"
+    old_zone: Zone | None, new_zone: Zone | None, contents: str = "contents", *, with_ttl: bool = True
 ) -> Iterator[RecordDifference]:
     """The record sets whose data or TTL differ, even if the TTL is the zone's default. Spelling is ignored.
 
-    `contents` is the name of the `Zone` property to compare, such as `dynamic_contents`.
+    `contents` is the name of the `Zone` property to compare, such as `dynamic_contents`. For `with_ttl`, see
+    `changed_names`.
     """
     old_sets = _sets(old_zone, contents)
     new_sets = _sets(new_zone, contents)
-    names = changed_names(old_zone, new_zone) if old_zone and new_zone else [*old_sets, *new_sets]
+    names = changed_names(old_zone, new_zone, with_ttl=with_ttl) if old_zone and new_zone else [*old_sets, *new_sets]
     for name in names:
         old_by_type = old_sets.get(name, {})
         new_by_type = new_sets.get(name, {})

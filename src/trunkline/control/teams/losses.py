@@ -53,7 +53,7 @@ def _losses_in_zone(old: Zone, before: Config, after: Config) -> Iterator[Loss]:
     if new is None and len(owners) == 1:
         yield before.team_of(old), Reason("document", kind=Zone.kind, name=old.name)
     elif any(owners):
-        for difference in record_differences(old, new, "own_contents"):
+        for difference in record_differences(old, new, "own_contents", with_ttl=False):
             remaining = difference.new.rdatas if difference.new else ()
             if difference.old and not set(difference.old.rdatas).issubset(remaining):
                 name = to_text(difference.name)

@@ -37,6 +37,9 @@ from trunkline.documents.zones.targets import aliases_by_target
 RECORD_FIELDS = {"dynamic_records": "dynamic_contents", "records": "own_contents"}
 """Maps each field of a zone that holds record sets to the property that holds them in parsed form."""
 
+_WITHOUT_TTL = frozenset({"found_by_rule", "targets"})
+"""The cached properties of a zone that its default TTL does not affect."""
+
 MANY_RECORDS = 1000
 """A zone with more record sets than this is large: the sets that were parsed for its previous version are reused."""
 
@@ -229,7 +232,7 @@ class Zone(Document):
         return _parsed(read_records, self.name, self.ttl, self.records)
 
     def once[T](self, rule: Callable[[Zone], Iterable[T]]) -> Sequence[T]:
-        """What a rule finds that reads only the name, the TTL and the records. It runs again only if these change."""
+        """What a rule finds that reads only the name and records, but no TTL. It runs again only if these change."""
         if rule not in self.found_by_rule:
             self.found_by_rule[rule] = tuple(rule(self))
         return self.found_by_rule[rule]
@@ -257,10 +260,13 @@ class Zone(Document):
         """Reuses the parsed records of the `other` zone for each field in which both zones hold the same tuple.
 
         If that is so for all fields, it reuses every cached property. So none of these may read another setting.
+        With another default TTL, only those in _WITHOUT_TTL are reused.
         """
-        if self.name != other.name or self.ttl != other.ttl:
+        if self.name != other.name:
             return self
         cached = other.__dict__.copy()  # another thread may add to it
+        if self.ttl != other.ttl:
+            cached = {name: cached[name] for name in cached.keys() & _WITHOUT_TTL}
         same = [name for field, name in RECORD_FIELDS.items() if getattr(self, field) is getattr(other, field)]
         for name in cached if len(same) == len(RECORD_FIELDS) else cached.keys() & same:
             self.__dict__.setdefault(name, cached[name])
@@ -287,8 +293,11 @@ def changed_records(before: Records, after: Records) -> tuple[Sequence[RecordSet
     return removed, added
 
 
-def changed_names(before: Zone, after: Zone) -> Collection[dns.name.Name]:
-    """All names whose records differ between two versions of a zone, and possibly more."""
+def changed_names(before: Zone, after: Zone, *, with_ttl: bool = True) -> Collection[dns.name.Name]:
+    """All names whose records differ between two versions of a zone, and possibly more.
+
+    Without `with_ttl`, names may be left out that differ only by the zone's default TTL.
+    """
     old = before.contents
     new = after.contents
     if is_copy(old.sets, new.sets):
@@ -297,7 +306,7 @@ def changed_names(before: Zone, after: Zone) -> Collection[dns.name.Name]:
     for field in RECORD_FIELDS:
         removed, added = changed_records(getattr(before, field), getattr(after, field))
         changed += [*removed, *added]
-    if before.ttl != after.ttl or old.problems or new.problems or len(changed) > len(new.sets):
+    if (with_ttl and before.ttl != after.ttl) or old.problems or new.problems or len(changed) > len(new.sets):
         return new.sets.keys() | old.sets.keys()
     return {owner_name(record_set.name, new.origin) for record_set in changed}
 

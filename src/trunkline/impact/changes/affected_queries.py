@@ -84,7 +84,7 @@ def _queries_at(names: Iterable[Name], old_zone: Zone, after: Config) -> Iterato
 
 def _with_other_records(old_zone: Zone, new_zone: Zone) -> Iterator[Name]:
     """The names of which a record set is changed or deleted."""
-    for name in changed_names(old_zone, new_zone):
+    for name in changed_names(old_zone, new_zone, with_ttl=False):
         old = old_zone.contents.sets.get(name, {})
         new = new_zone.contents.sets.get(name, {})
         if any(type_ not in new or new[type_].rdatas != old[type_].rdatas for type_ in old):
@@ -99,7 +99,7 @@ def changed_cuts(zone_name: str, before: Config, after: Config) -> set[str]:
         return {zone_name}
     old = old_zone.contents
     new = new_zone.contents
-    changed = changed_names(old_zone, new_zone)
+    changed = changed_names(old_zone, new_zone, with_ttl=False)
     cuts = {name for name in changed if old.has(name, RdataType.NS) != new.has(name, RdataType.NS)}
     return {to_text(name) for name in cuts | (old.dnames ^ new.dnames)}
 
@@ -195,7 +195,7 @@ def _added_and_removed(zone_name: str, before: Config, after: Config) -> Iterabl
     old = before.zones.get(zone_name)
     new = after.zones.get(zone_name)
     if old and new:
-        names = changed_names(old, new)
+        names = changed_names(old, new, with_ttl=False)
         return (to_text(name) for name in names if (name in old.contents.sets) != (name in new.contents.sets))
     zone = old or new
     has_parent = (after if old else before).zone_of(zone_name)

@@ -33,7 +33,7 @@ def _with_changed_records(zones: Collection[str], before: Config, after: Config)
     """At least the steered names among those whose records have changed."""
     for name in zones if after.access_domains else ():
         if name in before.zones and name in after.zones:
-            changed = changed_names(before.zones[name], after.zones[name])
+            changed = changed_names(before.zones[name], after.zones[name], with_ttl=False)
             yield from map(to_text, changed) if len(changed) < len(after.access_domains) else after.answered_names
 
 
