@@ -94,9 +94,16 @@ class ConsoleState:
         """Which team owns which DNS names."""
         return NameOwners(self.of_kind(Team).values())
 
-    def of_kind[D: Document](self, model: type[D]) -> dict[str, D]:
-        """The documents of that class, by key."""
-        return {document.key: document for document in self.documents.values() if isinstance(document, model)}
+    def of_kind[D: Document](self, model: type[D]) -> Mapping[str, D]:
+        """The documents of that class, by key. They are searched once, because each row of a list may ask for them."""
+        if model not in self._by_class:
+            documents = (document for document in self.documents.values() if isinstance(document, model))
+            self._by_class[model] = {document.key: document for document in documents}
+        return cast(Mapping[str, D], self._by_class[model])
+
+    @cached_property
+    def _by_class(self) -> dict[type[Document], Mapping[str, Document]]:
+        return {}
 
 
 def row_key(row: ObjectStatus | ZoneStatus) -> str:

@@ -184,7 +184,7 @@ class ScenarioInputs:
                 draft = draft.with_change(DocumentEdit(before, before.model_copy(update={"server": address.server})))
         return draft
 
-    async def _addresses_with_endpoints_of(self, addresses: Sequence[Address]) -> dict[str, Address]:
+    async def _addresses_with_endpoints_of(self, addresses: Sequence[Address]) -> Mapping[str, Address]:
         names = {address.name for address in addresses}
         for address in addresses:
             if not address.server:
