@@ -67,6 +67,29 @@ def test_a_name_that_leaves_a_wildcard_is_harmed_if_it_is_in_use(added, is_steer
     assert effects(harm) == ([("no_answer", 2)] if is_used else [])
 
 
+@pytest.mark.parametrize(
+    ("sets", "expected"),
+    [
+        ([WILDCARD, TO_STORE, MX], [("no_answer", 2)]),
+        ([TO_STORE], [("no_answer", 4)]),
+        ([WILDCARD, TO_STORE], []),
+    ],
+)
+def test_another_default_ttl_neither_adds_harm_nor_hides_it(sets, expected):
+    documents = [home(WILDCARD, TO_STORE)]
+    _, harm, warnings = preview(documents, [home(*sets)])
+    assert effects(harm) == expected
+    assert preview(documents, [home(*sets, ttl=5)])[1:] == (harm, warnings)
+
+
+def test_the_harm_of_a_transition_is_the_same_when_it_is_found_again():
+    before = given.config(home(), SERVERS, [STEERED])
+    transitions = forecast(given.present(before), before.changed([DISABLED], (), 2)).transitions
+    harm = find_harm(transitions, {})
+    assert effects(harm) == [("no_answer", 1)]
+    assert find_harm(transitions, {}) == find_harm(list(map(replace, transitions)), {}) == harm
+
+
 @pytest.mark.parametrize("name", ["_dmarc", "_acme-challenge", "s1._domainkey"])
 def test_names_that_are_no_hosts_take_nothing_from_a_wildcard(name):
     assert preview([home(WILDCARD)], [home(WILDCARD, records(name, "TXT", "x"))]) == ((), None, [])

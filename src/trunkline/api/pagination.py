@@ -8,7 +8,7 @@ in a thousand change when a server fails.
 import asyncio
 import time
 from bisect import bisect_right
-from collections.abc import Callable, Hashable, Sequence
+from collections.abc import AsyncIterator, Callable, Hashable, Iterable, Sequence
 from dataclasses import dataclass
 from hashlib import sha256
 from types import GenericAlias
@@ -136,14 +136,18 @@ async def page_in_turns(
 ) -> Response:
     """Like `page`, for rows that are slow to make. Other tasks run meanwhile, so `row` may meet a deleted object."""
     first_index = selection.first(keys)
-    rows = {}
+    rows = {key: row(key) async for key in in_turns(keys[first_index : first_index + selection.limit])}
+    return page(request, selection, keys, rows.pop)
+
+
+async def in_turns(keys: Iterable[str]) -> AsyncIterator[str]:
+    """The keys, with a pause for other tasks whenever the caller has worked for TURN_SECONDS."""
     turn_began = time.monotonic()
-    for key in keys[first_index : first_index + selection.limit]:
-        rows[key] = row(key)
+    for key in keys:
+        yield key
         if time.monotonic() - turn_began >= TURN_SECONDS:
             await asyncio.sleep(0)
             turn_began = time.monotonic()
-    return page(request, selection, keys, rows.pop)
 
 
 class _Selection(NamedTuple):

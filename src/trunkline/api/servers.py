@@ -10,6 +10,7 @@ from fastapi import Query, Request, Response
 from trunkline.api.access import Caller, ThisNode
 from trunkline.api.bodies import encode, json_response, read_json, respond_in_parts
 from trunkline.api.change_request import Writing, wants_trial
+from trunkline.api.pagination import in_turns
 from trunkline.api.router import JSON, V1Router
 from trunkline.control.change import ConfigChange
 from trunkline.control.lookup import find_server
@@ -96,10 +97,10 @@ class AddressNames(Part):
 async def read_address_statuses(request: Request, node: ThisNode) -> Response:
     """Nothing is written. The response has no pages."""
     rows = []
-    for name in sorted(set(read_document(AddressNames, await read_json(request), lambda path: "").addresses)):
+    names = read_document(AddressNames, await read_json(request), lambda path: "").addresses
+    async for name in in_turns(sorted(set(names))):
         if name in node.published.compiled.config.addresses:
             rows.append(encode(address(node, name), AddressStatus))
-            await asyncio.sleep(0)  # health checks must not wait for a long list
     return json_response(b"[%b]" % b",\n".join(rows))
 
 

@@ -227,7 +227,7 @@ class Override(Document):
 
     def beside(self, stored: Override | None, now: float) -> Override:
         """This override, together with the drains of the `stored` one that have other tags. `up` ends them all."""
-        if self.state == "up":
+        if self.state == "up" or not (stored or self.others):
             return self.model_copy(update={"others": ()})
         # An export has the other drains too. They count only if nothing is stored, or ended ones would come back.
         rest = (stored or self).without(self.tag, now)

@@ -12,12 +12,12 @@ from trunkline.impact.problems.outages import Outage, find_outages
 from trunkline.snapshot.state import EngineState
 
 
-def once_per_state[T](analyse: Callable[[EngineState], T]) -> Callable[[EngineState], T]:
+def once_per_state[State, T](analyse: Callable[[State], T]) -> Callable[[State], T]:
     """Caches the results of a function. A result must not refer to the state itself, or neither is ever freed."""
-    results: WeakKeyDictionary[EngineState, T] = WeakKeyDictionary()
+    results: WeakKeyDictionary[State, T] = WeakKeyDictionary()
 
     @wraps(analyse)
-    def cached(state: EngineState) -> T:
+    def cached(state: State) -> T:
         if state not in results:
             results[state] = analyse(state)
         return results[state]

@@ -96,7 +96,10 @@ class Reason:
 
     def as_json(self) -> dict[str, Any]:
         """The reason as JSON, such as `{"code": "pool_down", "pool": "unicom", "cause": {"code": "no_answer"}}`."""
-        return {"code": self.code, **{name: _as_json(value) for name, value in self.parameters}}
+        body: dict[str, Any] = {"code": self.code}
+        for name, value in self.parameters:
+            body[name] = value if type(value) is str else _as_json(value)
+        return body
 
     @classmethod
     def __get_pydantic_core_schema__(cls, source: Any, handler: Any) -> CoreSchema:
@@ -265,7 +268,7 @@ class Language:
             values[name] = values.pop(SHOWN + name)
         for name, value in values.items():
             # `format_map` handles plain texts and integers by itself, which is faster.
-            if name in form.styles or name in self.shown or not isinstance(value, str | int):
+            if name in form.styles or name in self.shown or not isinstance(value, (str, int)):
                 values[name] = self._format(name, value, form.styles.get(name, ""), name in form.bracketed)
         remedy = values["remedy"] if "remedy" in values else form.remedy.format_map(values)
         message = form.message.format_map(values)

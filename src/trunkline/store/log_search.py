@@ -1,6 +1,6 @@
 """The conditions for searching and pruning logs, and the text of an entry that a search looks at."""
 
-from collections.abc import Iterator
+from collections.abc import Iterable
 from typing import Any, NamedTuple
 
 from trunkline.store.contract import LogEntry
@@ -37,7 +37,9 @@ def search_text(entry: LogEntry) -> str:
 
 def search_text_of_body(body: object) -> str:
     """The part of `search_text` that follows the key."""
-    return fold(SEPARATOR.join(["", *_texts(body)]))
+    texts = [""]
+    _add_texts(texts, [body])
+    return fold(SEPARATOR.join(texts))
 
 
 def fold(text: str) -> str:
@@ -45,13 +47,12 @@ def fold(text: str) -> str:
     return text.casefold()
 
 
-def _texts(value: Any) -> Iterator[str]:
-    """All strings in a JSON value, except the names of fields."""
-    if isinstance(value, str):
-        yield value
-    elif isinstance(value, dict):
-        for field in value.values():
-            yield from _texts(field)
-    elif isinstance(value, list | tuple):
-        for item in value:
-            yield from _texts(item)
+def _add_texts(texts: list[str], values: Iterable[Any]) -> None:
+    """Appends all strings in these JSON values, except the names of fields."""
+    for value in values:
+        if isinstance(value, str):
+            texts.append(value)
+        elif isinstance(value, dict):
+            _add_texts(texts, value.values())
+        elif isinstance(value, (list, tuple)):
+            _add_texts(texts, value)

@@ -254,7 +254,8 @@ def _beside_other_drains(document: Document, stored: Mapping[str, Override], now
     if type(document) is not Override:
         return document
     signed = tuple(drain.model_copy(update={"by": document.by}) for drain in document.others)
-    return document.model_copy(update={"others": signed}).beside(stored.get(document.name), now)
+    override = document.model_copy(update={"others": signed}) if signed else document
+    return override.beside(stored.get(document.name), now)
 
 
 def _with_orders_of_servers(draft: Draft, present: Config) -> Draft:

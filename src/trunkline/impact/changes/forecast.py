@@ -1,7 +1,7 @@
 """The answers that a node will give after a change of the configuration. It takes the same steps as the node."""
 
 from collections.abc import Collection, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from typing import NamedTuple
 
 from trunkline.documents.capacity import spill_addresses
@@ -21,7 +21,8 @@ from trunkline.snapshot.compile import Compiled
 from trunkline.snapshot.step import Inputs, Step
 
 
-class Transition(NamedTuple):
+@dataclass(frozen=True, eq=False)
+class Transition:
     """A node before and after a change. Only the access domains in `keys`, and the `zones`, can have changed."""
 
     before: Present

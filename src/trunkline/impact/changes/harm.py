@@ -6,6 +6,7 @@ from hashlib import sha256
 from heapq import nsmallest
 
 from trunkline.documents.config import Config
+from trunkline.impact.analyses import once_per_state
 from trunkline.impact.changes.forecast import Transition
 from trunkline.impact.changes.losses import Loss, Losses, find_losses, lines_to_name
 from trunkline.impact.changes.moved_names import is_edit, moved_keys
@@ -89,9 +90,11 @@ def find_harm(transitions: Sequence[Transition], lost: Safeguards, trial: Findin
     return Harm(count, confirmation, tuple(groups), _digest(losses, lost, trial), names, public_names)
 
 
+@once_per_state
 def _losses_in(transition: Transition) -> Losses:
-    before, after, keys, zones, indirect = transition
-    losses = find_losses(before.state, after.state, keys, zones, indirect)
+    """The guard, the result of a write and its plan all need them. They must not be changed."""
+    states = transition.before.state, transition.after.state
+    losses = find_losses(*states, transition.keys, transition.zones, transition.indirect)
     for key in moved_keys(transition) if is_edit(transition) else ():
         losses.by_key.setdefault(key, Loss(Service.OTHER_MEMBER))
     for key, service in bypassed_keys(transition):

@@ -51,7 +51,9 @@ class _Created(NamedTuple):
 
 def warn_of_weak_points(transition: Transition, cpu_time: Callable[[], float]) -> list[Problem]:
     """Warnings about the weak points that are new after a change. `cpu_time` is the clock that limits the search."""
-    before, after, keys, *_ = transition
+    before = transition.before
+    after = transition.after
+    keys = transition.keys
     domains = map(after.state.config.access_domains.get, keys)
     if len({domain.settings for domain in domains if domain and domain.enabled}) > MAX_DISTINCT_DOMAINS:
         return [Problem("", "", Reason("weak_points_unchecked"))]

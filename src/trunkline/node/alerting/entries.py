@@ -144,12 +144,16 @@ def _status(entry: LogEntry) -> StatusRecord:
 
 
 def _status_entries(statuses: Statuses) -> Iterator[LogEntry]:
-    """Subjects that share a status object share one body, which the store then encodes once."""
-    bodies: dict[int, Mapping[str, Any]] = {}
+    """Subjects with the same status share one body, which the store then encodes once."""
+    bodies: dict[Hashable, Mapping[str, Any]] = {}
     for subject, status in statuses.items():
-        if id(status) not in bodies:
-            bodies[id(status)] = status_entry(subject, status).body
-        yield LogEntry(STATUS, status.at, *subject, bodies[id(status)])
+        has_uncompared_fields = status.lines or status.responding or status.by_outlook
+        content = id(status) if has_uncompared_fields else status
+        body = bodies.get(content)
+        if body is None:
+            body = status_entry(subject, status).body
+            bodies[content] = body
+        yield LogEntry(STATUS, status.at, *subject, body)
 
 
 def status_entry(subject: SubjectKey, status: StatusRecord) -> LogEntry:
