@@ -4,6 +4,7 @@ import asyncio
 import time
 from contextlib import asynccontextmanager
 from dataclasses import replace
+from unittest.mock import Mock
 
 import pytest
 
@@ -21,6 +22,7 @@ from trunkline.documents.pool import Override
 from trunkline.documents.role import Role
 from trunkline.errors import CannotProbe, Forbidden, HarmRefused
 from trunkline.health.observation import Observation, Report, Task
+from trunkline.health.web.symptoms import Symptom
 from trunkline.reasons.reason import Reason, several, text
 from trunkline.results.checks import TaskState
 
@@ -317,6 +319,28 @@ async def test_only_a_write_that_may_be_harm_waits_for_its_trial(company, change
         assert ("new" not in node.stored.addresses) == waits
         response.set()
         assert (await writing).harm is None
+
+
+async def test_what_is_known_of_a_name_is_read_once_for_all_its_servers(company, monkeypatch):
+    others = [address(f"other{number}", f"127.0.3.{number}") for number in range(1, 6)]
+    spread = given.pool("Web", ["first", *(other.name for other in others)])
+    async with company({PAY: 404}, *others) as (node, servers):
+        watch = node.watches.shared_names
+        is_fault = Mock(wraps=watch.is_fault)
+        monkeypatch.setattr(watch, "is_fault", is_fault)
+        assert (await plan(node, [spread])).harm is None
+        assert {other.endpoint for other in others} <= {ip for ip, monitor in servers.asked if monitor.host == PAY}
+        is_fault.assert_called_once_with(PAY, Symptom.CLIENT_ERROR)
+
+
+async def test_a_drain_is_tried_as_if_its_names_might_have_new_endpoints(company, monkeypatch):
+    async with company({SECOND: 404}) as (node, servers):
+        planned = await plan(node, DRAINED)
+        asked = set(servers.asked)
+        servers.asked.clear()
+        monkeypatch.setattr("trunkline.impact.trial.comparison.is_edit", lambda transition: True)
+        assert (await plan(node, DRAINED)).harm.digest == planned.harm.digest
+        assert set(servers.asked) == asked
 
 
 async def test_a_confirmed_harm_is_written_after_one_trial(company):

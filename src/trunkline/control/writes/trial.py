@@ -7,7 +7,7 @@ import asyncio
 from collections import defaultdict
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Sequence
 from contextlib import asynccontextmanager, suppress
-from functools import partial
+from functools import cache, partial
 from http import HTTPStatus
 
 from trunkline.checks.name_request import fetch_page
@@ -68,6 +68,8 @@ class Trial:
         self._sent: dict[Request, asyncio.Task[None]] = {}
         self._only_connected: dict[Request, Reason] = {}
         self._pauses: defaultdict[str, asyncio.Lock] = defaultdict(asyncio.Lock)
+        # This reads what is known of all servers of a name, and each of them may respond with the same symptom.
+        self._is_fault = cache(node.watches.shared_names.is_fault)
 
     @property
     def has_begun(self) -> bool:
@@ -246,7 +248,7 @@ class Trial:
         monitor = request.monitor
         if request.page:
             response = await fetch_page(self._node.prober, request.page, monitor, request.endpoint)
-            is_fault = partial(self._node.watches.shared_names.is_fault, request.page.name)
+            is_fault = partial(self._is_fault, request.page.name)
             if Symptom.UNTRUSTED in response.symptoms and is_fault(Symptom.UNTRUSTED):
                 response = response._replace(has_lost_trust=True)
             if response.grade and is_fault(Symptom.CLIENT_ERROR):
