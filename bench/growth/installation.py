@@ -24,7 +24,11 @@ SETUPS = {
     "shared": "all names share three addresses, four pools and a monitor",
     "own": "each name has its own three addresses, four pools and monitor, as after an import",
     "incidents": "as own, with a past incident and a failing server for every ten names",
+    "large": "as shared, with 15 records for each name, and a team, a contact and a server of an API for every ten",
 }
+RECORDS_PER_NAME = 15
+NAMES_PER_API_SERVER = 10
+NAMES_PER_TEAM = 10
 NAMES_PER_INCIDENT = 10
 
 ENDPOINTS = {"mobile": "127.16.0.1", "telecom": "127.16.0.2", "unicom": "127.16.0.3"}
@@ -47,10 +51,14 @@ class Installation:
         self._console: subprocess.Popen[str] | None = None
         self._web, self.port = stack.enter_context(web_server())
         self.node = stack.enter_context(new_node())
-        self.sections = _sections(names, self.port, is_shared=setup == "shared")
+        self.sections = _sections(names, self.port, is_shared=setup in ("shared", "large"))
         self.file = self.node.state.parent / "names.json"
         if setup == "incidents":
             self._add_incidents(names // NAMES_PER_INCIDENT)
+        if setup == "large":
+            self._add_records(names * RECORDS_PER_NAME)
+            self._add_teams(names // NAMES_PER_TEAM)
+            self._add_api(names // NAMES_PER_API_SERVER)
         self.file.write_text(json.dumps(self.sections))
         self.client = stack.enter_context(self.node.client(accepts_harm=False))
         with accepting_harm():
@@ -59,6 +67,35 @@ class Installation:
 
     def _is_checked(self) -> bool:
         return not self.client.status_page("address", limit=1, health="ok_no_monitor").rows
+
+    def _add_records(self, count: int) -> None:
+        """Every fifth is a CNAME record that leads to a steered name."""
+        (zone,) = self.sections["zones"]
+        for number in range(count):
+            record_type, data = ("A", "192.0.2.1") if number % 5 else ("CNAME", f"{name_of(0)}.")
+            zone["records"].append({"name": f"h{number}", "type": record_type, "data": data})
+
+    def _add_teams(self, count: int) -> None:
+        """Each owns the name of a record, and has a contact."""
+        (zone,) = self.sections["zones"]
+        teams = {f"team{number}": f"h{number}.{zone['name']}" for number in range(count)}
+        channels = [{"url": f"json://127.0.0.1:{self.port}/"}]
+        self.sections["teams"] = [{"name": team, "names": [name]} for team, name in teams.items()]
+        self.sections["contact_groups"] = [{"name": team, "team": team, "channels": channels} for team in teams]
+
+    def _add_api(self, servers: int) -> None:
+        """Its home page has the status 404 on all servers. Without the first, its users go to all others."""
+        (zone,) = self.sections["zones"]
+        host = f"api.{zone['name']}"
+        check = {"protocol": "http", "port": self.port, "host": host, "path": "/health", "interval": INTERVAL}
+        endpoints = {f"api-{number}": f"127.18.{number // 250}.{number % 250 + 1}" for number in range(servers)}
+        self.sections["monitors"].append({"name": "api", **check})
+        for name, endpoint in endpoints.items():
+            self.sections["addresses"].append({"name": name, "endpoint": endpoint, "monitors": ["api"]})
+        first, *others = endpoints
+        pools = {"api first": [first], "api others": others}
+        self.sections["pools"] += ({"name": name, "addresses": members} for name, members in pools.items())
+        self.sections["access_domains"].append({"name": host, "enabled": True, "policy": "sequence", "pools": [*pools]})
 
     def _add_incidents(self, count: int) -> None:
         """Each past incident is a failure of a server that all names use. Each present one is that of a fourth server

@@ -160,6 +160,12 @@ OF_ONE_INCIDENT: tuple[Story, ...] = (
     (Operation("console", "/incidents/ID", lambda it: _open(it.page, f"/incidents/{_incident(it)}"), _leave),),
 )
 
+OF_LARGE_OBJECTS: tuple[Story, ...] = (
+    undone(f"set zone {ZONE} ttl=300"),
+    (command("disable api-0"), command("enable api-0")),
+    (page("/contacts"),),
+)
+
 FURTHER: tuple[Story, ...] = (
     (command("show domains"),),
     (command("show addresses"),),
@@ -212,6 +218,8 @@ def stories_of(setup: str) -> list[Story]:
     """Those in the console come last, because a running console follows all changes."""
     if setup == "incidents":
         stories = (*OVERVIEWS, *OF_ONE_INCIDENT)
+    elif setup == "large":
+        stories = OF_LARGE_OBJECTS
     else:
         stories = (*OVERVIEWS, *FURTHER, (EDITS[setup], dialog("Undo", {}, "Apply", stays=True)))
     return sorted(stories, key=lambda story: ("command", "API", "console").index(story[0].way))

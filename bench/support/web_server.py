@@ -1,7 +1,7 @@
 """One HTTP server on every loopback address.
 
 Each line of its input is a list of local addresses that answer 503, or `?`. It responds to each line with the number of
-requests so far.
+requests so far. The host of an API, whose name begins with `api.`, gets the status 404.
 """
 
 import asyncio
@@ -30,10 +30,11 @@ def _read_commands() -> None:
 
 async def _serve(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
     try:
-        await reader.readuntil(b"\r\n\r\n")
+        request = await reader.readuntil(b"\r\n\r\n")
         COUNTS["requests"] += 1
         down = writer.get_extra_info("sockname")[0] in DOWN
-        status = "503 Service Unavailable" if down else "200 OK"
+        usual_status = "404 Not Found" if b"host: api." in request.lower() else "200 OK"
+        status = "503 Service Unavailable" if down else usual_status
         writer.write(f"HTTP/1.1 {status}\r\nContent-Length: 0\r\nConnection: close\r\n\r\n".encode())
         await writer.drain()
     except ConnectionError, asyncio.IncompleteReadError:
