@@ -59,7 +59,7 @@ NOT_RUN = (
         instead="CI runs it",
     ),
     NotRun(
-        ("sudo apt install ./dist/trunkline_*_amd64.deb", "apt install ./dist/trunkline_*_amd64.deb"),
+        ("apt install ./dist/trunkline_*_amd64.deb",),
         needs="a built package and a new system",
         checked_by="make test-packages",
         instead="apt installs the package on a new Debian, where the tutorial then runs",
