@@ -7,6 +7,7 @@ covered by tests/line_tables/test_worker.py and by stories whose nodes start lik
 import asyncio
 import gc
 import os
+import resource
 import signal
 import sys
 import traceback
@@ -62,11 +63,16 @@ async def _start_worker(*command: str, stderr: IO[bytes], **_: Any) -> _ForkedWo
     return _ForkedWorker(pid, our_stdin, reader, transport.close)
 
 
+def _keep_limit(*_: object) -> None:
+    """A fork has the address space of pytest, which late in a run exceeds the limit of a worker."""
+
+
 def _work(command: tuple[str, ...], *streams: int) -> NoReturn:
     """Runs in the new process, which shares nothing with the node but these streams."""
     code = 1
     try:
         gc.disable()
+        resource.setrlimit = _keep_limit
         signal.set_wakeup_fd(-1)
         for number in (signal.SIGTERM, signal.SIGINT, signal.SIGIO):
             signal.signal(number, signal.SIG_DFL)
