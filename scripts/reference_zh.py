@@ -309,7 +309,6 @@ TEXTS = {
     "days that configuration changes are kept; rollback and explain reach as far back": "配置变更的保留天数；也决定 rollback 和 explain 可以回溯多久",
     "days that alerts are kept": "告警的保留天数",
     "days that incidents, and changes of answers and of health, are kept; explain reaches as far back": "故障事件、解析结果变化和健康状态变化的保留天数；也决定 explain 可以回溯多久",
-    "deprecated and ignored: an unreachable node stays listed until an operator removes it": "已弃用，不再生效：无法访问的节点会留在列表中，直到操作员将其移除",
     "approximate disk space of all logs; above it the oldest entries are deleted earlier": "全部日志大致可占用的磁盘空间；超过时提前删除最早的条目",
     "Limits per client network. A network is an IPv4 /24 or an IPv6 /56.": "按客户端网段计算的限制。一个网段是 IPv4 的 /24 或 IPv6 的 /56。",
     "of the responses above a rate, one in this many is sent truncated and the others are dropped; 0: all are dropped": "超出速率的响应中，每多少个以截断形式发送一个，其余丢弃；0：全部丢弃",

@@ -115,7 +115,7 @@ def _model(title: str, model: type[BaseModel], t: Translate, without: Container[
     yield t("| field | type | default | meaning |")
     yield "|---|---|---|---|"
     for name, field in model.model_fields.items():
-        if name in without:
+        if name in without or field.json_schema_extra == {"deprecated": True}:
             continue
         kind = _type(field.annotation, t, field.metadata)
         meaning = t(_first_paragraph(field.description))

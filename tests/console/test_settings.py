@@ -20,6 +20,7 @@ from trunkline.console.labels.setting_labels import (
     LABELS,
     LOCATION_SECTIONS,
     OPTIONS,
+    WITHOUT_EFFECT,
 )
 from trunkline.console.pages.settings import ROLE_DESCRIPTIONS, expiry_text
 from trunkline.console.parts.fields import Schema
@@ -46,7 +47,7 @@ def test_the_descriptions_of_roles_are_translated() -> None:
 
 def test_every_field_of_the_settings_is_in_one_section() -> None:
     sections = (*GENERAL_SECTIONS, *LOCATION_SECTIONS)
-    assert sorted(path for section in sections for path in section.paths) == sorted(LABELS)
+    assert sorted([WITHOUT_EFFECT, *(path for section in sections for path in section.paths)]) == sorted(LABELS)
     assert set(HINTS) <= set(LABELS)
     assert set(setting_fields()) == set(LABELS)
     assert {choice for field in setting_fields().values() for choice in field.enum} == set(OPTIONS)

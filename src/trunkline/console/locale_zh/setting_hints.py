@@ -16,7 +16,6 @@ WORDS = {
     "An alert is sent if the first nodes have not applied a change by then.": "先行节点到时仍未应用变更，则发送告警。",
     "Rollbacks and explanations reach as far back.": "也决定回滚和解析诊断可以回溯多久。",
     "Explanations reach as far back.": "也决定解析诊断可以回溯多久。",
-    "Ignored: such a node stays listed until you remove it.": "不再生效：此类节点会留在列表中，直到您将其移除。",
     "Lists the problems that last, and what expires soon.": "列出持续存在的问题和即将到期的项目。",
     "Above this size, the oldest entries are deleted early.": "超过此大小时，提前删除最早的条目。",
     "Over UDP. Empty: no limit.": "仅限 UDP。留空则不限制。",
