@@ -217,10 +217,13 @@ def unicom_server(world):
 
 
 def undrain(world, installation):
-    """The replica may still have to write the drain, and refuses writes until it has found the primary again."""
+    """The replica may still have to write the drain, and refuses writes until it has found the primary again.
+
+    Each node's token is another user, so ending a drain from the primary needs a confirmation.
+    """
 
     def is_undrained():
-        installation.command("ns2", "undrain", unicom_server(world), accepted=range(256))
+        installation.command("ns2", "undrain", unicom_server(world), "--yes", accepted=range(256))
         return installation.is_settled()
 
     wait_until(is_undrained, "the end of the drain")
