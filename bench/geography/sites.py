@@ -40,9 +40,11 @@ def configuration(
         monitors = ["web"] if site in checked else []
         addresses.append({"name": pool_of(site), "endpoint": endpoint_of(site), "monitors": monitors})
         pools.append({"name": pool_of(site), "site": sites[site], "addresses": [pool_of(site)]})
+    # Sites fail in quick succession, and each must get its clients back at once.
+    monitor = {"name": "web", "protocol": "http", "port": port, "interval": 1, "timeout": 1, "avoid_unsteady": False}
     return {
         "zones": [{"name": ZONE, "records": [{"name": "@", "type": "NS", "data": "ns1.example.net."}]}],
-        "monitors": [{"name": "web", "protocol": "http", "port": port, "interval": 1, "timeout": 1}],
+        "monitors": [monitor],
         "addresses": addresses,
         "pools": pools,
         "access_domains": [{"name": name, "enabled": True, **fields} for name, fields in domains.items()],
