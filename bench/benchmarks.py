@@ -90,6 +90,10 @@ BENCHMARKS = {
         "from the export of 1,000 names to a comparison with PowerDNS; fails unless it finds just what was planted",
         "python -m changes.moving",
     ),
+    "outages": Benchmark(
+        "users' time without service, with trunkline, gdnsd and PowerDNS side by side (needs root)",
+        "python -m failover.side_by_side",
+    ),
     "oversized": Benchmark(
         "files and requests beyond the limits, and an endless webhook; fails above 3 s of CPU time, or 10 MiB",
         "python -m scale.oversized",

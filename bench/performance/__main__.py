@@ -6,9 +6,8 @@ import time
 
 from benchmarks import ROOT
 
-from performance.outages import adopt_new_runs
 from performance.pages import pages
-from performance.runs import PARTS, load_runs, machine, measure, save_runs
+from performance.runs import PARTS, load_runs, measure, run_of, save_runs
 
 NO_PART = "none"
 
@@ -19,15 +18,13 @@ def main() -> None:
     parser.add_argument("--only", nargs="+", choices=[*PARTS, NO_PART], help="keep the saved figures of other parts")
     options = parser.parse_args()
     names = [name for name in options.only or PARTS if name != NO_PART]
-    runs = {name: run for name, run in load_runs().items() if options.only or PARTS[name].files}
-    comparable = {name for name, part in PARTS.items() if not part.has_own_machine}
-    kept_runs = [run for name, run in runs.items() if name in comparable and name not in names]
-    if comparable.intersection(names) and any(run.machine != machine() for run in kept_runs):
-        sys.exit("the saved figures are from another machine; measure all parts, without ONLY")
+    if absent := [file for name in names for file in PARTS[name].files if not (ROOT / file).exists()]:
+        sys.exit(f"a benchmark needs {' and '.join(absent)}: bench/README.md says where to get them")
+    runs = load_runs()
+    if names:
+        present = run_of("", {})
+        runs = {name: run for name, run in runs.items() if run.conditions == present.conditions}
     for position, name in enumerate(names):
-        if absent := [file for file in PARTS[name].files if not (ROOT / file).exists()]:
-            print(f"NOT MEASURED: {name} keeps its saved figures, because it needs {' and '.join(absent)}")
-            continue
         began = time.monotonic()
         try:
             runs[name] = measure(PARTS[name])
@@ -36,10 +33,11 @@ def main() -> None:
             sys.exit(f'the part {name} failed ({failure.code}); continue with: make performance ONLY="{remaining}"')
         save_runs(runs)
         print(f"{name}: measured in {time.monotonic() - began:.0f} s\n", flush=True)
-    missing = [name for name in PARTS if name not in runs]
-    if missing:
-        sys.exit(f'the page needs more figures; continue with: make performance ONLY="{" ".join(missing)}"')
-    adopt_new_runs()
+    if missing := [name for name in PARTS if name not in runs]:
+        sys.exit(
+            "all figures must be from one build and one machine; "
+            f'continue with: make performance ONLY="{" ".join(missing)}"'
+        )
     for path, text in pages(runs).items():
         path.write_text(text, encoding="utf-8")
 

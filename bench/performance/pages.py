@@ -11,7 +11,7 @@ import jinja2
 from benchmarks import ROOT
 
 from performance.outages import Outages
-from performance.runs import OUTAGES_FILE, Run, load_runs
+from performance.runs import PARTS, Run
 
 PAGES = {"page.md": ROOT / "docs/performance.md", "page.zh-CN.md": ROOT / "docs/zh-CN/performance.md"}
 """The file that each template writes."""
@@ -74,16 +74,13 @@ def _is_safe(size: Mapping[str, float]) -> bool:
 
 
 def _variables(runs: Mapping[str, Run]) -> dict[str, Any]:
-    """The figures of each part under its name, the commands, and the conditions of the comparison."""
+    """The figures of each part under its name, the commands, and the conditions."""
     variables: dict[str, Any] = {name: run.figures for name, run in runs.items()}
     variables["command"] = {name: f"`{run.command}`" for name, run in runs.items()}
-    variables["dates"] = sorted({run.date for run in runs.values()})
-    variables["versions"] = runs["compare"].versions
-    outages = Outages(load_runs(OUTAGES_FILE))
-    variables["outages"] = outages
-    variables["machine"] = runs["compare"].machine
-    variables["machines"] = sorted({*outages.machines, *(run.machine for run in runs.values())})
-    variables["pythons"] = sorted({run.versions["python"] for run in runs.values()})
+    variables["date"] = max(run.date for run in runs.values())
+    variables["machine"], variables["versions"] = runs["compare"].conditions
+    outage_runs = [runs[name] for name, part in PARTS.items() if part.benchmark == "outages"]
+    variables["outages"] = Outages({subject: values for run in outage_runs for subject, values in run.figures.items()})
     return variables
 
 

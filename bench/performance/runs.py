@@ -10,7 +10,7 @@ from datetime import UTC, datetime
 from pathlib import Path
 
 from benchmarks import ROOT, run_benchmark
-from compare.servers.debian import version_of
+from compare.servers.debian import install, version_of
 from pydantic import TypeAdapter
 from support.figures import FILE_VARIABLE, Figures, recorded
 
@@ -19,9 +19,6 @@ from trunkline import __version__
 RUNS_FILE = Path(__file__).with_name("figures.json")
 """It is committed, so that the text of the page can change without a new measurement."""
 
-OUTAGES_FILE = Path(__file__).with_name("outages.json")
-"""The runs of `make outages SAVE=1`, by name server. They measure timers, so they may be from another machine."""
-
 
 @dataclass(frozen=True, slots=True)
 class Part:
@@ -29,8 +26,6 @@ class Part:
 
     benchmark: str
     options: str = ""
-    has_own_machine: bool = False
-    """Whether these figures are compared with no others. All other parts must be from one machine."""
     files: tuple[str, ...] = ()
     """The data that it needs, and that the repository lacks."""
 
@@ -44,25 +39,32 @@ class Part:
 MANY_ROUNDS = "--rounds 21 --seconds 1"
 """The speed of a virtual machine changes within seconds. With five rounds, two runs differed by a fifth."""
 
+PACKAGES = {"gdnsd": "gdnsd", "knot": "knot", "powerdns": "pdns-server", "unbound": "unbound"}
+"""The Debian package of each program whose version the page names."""
+
 PINGS = "build/pings.csv"
 CITIES = "build/dbip-city-lite.mmdb"
 
+
+def _seeds(count: int) -> str:
+    """No setting was tuned with these."""
+    return "--seeds " + " ".join(str(seed) for seed in range(31, 31 + count))
+
+
 PARTS = {
-    "company": Part("company", has_own_machine=True),
-    "limit": Part("site-outage", "--members 4 --names 700 900 1100", has_own_machine=True),
-    "limit_https": Part("site-outage", "--members 4 --protocol https --names 240 500 670", has_own_machine=True),
-    "limit_agents": Part(
-        "site-outage", "--groups 2 --names 1400 2000 --faults site carrier --runs 3", has_own_machine=True
-    ),
-    "sizing": Part("sizing"),
-    "compare": Part("compare", f"--no-count {MANY_ROUNDS}", has_own_machine=True),
-    "xdp": Part("xdp", f"--alone {MANY_ROUNDS}"),
-    "signatures": Part("signatures"),
-    "references": Part("references"),
-    "zone": Part("zone"),
+    "dead": Part("outages", f"--networks 4 --rows refuses off {_seeds(10)}"),
+    "unsteady": Part("outages", f"--networks 4 --within 30s --rows path half-502 crash-loop deployment {_seeds(1)}"),
+    "calm": Part("outages", f"--networks 3 --rows calm {_seeds(3)}"),
+    "alone": Part("outages", f"--alone --networks 8 --within 30s --rows site-primary drain name-of-20 {_seeds(1)}"),
+    "company": Part("company"),
+    "limit": Part("site-outage", "--members 4 --names 500 700 900"),
+    "limit_https": Part("site-outage", "--members 4 --protocol https --names 240 500"),
+    "limit_agents": Part("site-outage", "--groups 2 --names 1400 2000"),
+    "sizing": Part("sizing", "--names 10000"),
+    "compare": Part("compare", f"--no-count {MANY_ROUNDS}"),
     "zone_file": Part("zone-file"),
     "history": Part("history"),
-    "detours": Part("detours", f"{PINGS} --cities {CITIES}", has_own_machine=True, files=(PINGS, CITIES)),
+    "detours": Part("detours", f"{PINGS} --cities {CITIES}", files=(PINGS, CITIES)),
 }
 """By the names that the templates use."""
 
@@ -76,6 +78,11 @@ class Run:
     machine: str
     versions: dict[str, str]
     figures: Figures
+
+    @property
+    def conditions(self) -> tuple[str, dict[str, str]]:
+        """What all runs of the page must have in common."""
+        return self.machine, self.versions
 
 
 _RUNS = TypeAdapter(dict[str, Run])
@@ -119,10 +126,10 @@ def machine() -> str:
 def _versions() -> dict[str, str]:
     """The other name servers are Debian's packages. The commit is the last one that changed the product."""
     last_commit = ["git", "log", "-1", "--format=%h", "--abbrev=8", "--", "src", "engine"]
+    install([*PACKAGES.values()])
     return {
         "trunkline": __version__,
         "commit": subprocess.check_output(last_commit, cwd=ROOT, text=True).strip(),
         "python": platform.python_version(),
-        "gdnsd": version_of("gdnsd").partition("-")[0],
-        "knot": version_of("knot").partition("-")[0],
+        **{program: version_of(package).partition("-")[0] for program, package in PACKAGES.items()},
     }

@@ -1,13 +1,13 @@
 """The page Performance and the README's figures are those that `make performance` has measured."""
 
 from dataclasses import replace
-from pathlib import Path
 
 import jinja2
 import pytest
-from performance.outages import SERVERS, Outages, adopt_new_runs, save_new_run
+from failover.side_by_side import shared_runs
+from performance.outages import Outages
 from performance.pages import digits, pages, planned_addresses
-from performance.runs import PARTS, Run, load_runs
+from performance.runs import PARTS, load_runs
 
 
 def test_the_pages_show_the_saved_figures() -> None:
@@ -16,10 +16,10 @@ def test_the_pages_show_the_saved_figures() -> None:
     assert outdated == [], "change the text in bench/performance/templates, and run: make performance ONLY=none"
 
 
-def test_figures_are_from_one_machine_and_the_present_commands() -> None:
+def test_figures_are_from_one_build_one_machine_and_the_present_commands() -> None:
     runs = load_runs()
     assert {name: run.command for name, run in runs.items()} == {name: part.command for name, part in PARTS.items()}
-    assert len({run.machine for name, run in runs.items() if not PARTS[name].has_own_machine}) == 1
+    assert all(run.conditions == runs["compare"].conditions for run in runs.values())
 
 
 def test_a_missing_figure_is_an_error_and_not_an_empty_cell() -> None:
@@ -55,19 +55,12 @@ def test_no_page_is_written_if_the_smallest_size_failed():
 
 
 def test_name_servers_are_compared_only_in_the_seeds_that_all_have() -> None:
-    def saved(*seeds: int) -> Run:
-        return Run("", "", "", {}, {f"off 30 {seed}": {"longest": seed} for seed in seeds})
-
-    outages = Outages(dict(zip(SERVERS, (saved(1, 2, 4), saved(1, 2, 3), saved(1, 2, 3)), strict=True)))
+    seeds = {"trunkline": (1, 2, 4), "gdnsd": (1, 2, 3), "powerdns": (1, 2, 3)}
+    runs = {server: {f"off 30 {seed}": {"longest": seed} for seed in own} for server, own in seeds.items()}
+    outages = Outages(shared_runs(runs))
     assert [summary.longest for summary in outages.compared("off", 30)] == [2, 2, 2]
-    assert outages.own(["off"], 30).longest == 4
-
-
-def test_a_row_keeps_its_other_seeds_only_on_the_same_commit(tmp_path: Path) -> None:
-    for commit, key in [("old", "off 30 1"), ("old", "off 10 1"), ("new", "off 30 2"), ("new", "off 30 3")]:
-        save_new_run("trunkline", Run("", "", "", {"commit": commit}, {key: {}}), tmp_path / "new")
-    adopt_new_runs(tmp_path / "new", tmp_path / "saved")
-    assert list(load_runs(tmp_path / "saved")["trunkline"].figures) == ["off 10 1", "off 30 2", "off 30 3"]
+    with pytest.raises(LookupError, match="no run of trunkline in the row off at 3 s"):
+        outages.own("off", 3)
 
 
 @pytest.mark.parametrize(

@@ -18,7 +18,7 @@ from tests.outages.batch import LOGS, STOP_SIGNALS, Run, interrupt, layout_of, r
 from tests.outages.installation import THIS_PROGRAM, Programs
 from tests.outages.judge import Outcome
 from tests.outages.peers import PEERS
-from tests.outages.report import print_table, progress_line, save_figures
+from tests.outages.report import print_table, progress_line, record_figures
 from tests.outages.rows import PEER_ROWS, ROWS
 from tests.outages.world import PROGRAM_PATH
 from trunkline.scenarios.within import TIMINGS
@@ -40,7 +40,7 @@ def read_options():
     parser.add_argument("--parts", nargs="+", choices=PARTS, default=PARTS, help="those that run the other trunkline")
     parser.add_argument("--same-timing", action="store_true", help="give it the values of --within, if it lacks that")
     parser.add_argument("--only-service", action="store_true", help="do not wait for incidents and their alerts")
-    parser.add_argument("--save", action="store_true", help="keep the figures for the page Performance")
+    parser.add_argument("--repeat-slow-runs", action="store_true", help="those for which the machine was too slow")
     parser.add_argument("--excuse-slow-machine", action="store_true", help="do not fail for rows that are not judged")
     options = parser.parse_args()
     if options.program not in PEERS and not shutil.which(options.program):
@@ -49,8 +49,6 @@ def read_options():
         parser.error("the rows with a CDN or a second monitor are only for trunkline")
     if options.program in PEERS and any(ROWS[row].needs_going_live for row in options.rows or ()):
         parser.error("the rows with IPv6 or a second name are only for trunkline")
-    if options.save and options.program not in (THIS_PROGRAM, *PEERS):
-        parser.error("the page Performance has no figures of another trunkline: leave out SAVE or PROGRAM")
     return options
 
 
@@ -164,12 +162,11 @@ def main():
     runs = [run for run in dict.fromkeys(runs) if ROWS[run.row].suits(run.within)]
     runs = [run for run in runs if not (ROWS[run.row].needs_going_live and layout_of(run, subject).is_plain)]
     results = results_of(runs, subject, options.networks)
-    for _ in range(MAX_REPEATS if options.save else 0):
+    for _ in range(MAX_REPEATS if options.repeat_slow_runs else 0):
         unjudged_runs = [run for run, outcome in results.items() if outcome.is_too_slow]
         results |= results_of(unjudged_runs, subject, options.networks // 2)
     print_table(results)
-    if options.save:
-        save_figures(options.program if options.program in PEERS else "trunkline", results)
+    record_figures(results)
     unjudged = sum(outcome.is_too_slow for outcome in results.values())
     if options.program in PEERS:  # they have promised nothing
         failed = sum(not outcome.is_measured for outcome in results.values()) - unjudged

@@ -1,18 +1,15 @@
-"""Prints the outcomes, and saves their figures for the page Performance."""
+"""Prints the outcomes, and records their figures for the page Performance."""
 
 from collections import Counter, defaultdict
 from statistics import fmean, median
 
-from compare.servers.debian import version_of
-from performance import runs
-from performance.outages import save_new_run
+from support.figures import record
 
 from tests.outages.judge import SETTLING_TIME, Outcome
 from tests.outages.rows import ROWS
 
 COLUMNS = "{:17}{:54}{:>8}{:>9}{:>8}{:>8}{:>10}{:>10}{:>11}  {}"
 SHARE_COLUMNS = "{:17}{:54}{:>16}{:>13}"
-PACKAGES = {"unbound": "unbound", "powerdns": "pdns-server"}
 
 
 def progress_line(run, outcome):
@@ -43,15 +40,11 @@ def _print_shares(rows):
         print(SHARE_COLUMNS.format(row, ROWS[row].description, _share(outcome.failed), _share(outcome.failed_late)))
 
 
-def save_figures(server, results):
-    """Saves the figures of these runs, also those of broken promises."""
-    measured = {run: outcome for run, outcome in results.items() if outcome.is_measured}
-    figures = {f"{run.row} {run.within} {run.seed}": _figures(outcome) for run, outcome in measured.items()}
-    program = "" if server == "trunkline" else f" PROGRAM={server}"
-    saved = runs.run_of(f"make outages{program}", figures)
-    saved.versions.update({name: version_of(package).partition("-")[0] for name, package in PACKAGES.items()})
-    save_new_run(server, saved)
-    print(f"{len(measured)} of {len(results)} runs are saved: `make performance ONLY=none` writes them into the manual")
+def record_figures(results):
+    """Also those of broken promises."""
+    for run, outcome in results.items():
+        if outcome.is_measured:
+            record(f"{run.row} {run.within} {run.seed}", **_figures(outcome))
 
 
 def _figures(outcome):
@@ -63,8 +56,6 @@ def _figures(outcome):
         figures["failed_late"] = round(fmean(outcome.failed_late), 4)
     if outcome.moved:
         figures["moved"] = round(fmean(outcome.moved), 4)
-    if outcome.alerted:
-        figures["alerted"] = round(max(outcome.alerted), 1)
     return figures
 
 
