@@ -70,7 +70,7 @@ def pytest_configure(config: pytest.Config) -> None:
     wrong_reasons = tempfile.NamedTemporaryFile(prefix="trunkline-wrong-reasons-")  # noqa: SIM115
     config.add_cleanup(wrong_reasons.close)
     check_reasons(Path(wrong_reasons.name))
-    if config.option.markexpr in ("not slow", "not repeated", "slow and not repeated"):
+    if config.option.markexpr in ("not slow", "not long_form", "slow and not long_form"):
         keep_files_in_memory(config)
     if group := config.getoption("--cpu-time", None):
         config.pluginmanager.register(cpu_time.CpuTime(group))

@@ -105,7 +105,7 @@ async def answers_during_drains(folder, seed, writes_between):
 
 @pytest.mark.slow
 @pytest.mark.parametrize(
-    "seed", [1, 2, *(pytest.param(seed, marks=[pytest.mark.slow, pytest.mark.repeated]) for seed in range(3, 11))]
+    "seed", [1, 2, *(pytest.param(seed, marks=[pytest.mark.slow, pytest.mark.long_form]) for seed in range(3, 11))]
 )
 async def test_random_writes_of_one_team_change_no_answer_of_another(tmp_path, seed):
     alone = await answers_during_drains(tmp_path / "alone", seed, writes_between=0)

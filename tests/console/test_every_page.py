@@ -61,7 +61,7 @@ FORMS = {
 VIEWS = [
     *(("laptop", path) for path in PATHS),
     *(
-        pytest.param("phone", path, marks=() if path in ("/", "/events", *FORMS) else pytest.mark.repeated)
+        pytest.param("phone", path, marks=() if path in ("/", "/events", *FORMS) else pytest.mark.long_form)
         for path in PATHS
     ),
 ]

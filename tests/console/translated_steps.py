@@ -11,7 +11,7 @@ CLIENT = "192.0.2.99"
 
 def in_english(*values: object) -> object:
     """The English case of a browser test that also runs in Chinese. Nearly all other tests are in English."""
-    return pytest.param(*values, id="en", marks=pytest.mark.repeated)
+    return pytest.param(*values, id="en", marks=pytest.mark.long_form)
 
 
 TRANSLATORS = [in_english(Translator("en")), pytest.param(Translator("zh"), id="zh")]

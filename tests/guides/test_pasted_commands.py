@@ -16,10 +16,10 @@ from trunkline.reasons.texts.harm import TEXTS
 
 WITH_COMMANDS = [name for name, page in PAGES.items() if page.commands]
 ONLY_IPV4 = [
-    pytest.param(PAGES[name].without_ipv6(), id=f"{name}-ipv4", marks=pytest.mark.repeated)
+    pytest.param(PAGES[name].without_ipv6(), id=f"{name}-ipv4", marks=pytest.mark.long_form)
     for name in ("going-live", "everyday-tasks")
 ]
-WITH_SITES = pytest.param(PAGES["going-live"].with_sites(), id="going-live-sites", marks=pytest.mark.repeated)
+WITH_SITES = pytest.param(PAGES["going-live"].with_sites(), id="going-live-sites", marks=pytest.mark.long_form)
 
 
 @pytest.mark.needs_root

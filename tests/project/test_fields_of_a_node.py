@@ -39,7 +39,7 @@ def assigned_fields(text):
 
 
 @pytest.mark.slow
-@pytest.mark.repeated  # `make check` runs it too
+@pytest.mark.long_form  # `make check` runs it too
 def test_nothing_outside_the_node_assigns_to_its_fields():
     modules = [path for package in PACKAGES_WITH_A_NODE for path in (SOURCE / package).rglob("*.py")]
     assert {str(path): fields for path in modules if (fields := assigned_fields(path.read_text()))} == {}

@@ -60,7 +60,7 @@ def test_the_type_stub_of_the_engine_matches_its_methods() -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.repeated  # `make check` runs it too
+@pytest.mark.long_form  # `make check` runs it too
 def test_import_linter_accepts_all_imports() -> None:
     lint = Path(sys.executable).with_name("lint-imports")
     done = subprocess.run([lint, "--no-cache"], cwd=ROOT, capture_output=True, text=True)

@@ -16,7 +16,7 @@ def compiles(call: ast.Call) -> bool:
 
 
 @pytest.mark.slow
-@pytest.mark.repeated  # `make check` runs it too
+@pytest.mark.long_form  # `make check` runs it too
 def test_only_advance_calls_the_compiler() -> None:
     callers = set()
     for path in SOURCE.rglob("*.py"):

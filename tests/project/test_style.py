@@ -33,7 +33,7 @@ def complaints(source):
 
 
 @pytest.mark.slow
-@pytest.mark.repeated  # `make check` runs it too
+@pytest.mark.long_form  # `make check` runs it too
 @pytest.mark.parametrize("folder", FOLDERS)
 def test_the_source_reads_once(folder):
     paths = [path for path in (ROOT / folder).rglob("*.py") if "target" not in path.parts]

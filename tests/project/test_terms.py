@@ -11,7 +11,7 @@ from manual.pages import hand_written_pages
 
 from trunkline.api.app import create_bare_app
 
-pytestmark = [pytest.mark.slow, pytest.mark.repeated]  # `make check` runs them too
+pytestmark = [pytest.mark.slow, pytest.mark.long_form]  # `make check` runs them too
 
 ROOT = Path(__file__).parents[2]
 

@@ -30,7 +30,7 @@ def mistakes_in(source):
 
 
 @pytest.mark.slow
-@pytest.mark.repeated  # `make check` runs it too
+@pytest.mark.long_form  # `make check` runs it too
 def test_the_source_makes_no_wrong_reason():
     sources = {path.relative_to(SOURCE): path.read_text() for path in SOURCE.rglob("*.py")}
     with_reasons = {path: source for path, source in sources.items() if "Reason(" in source}

@@ -50,7 +50,7 @@ async def is_written(node: Node, document: Document, confirmed: str = "", **call
     return True
 
 
-@pytest.mark.parametrize("rounds", [6, pytest.param(50, marks=[pytest.mark.slow, pytest.mark.repeated])])
+@pytest.mark.parametrize("rounds", [6, pytest.param(50, marks=[pytest.mark.slow, pytest.mark.long_form])])
 async def test_of_two_drains_of_the_last_servers_exactly_one_succeeds(writers: Writers, rounds: int) -> None:
     await apply(writers.near, [ONE_NAME])
     pairs = [(writers.near, writers.far), (writers.far, writers.near), (writers.far, writers.far)]

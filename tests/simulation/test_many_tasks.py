@@ -12,7 +12,7 @@ from trunkline.control import agents
 from trunkline.replication.report_queue import ReportQueue
 
 FURTHER_TIMES = [
-    pytest.param(tenths / 10, marks=[pytest.mark.slow, pytest.mark.repeated]) for tenths in range(200, 350, 7)
+    pytest.param(tenths / 10, marks=[pytest.mark.slow, pytest.mark.long_form]) for tenths in range(200, 350, 7)
 ]
 
 

@@ -54,7 +54,7 @@ def test_a_random_story_breaks_no_property(seed):
 
 
 @pytest.mark.slow
-@pytest.mark.repeated
+@pytest.mark.long_form
 @pytest.mark.parametrize("title", SWEEPS)
 def test_a_story_ends_well_whatever_its_timing(title):
     sweep = SWEEPS[title]
@@ -62,14 +62,14 @@ def test_a_story_ends_well_whatever_its_timing(title):
 
 
 @pytest.mark.slow
-@pytest.mark.repeated
+@pytest.mark.long_form
 @pytest.mark.parametrize("seed", [820072, 960288, 960335, 960576, 960665, 960733, 960752, 960928, 980973])
 def test_a_random_story_with_old_evidence_breaks_no_property(seed):
     assert list(map(str, play_and_judge(draw_story(seed)).violations)) == []
 
 
 @pytest.mark.slow
-@pytest.mark.repeated
+@pytest.mark.long_form
 @pytest.mark.parametrize("seed", [53000073, 53000275, 53000822, 53001905])
 def test_a_random_story_with_a_late_pass_or_overlapping_failures_breaks_no_property(seed):
     story = draw_story(seed)

@@ -4,7 +4,7 @@ import os
 
 import pytest
 
-LONG_RUN = (pytest.mark.slow, pytest.mark.repeated)
+LONG_RUN = (pytest.mark.slow, pytest.mark.long_form)
 """For the larger case of a test that also has a small one. The scheduled workflow runs it, and `.ci/run` does not."""
 
 SKIP_TRANSLATIONS = os.environ.get("SKIP_TRANSLATIONS") == "true"
