@@ -81,7 +81,10 @@ def node_processes() -> list[int]:
     """The processes of the service."""
     process_ids = []
     for folder in Path("/proc").glob("[0-9]*"):
-        words = (folder / "cmdline").read_bytes().split(b"\0")
+        try:
+            words = (folder / "cmdline").read_bytes().split(b"\0")
+        except OSError:  # it has just ended
+            continue
         if words[0].startswith(b"/usr/lib/trunkline/") and b"serve" in words:
             process_ids.append(int(folder.name))
     return process_ids
