@@ -24,6 +24,7 @@ OMISSION = re.compile(r"\bNOT (TESTED|CHECKED|JUDGED|BUILT)\b|\b\d+ skipped\b.* 
 SHORTCUTS = (
     "SHORT",
     "BUILT",
+    "NO_IMAGE",
     "ONLY_SLOW",
     "MARKERS",
     "SKIP_TRANSLATIONS",
