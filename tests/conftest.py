@@ -108,6 +108,9 @@ def pytest_itemcollected(item: pytest.Function) -> None:
         item.add_marker("timers")
     if item.get_closest_marker("slow_cases") and any(item.callspec.indices.values()):
         item.add_marker("slow")
+    if item.get_closest_marker("sampled_cases") and sum(item.callspec.indices.values()) % 3:
+        item.add_marker("slow")
+        item.add_marker("long_form")
 
 
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:

@@ -155,6 +155,7 @@ def large_site(servers):
 
 
 @pytest.mark.slow
+@pytest.mark.long_form
 def test_a_lost_site_with_1000_servers_is_one_incident_with_short_messages() -> None:
     servers = [f"fra-{number}" for number in range(1000)]
     site = EditedSite(list(large_site(servers)), table=embedded())

@@ -19,6 +19,7 @@ def results(tmp_path_factory: pytest.TempPathFactory, load: Path) -> Results:
     return Comparison(SCALE, tmp_path_factory.mktemp("compare")).run([Echo, Trunkline], count=False)
 
 
+@pytest.mark.long_form
 def test_trunkline_answers_all_clients_correctly(results: Results) -> None:
     echo, trunkline = results.servers
     assert (echo.truth, [*trunkline.truth]) == ({}, [*QUERY_TYPES])

@@ -52,6 +52,7 @@ def test_home_and_events_count_the_same_access_domains(pages: tuple[Page, Page],
         expect(entry(page, changed)).to_contain_text("n99.example.com/A")
 
 
+@pytest.mark.long_form
 def test_a_drain_alerts_nobody_and_is_found_later_by_its_words_and_local_time(
     pages: tuple[Page, Page], console: TutorialConsole
 ) -> None:

@@ -6,6 +6,7 @@ from http.server import BaseHTTPRequestHandler
 from socketserver import ThreadingTCPServer
 from threading import Thread
 
+import pytest
 from playwright.sync_api import expect
 
 from tests.console.accessibility import findings_in_both_themes
@@ -119,6 +120,7 @@ def invitation_of(page, name):
     return command
 
 
+@pytest.mark.long_form
 def test_a_site_goes_live_with_commands_only_on_the_machines_that_join(browser, tmp_path):
     port = free_port()
     with ExitStack() as stack:

@@ -2,6 +2,7 @@
 
 import re
 
+import pytest
 from playwright.sync_api import Page, expect
 
 from tests.console.conftest import Open
@@ -30,6 +31,7 @@ def expect_sites(page: Page, sites: dict[str, str]) -> None:
         expect(page.locator(f"[data-region={region}] title")).to_have_text(re.compile(f" → {site}$"))
 
 
+@pytest.mark.long_form
 def test_the_page_agrees_with_dns_while_sites_come_fail_and_go(open_page: Open, console: TutorialConsole) -> None:
     node = console.tutorial.node
 

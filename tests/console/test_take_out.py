@@ -40,6 +40,7 @@ def select(page: Page, dialog: Locator, label: str, option: str) -> None:
 
 
 @in_both_languages
+@pytest.mark.long_form
 def test_repeated_work_on_two_servers_is_previewed_shown_skipped_and_ended(
     open_page: Open, console: TutorialConsole, client: Client, t: Translator
 ) -> None:

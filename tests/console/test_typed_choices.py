@@ -114,6 +114,7 @@ FIELDS = {
 
 
 @pytest.mark.parametrize("open_field", FIELDS, ids=lambda open_field: open_field.__name__)
+@pytest.mark.sampled_cases
 def test_a_typed_value_is_used_and_an_unknown_one_is_refused(open_page, console, open_field):
     known, effect = FIELDS[open_field]
     with console.tutorial.node.client() as client:

@@ -228,6 +228,7 @@ def dialogs(page: Page, console: Console, t: Translator) -> Iterator[tuple[str, 
 
 
 @in_both_languages
+@pytest.mark.long_form
 def test_pages_and_previews(outage: Outage, browser: Browser, t: Translator) -> None:
     node = outage.node
     with node.client() as client:

@@ -283,6 +283,7 @@ NEW_OBJECTS = [
 """The page, the button that opens the form, its inputs with the name first, and the button that submits it."""
 
 
+@pytest.mark.long_form
 def test_no_form_for_a_new_object_replaces_one(open_page: Open, console: TutorialConsole, admin: Client) -> None:
     existing = {
         "lines": [{"name": "office", "networks": ["198.51.100.0/24"]}],

@@ -39,6 +39,7 @@ def test_all_nodes_are_restored_from_an_earlier_release_after_a_promotion(earlie
     assert "the backup is from one of the nodes ns1, ns2 (primary)\n" in restored
 
 
+@pytest.mark.long_form
 def test_each_member_gets_a_new_address_in_turn(hosts: Hosts) -> None:
     (command,) = [command.text for command in PAGES["several-nodes"].commands if "listen --advertise" in command.text]
     hosts.on("ns2").run("trunkline nodes promote")  # its URL is in the promotion too

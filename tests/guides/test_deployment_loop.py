@@ -163,6 +163,7 @@ def deploy_three_releases(site: Site, webhook_url: str) -> None:
         assert [override["name"] for override in client.list("override").body] == ["web-1"]
 
 
+@pytest.mark.long_form
 async def test_good_releases_go_unnoticed_and_a_broken_one_stops_at_the_first_server(site: Site) -> None:
     async with Webhook().serving() as webhook:
         await asyncio.to_thread(deploy_three_releases, site, webhook.url)

@@ -273,6 +273,7 @@ def connected_pods(folder: Path) -> Iterator[tuple[Pod, Pod]]:
 @pytest.mark.needs_root
 @pytest.mark.skipif(missing_namespaces() != "", reason="needs network namespaces")
 @pytest.mark.skipif(has("ip", "nsenter", "curl", "dig")() != "", reason="needs ip, nsenter, curl and dig")
+@pytest.mark.long_form
 def test_new_nodes_use_tls_are_ready_with_ipv6_alone_and_answer_until_they_are_stopped(tmp_path: Path) -> None:
     spec = pod("default")
     (node,) = spec["containers"]

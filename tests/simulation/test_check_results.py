@@ -112,6 +112,7 @@ class ResultStage(WatchedStage):
 
 
 @pytest.mark.parametrize(("protocol", "result"), RESULTS, ids=[f"{one} {result.code}" for one, result in RESULTS])
+@pytest.mark.sampled_cases
 def test_a_result_causes_no_internal_error(protocol, result, monkeypatch):
     monkeypatch.setattr(ResultStage, "result", result)
     check = {"protocol": protocol, **CHECKS[protocol]}

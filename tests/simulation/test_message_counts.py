@@ -37,6 +37,7 @@ class StageWithoutAnswers(NameStage):
         """Asking for all names after each change would take most of the time."""
 
 
+@pytest.mark.long_form
 def test_many_names_whose_pages_fail_together_cause_few_messages(monkeypatch):
     """The requests are five times as quick. The first round shows that the pages work."""
     hasten(["REQUEST_GAP"], 5, monkeypatch.setattr)

@@ -74,6 +74,7 @@ def test_the_catalogue_has_each_fault_and_each_ordered_pair():
         489,
     ],
 )
+@pytest.mark.sampled_cases
 def test_a_story_keeps_all_promises(name):
     assert judge(name) == []
 

@@ -48,6 +48,7 @@ def test_a_written_story_ends_well(title):
 
 @pytest.mark.slow_cases
 @pytest.mark.parametrize("seed", [238, 413, 470, 515, 591, 814, 1579, 1626, 1899, 3182073, 3182085, 53000635, 53001228])
+@pytest.mark.sampled_cases
 def test_a_random_story_breaks_no_property(seed):
     story = draw_story(seed)
     assert list(map(str, judge(story, play(story)))) == [], f"`make simulation SEED={seed}` shows the logs\n{story}"

@@ -45,6 +45,7 @@ def gaps_of_groups(node):
         return [gap for gap in client.doctor(full=False).gaps if gap.code == "monitor_without_group"]
 
 
+@pytest.mark.long_form
 def test_groups_of_agents_check_and_nodes_only_decide(tmp_path):
     pages = {carrier: {f"{name}.example.com": 200 for name in NAMES} for carrier in SERVERS}
     with ExitStack() as running:

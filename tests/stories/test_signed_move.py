@@ -37,6 +37,7 @@ def report(tmp_path_factory: pytest.TempPathFactory) -> Any:
         ("rsa.example", "move_finish_in", ["Unbound", "BIND"]),
     ],
 )
+@pytest.mark.long_form
 def test_every_answer_is_validated_during_a_move(report: Any, zone: str, last_step: str, resolvers: list[str]) -> None:
     move = report[zone]
     assert [step for step, _ in groupby(move["steps"])] == [*STEPS, "move_delete_ds", last_step]
