@@ -19,7 +19,7 @@ def main() -> None:
     options = parser.parse_args()
     names = [name for name in options.only or PARTS if name != NO_PART]
     if absent := [file for name in names for file in PARTS[name].files if not (ROOT / file).exists()]:
-        sys.exit(f"a benchmark needs {' and '.join(absent)}: bench/README.md says where to get them")
+        sys.exit(f"a benchmark needs {' and '.join(absent)}: bench/README.md describes them")
     runs = load_runs()
     if names:
         present = run_of("", {})
